@@ -65,7 +65,10 @@ public final class ClusterMember implements AutoCloseable {
     /** Serializes the writes to the epoch file and to the fields below. Background threads never acquire this lock. */
     private final Object lock = new Object();
 
-    /** The start that the epoch file records, or null if there is none. */
+    /**
+     * The epoch and role that the epoch file records, or null if the member has no epoch file or has not written it
+     * yet.
+     */
     private volatile @Nullable ClusterStart stored;
 
     /** The latest result of {@link #awaitStart}, or null if there is none. */
@@ -97,8 +100,8 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     private void onView(ClusterView view) {
-        // The requester gets the view with the nodes of all runs. While another run has ready members, which this
-        // member's own view omits, it is pointless to request the next epoch.
+        // Pass the nodes of all runs to the EpochRequester, although this member's own view omits other runs. While
+        // another run still has ready members, it is pointless to request the next epoch.
         session.watch().unfilteredView().ifPresent(requester::onView);
         onChange();
     }
@@ -119,8 +122,8 @@ public final class ClusterMember implements AutoCloseable {
         boolean isBootstrapping = content.state() == EpochFile.State.BOOTSTRAPPING;
         stored = new ClusterStart(content.epoch(), isBootstrapping, true, List.of());
         hasBeenReady = content.state() == EpochFile.State.READY;
-        // A gateway that has lost its state takes over the epoch that a member reports (B7). Report none during a
-        // bootstrap, because the cluster does not exist until the gateway has confirmed it.
+        // A gateway that has lost its state learns the current epoch from the members that register (B7). A
+        // bootstrapping node reports no epoch, because its cluster does not exist until the gateway has confirmed it.
         if (!isBootstrapping) {
             loop.setMemberOfEpoch(content.epoch());
         }
@@ -145,9 +148,12 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /**
-     * Passes this member's views to the listener, without a second stream to the gateway. If there already is a view,
-     * the listener receives it on this thread. Closing the result removes only the listener. The watch ends with the
-     * session. The listener must return quickly, because the member needs the next view to start and to check its reports.
+     * Passes this member's views to the listener, without opening a second stream to the gateway. If there already is a
+     * view, the listener receives it on this thread. Closing the returned watch only removes the listener, and the
+     * views stop when the session ends.
+     *
+     * <p>The listener must return quickly. The member uses the same stream to learn when to start and whether the
+     * gateway has recorded its reports, and receives no view while the listener runs.
      */
     public ClusterWatch watch(WatchListener listener) {
         return new ClusterWatch(session.watch(), listener, () -> {});
@@ -219,8 +225,9 @@ public final class ClusterMember implements AutoCloseable {
      * Waits until this node must either bootstrap the cluster or join at least one ready member. May be called again to
      * get the current members; a node that has been ready is not told to bootstrap again.
      *
-     * <p>If the epoch file names an epoch, returns a {@linkplain ClusterStart#restart restart} immediately, even
-     * without a gateway. Otherwise the file is written before this method returns.
+     * <p>If the member's epoch file already names an epoch, this method returns a
+     * {@linkplain ClusterStart#restart restart} immediately, even without a gateway. If the file does not exist yet, it
+     * is written before this method returns.
      *
      * @throws TimeoutException with a message that states what the node is waiting for
      * @throws GatewayException if the gateway refuses the first registration, for example because of the credentials
@@ -259,8 +266,8 @@ public final class ClusterMember implements AutoCloseable {
         return loop.latest()
                 .filter(registration -> loop.state() != SessionState.REJOINING)
                 .flatMap(registration -> StartFinder.find(registration, view(), hasBeenReady))
-                // Skip a start whose ready report was refused because its epoch has ended. That refusal can arrive
-                // before the session or the watch has noticed the new epoch.
+                // If the gateway has refused this node's ready report because the epoch has ended, do not return that
+                // epoch again. The session and the watch may not have noticed the new epoch yet.
                 .filter(start -> !reports.hasEnded(start));
     }
 
@@ -278,14 +285,18 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /**
-     * Returns whether the node must give up the cluster of this start, because its epoch or the session has ended.
-     * Check this while waiting for the cluster to admit the node.
+     * Returns whether the node must stop creating or joining the cluster, because the cluster's epoch or this member's
+     * session has ended. Joining can take long, so call this method regularly while waiting for the cluster to admit
+     * the node.
+     *
+     * @param start the result of {@link #awaitStart} that the node is acting on
      */
     public boolean hasEnded(ClusterStart start) {
         if (loop.state().isTerminal()) {
             return true;
         }
-        // Any other epoch ends the start, even a lower one, which means that the gateway has lost its data.
+        // A node that is still joining must stop if it is now registered in any other epoch. That includes a lower
+        // epoch, which means that the gateway has lost its data.
         return !hasBeenReady
                 && (reports.hasEnded(start)
                         || loop.latest()
@@ -347,8 +358,8 @@ public final class ClusterMember implements AutoCloseable {
 
     /**
      * Like {@link #setReady(boolean)}, with a reason that {@code rollcall status} and the console show until the next
-     * call. The reason is sent like an {@link #update} of the metadata, so every node of the namespace can read it, and
-     * each new text is a write. If the metadata has no room for the reason, the node still becomes unready.
+     * call. The reason is stored in the node's metadata, so every node of the namespace can read it, and each new text
+     * causes a write to the registry. If the metadata has no room for the reason, the node still becomes unready.
      *
      * @param reason why the node cannot serve, or empty. It is truncated after 200 characters, and control characters
      *     are replaced. It is ignored if {@code isReady} is true.
@@ -446,9 +457,11 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /**
-     * Like {@link #close}, but the node stays listed as failed, so that its cluster is degraded or down (H2). Every
-     * node of the namespace can read the report, so it contains the exception's class name but not its message. As with
-     * {@code close}, stop the node's server first, because a new cluster may start once all members have left (B4).
+     * Like {@link #close}, but the gateway lists the node as failed, so that its cluster is degraded or down (H2).
+     * Every node of the namespace can read the report, so it contains the exception's class name but not its message.
+     *
+     * <p>Stop the node's server before you call this method or {@code close}. Once all members have left, the gateway
+     * may let a new cluster start (B4), and a server that is still running would be a second cluster.
      *
      * <p>The node reports an orderly stop instead of a failure if the cause is an {@link InterruptedException}, if this
      * thread is interrupted, or if the JVM is already shutting down.

@@ -42,7 +42,8 @@ public record ClusterView(
 
     /**
      * Returns the nodes through which a new node may join the cluster, ordered by id. These are the leader-eligible
-     * nodes of the current epoch that are ready and not suspected. The list is empty until the bootstrap is confirmed.
+     * nodes of the current epoch that are ready and not suspected. The list is empty until the bootstrap node has
+     * reported ready.
      */
     public List<Node> readyMembers() {
         if (!bootstrapConfirmed) {

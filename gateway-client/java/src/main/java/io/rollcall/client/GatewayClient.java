@@ -147,9 +147,10 @@ public final class GatewayClient implements AutoCloseable {
     }
 
     /**
-     * Lists the node that is named in the client's certificate until the session is closed. The node is not
-     * leader-eligible, so it never receives or confirms a bootstrap grant (B8); to form a cluster, use {@link #join}.
-     * If the node is already registered, this registration replaces the earlier session.
+     * Registers the node that is named in the client's certificate, and keeps it in the namespace's node list until the
+     * session is closed. The node is not leader-eligible, so it never receives or confirms a bootstrap grant (B8); to
+     * form a cluster, use {@link #join}. If the node is already registered, this registration replaces the earlier
+     * session.
      *
      * @param timeout how long to keep retrying while the gateway is unavailable or overloaded. Each attempt gets at
      *     least one second, even if that exceeds the timeout.

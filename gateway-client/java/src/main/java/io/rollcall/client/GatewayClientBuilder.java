@@ -142,7 +142,10 @@ public final class GatewayClientBuilder {
         return OptionalInt.of(nodeId);
     }
 
-    /** Sets whether the enrollment replaces credentials from a gateway with another CA, as after a reinstallation. */
+    /**
+     * Sets whether an enrollment may overwrite credentials that were issued by a gateway with a different CA than the
+     * one in the join token. That is needed after the gateway was reinstalled. The default is false.
+     */
     public GatewayClientBuilder replaceCredentials(boolean replace) {
         this.replacesCredentials = replace;
         return this;
@@ -194,8 +197,9 @@ public final class GatewayClientBuilder {
     }
 
     /**
-     * Sets the client's credential files. If they belong to an enrolled directory, the client renews them
-     * automatically, and follows the addresses that the gateways announce unless targets are set.
+     * Sets the client's credential files. If they are in an enrolled directory, the client renews them automatically.
+     * Unless {@linkplain #targets(List) targets} are set, it then also connects to the gateway addresses that the
+     * latest renewal returned.
      */
     public GatewayClientBuilder credentials(NodeCredentials credentials) {
         this.credentials = credentials;
@@ -213,9 +217,9 @@ public final class GatewayClientBuilder {
     }
 
     /**
-     * Sets the total time allowed for each call or heartbeat, including retries at other addresses. If an address
-     * does not respond within its share of this time, the next address is tried too. The range is 100 ms to 5 min,
-     * and the default is 10 s.
+     * Sets the total time allowed for each call or heartbeat, including retries at other addresses. The time is divided
+     * among the gateway addresses. If one address does not respond within its part, the call is also sent to the next
+     * address. The range is 100 ms to 5 min, and the default is 10 s.
      */
     public GatewayClientBuilder deadline(Duration deadline) {
         this.limits = new CallLimits(deadline, limits.maxMessageBytes());
@@ -248,10 +252,11 @@ public final class GatewayClientBuilder {
     }
 
     /**
-     * Reads the credential files and builds the client, which connects when it makes its first call. This method blocks
-     * for about one {@link #deadline} if it has a join token, and for another to renew expired credentials or repair
-     * the directory. If no gateway responds, a client with readable credentials is still built, and its calls fail as
-     * in any other outage.
+     * Reads the credential files and builds the client, which connects when it makes its first call.
+     *
+     * <p>This method can block for about one {@link #deadline} to enroll with a join token, and for a second one to
+     * renew expired credentials or repair the directory. If no gateway responds but the credentials are readable, the
+     * client is still built, and its calls fail as in any other outage.
      *
      * @throws CredentialsException if a file cannot be used
      * @throws EnrollmentException if the enrollment fails, or a renewal fails permanently
@@ -309,14 +314,18 @@ public final class GatewayClientBuilder {
     }
 
     /**
-     * Keeps the current certificate if it is valid and the newly loaded one is not. This runs at each use, because the
-     * new certificate can become valid as time passes, without any change to its file.
+     * Keeps the current certificate if it is valid and the newly loaded one is not. The choice is repeated each time
+     * the credentials are used, because a certificate that is not valid yet becomes valid without any change to its
+     * file.
      */
     private static TlsDialer preferValid(TlsDialer latest, TlsDialer current) {
         return latest.invalidity().isPresent() && current.invalidity().isEmpty() ? current : latest;
     }
 
-    /** Builds a client that renews its directory. The certificate may have expired, because a renewal replaces it. */
+    /**
+     * Builds a client that renews the credentials in its enrolled directory. An expired certificate is not an error
+     * here, because a renewal replaces it.
+     */
     private GatewayClient renewing(
             EnrollmentDirectory directory, NodeCredentials files, Function<NodeCredentials, TlsDialer> reader) {
         List<Target> explicit = targets;

@@ -1,7 +1,8 @@
 package io.rollcall.client;
 
 /**
- * Two nodes were reported as the leader for the same term (L2), or keep reporting themselves without a term (L5).
+ * A sign that the cluster may have split. Either two nodes were reported as the leader for the same term (L2), or the
+ * cluster has no terms and two nodes each keep reporting themselves as the leader (L5).
  *
  * @param term the term of both reports, or 0 if they have none
  * @param leaderId the node that was recorded as leader first, and that remains the recorded leader

@@ -79,7 +79,10 @@ public final class PeerTls {
         return new PeerTls(own, keys, authorities, isAllowed.or(peer -> uris.contains(peer.uri())));
     }
 
-    /** Returns a copy that accepts only this node, so that a connection cannot reach another node at its address. */
+    /**
+     * Returns a copy that accepts only the node with this ID. Use it for outgoing connections, so that the handshake
+     * fails if a different node has taken over the address.
+     */
     public PeerTls onlyNode(int nodeId) {
         return new PeerTls(own, keys, authorities, peer -> peer.nodeId().equals(OptionalInt.of(nodeId)));
     }
@@ -102,9 +105,9 @@ public final class PeerTls {
         try {
             SSLContext context = SSLContext.getInstance(PeerTrustManager.PROTOCOL);
             context.init(new KeyManager[] {keys}, new TrustManager[] {trustManager()}, null);
-            // Peers must present a certificate in every handshake, so sessions must not be resumed. The JDK's client
-            // stores a ticket even for an invalidated session, so let tickets expire after one second. Zero would mean
-            // never.
+            // A resumed TLS session skips the check of the peer's certificate, so prevent resumption. The JDK's client
+            // stores a session ticket even for an invalidated session, so make tickets expire after one second. A
+            // timeout of zero would mean that they never expire.
             context.getClientSessionContext().setSessionTimeout(1);
             return context;
         } catch (GeneralSecurityException e) {

@@ -24,8 +24,8 @@ public interface WatchListener {
     default void stalenessChanged(Duration age) {}
 
     /**
-     * Called once per outage, when the gateway stops responding or refuses the watch, and once more if a transient failure
-     * turns into one that needs a fix. The watch keeps retrying.
+     * Called once per outage, when the gateway stops responding or refuses the watch. Called a second time if a
+     * transient failure turns into one that someone must fix, such as refused credentials. The watch keeps retrying.
      */
     default void outage(GatewayException cause) {}
 

@@ -35,12 +35,14 @@ public final class ClusterMembership {
     private @Nullable DiscoverySession session;
 
     /**
-     * Whether the node has ever joined. If so, it may still be running that cluster, so it never requests a new epoch
-     * (B4).
+     * Whether the node has ever joined a cluster. If so, it may still be running in that cluster, so a later join must
+     * not request a new epoch (B4).
      */
     private boolean hasJoined;
 
-    /** Null unless the node began to join under {@code when-empty}. */
+    /**
+     * Performs the ready step for this node. Null unless the node began to join under the policy {@code when-empty}.
+     */
     private volatile @Nullable LegacyJoin readyStep;
 
     /**
@@ -132,8 +134,8 @@ public final class ClusterMembership {
     }
 
     /**
-     * Warns if the node has no grant and finds no active leader, because it may then wait forever. Listed peers do not
-     * show that the cluster is running, since they may be waiting too.
+     * Warns if the node has no bootstrap grant and finds no active leader, because it may then wait forever. Other
+     * nodes in the registration's node list do not show that the cluster is running, since they may be waiting too.
      */
     private void explainMissingGrant(Registration registration) {
         if (!registration.bootstrap()

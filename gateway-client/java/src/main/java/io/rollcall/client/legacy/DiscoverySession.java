@@ -20,8 +20,10 @@ public interface DiscoverySession extends NodeSession {
 
     /**
      * Reports to the gateway which node is the leader, and waits for the reply. An accepted report that includes a term
-     * also has the effect of {@link #markJoined}. If this node reports itself and the call fails or the lease
-     * is later lost, the session repeats the report, unless the client has seen another leader, term or epoch since.
+     * also has the effect of {@link #markJoined}.
+     *
+     * <p>If this node reports itself, the session remembers the report. It sends the report again if the call fails, or
+     * after the node has lost its lease. It stops doing so once the client has seen another leader, term or epoch.
      *
      * @param leaderId the id of this node or of another member
      * @param term the Raft term in which the leader was elected, at least 1

@@ -45,9 +45,12 @@ public interface GatewayDiscovery {
     ClusterMembership membership();
 
     /**
-     * Registers the node, and keeps it registered until it leaves. Under {@code when-empty}, a new node also waits for
-     * the grant or a ready member. After about 30 seconds, this method throws a transient {@link
-     * io.rollcall.client.GatewayException}, and the node keeps waiting. Then call it again, or {@link #leaveCluster}.
+     * Registers the node, and keeps it registered until it leaves.
+     *
+     * <p>Under the policy {@code when-empty}, a new node also waits until it has the bootstrap grant or can join a
+     * ready member. If that takes more than about 30 seconds, this method throws a transient
+     * {@link io.rollcall.client.GatewayException}, but the node stays registered. Call this method again to keep
+     * waiting, or call {@link #leaveCluster} to give up.
      *
      * @throws IllegalStateException if this node has already joined
      * @throws IllegalArgumentException if the description names a run

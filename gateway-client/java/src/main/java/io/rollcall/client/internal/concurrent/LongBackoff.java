@@ -20,7 +20,9 @@ public record LongBackoff(SessionScheduler scheduler, RandomGenerator random, Su
     private static final int MIN_RETRIES_PER_LEASE = 5;
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** Returns the longest delay for a session, which must retry several times before its lease expires. */
+    /**
+     * Returns the longest delay between a session's retries. It is short enough for several retries within the lease.
+     */
     public static Duration maxDelay(Duration lease) {
         Duration share = lease.dividedBy(MIN_RETRIES_PER_LEASE);
         return share.compareTo(MAX_DELAY) < 0 ? share : MAX_DELAY;

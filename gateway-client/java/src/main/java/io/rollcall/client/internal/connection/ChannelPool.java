@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds one gRPC channel for each configured gateway address. Calls use the preferred address until it fails, at which
  * point the next address becomes preferred. About five minutes after such a failover, the pool probes the first
- * (primary) address. If the primary responds with current state, the pool switches back to it.
+ * (primary) address. If the gateway there responds, and has not lost contact with etcd, the pool switches back to it.
  *
  * <p>If a call to a host name with several IP addresses times out, the pool tries those addresses individually before
  * it moves to the next configured address. See {@link HostAddresses}.
@@ -57,8 +57,9 @@ public final class ChannelPool implements AutoCloseable {
     private @Nullable Dialer current;
     private int preferred;
     /**
-     * The IP addresses of the preferred host name that have not failed yet, starting with the address in use. Empty
-     * unless the client has left the address that gRPC chose for the host name.
+     * The IP addresses of the preferred host name that have not failed yet, starting with the address in use. Normally
+     * this is empty, and gRPC chooses the IP address. It is filled when the client must avoid gRPC's choice, as after a
+     * timeout.
      */
     private final Deque<Target> alternatives = new ArrayDeque<>();
     /**
@@ -134,8 +135,9 @@ public final class ChannelPool implements AutoCloseable {
             current = dialer;
             follow(dialer.targets());
             if (!previous.isEmpty()) {
-                // Keep the streams open during the handshake. The gateway suspects a node whose heartbeat stream stays
-                // closed for a few seconds, and a busy gateway can take longer than that to accept a connection.
+                // Keep the old connections' streams open until the new connection is established. A busy gateway can
+                // take long to accept a connection, and it suspects a node whose heartbeat stream stays closed for a
+                // few seconds.
                 channelTo(preferredTarget()).afterConnecting(() -> previous.forEach(ServerChannel::retire));
             }
         }
@@ -143,8 +145,8 @@ public final class ChannelPool implements AutoCloseable {
     }
 
     /**
-     * Adopts the gateway addresses that a renewal has announced. The client stays at its current address if that is
-     * still listed, because a newly listed gateway may not be running yet.
+     * Adopts the gateway addresses that came with renewed credentials. If the client's current address is still among
+     * them, the client stays there, because a newly added gateway may not be running yet.
      */
     private void follow(List<Target> announced) {
         if (announced.isEmpty() || announced.equals(targets)) {
@@ -220,7 +222,7 @@ public final class ChannelPool implements AutoCloseable {
                 alternatives.removeFirst();
                 channels.remove(failed);
             } else if (tryEachAddress) {
-                // Use the reverse order, because gRPC has most likely been waiting for the first address.
+                // Try the IP addresses in reverse order, because the one that timed out is most likely the first.
                 hostOf(failed).alternatives().forEach(alternatives::addFirst);
             }
             if (alternatives.isEmpty()) {
@@ -237,8 +239,8 @@ public final class ChannelPool implements AutoCloseable {
     }
 
     /**
-     * Records that a gateway has become unavailable. If it worked before, all of its nodes now fail over at once, so
-     * the client allows more time for its next TLS handshake.
+     * Records that a gateway has become unavailable. If it responded before, all of its nodes are now moving to the
+     * other gateways at once, which slows those down. The client therefore allows more time for its next TLS handshake.
      */
     void recordUnavailable(ServerChannel server) {
         if (server.hasResponded() && targets.size() > 1) {
@@ -263,9 +265,10 @@ public final class ChannelPool implements AutoCloseable {
     }
 
     /**
-     * Moves all watches to {@code server}, which has just served a call, if it is the preferred channel. A watch has no
-     * deadline and cannot detect a frozen gateway itself, so it follows the client's heartbeats and calls. The other
-     * channels stay open, so that the client can return to a gateway that was only slow without a new handshake.
+     * Moves all watches to {@code server}, which has just answered a call, if it is the preferred channel. A watch has
+     * no deadline, so it cannot detect a frozen gateway itself, and instead moves to wherever heartbeats and calls
+     * succeed. The other channels stay open, so that the client can return to a gateway that was only slow without a
+     * new handshake.
      */
     void moveWatchesTo(ServerChannel server) {
         List<ServerChannel> all;
@@ -278,7 +281,10 @@ public final class ChannelPool implements AutoCloseable {
         all.forEach(channel -> channel.moveWatchesTo(server));
     }
 
-    /** Closes a channel, so that the next call to its address opens a connection that may reach another gateway. */
+    /**
+     * Closes a channel, so that the next call to its address opens a new connection. Behind a load balancer, that
+     * connection may reach another gateway.
+     */
     void discard(ServerChannel server) {
         synchronized (this) {
             channels.remove(server.target(), server);
@@ -287,9 +293,9 @@ public final class ChannelPool implements AutoCloseable {
     }
 
     /**
-     * Creates a channel to each address other than that of {@code server}. If there is no other address, the channel
-     * leads to the same address, which may be a load balancer. The caller must close each channel or pass it to
-     * {@link #switchTo}.
+     * Creates a new channel to each address other than that of {@code server}, to look for a better gateway. If there
+     * is only one address, it gets a second channel, because a load balancer may route that to another gateway. The
+     * caller must close each channel or pass it to {@link #switchTo}.
      */
     synchronized List<ServerChannel> dialAlternativesTo(ServerChannel server) {
         if (channels.get(server.target()) != server) {

@@ -5,7 +5,10 @@ import io.rollcall.client.internal.credentials.SpiffeId;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Holds the calls and the identity of a client, and the sessions to close with it. Thread-safe. */
+/**
+ * What the sessions of one client share: its means of calling the gateway, and its identity. It also lists the open
+ * sessions, which are closed with the client. Thread-safe.
+ */
 public final class ClientContext {
     private final RetryingCalls calls;
     private final SpiffeId identity;
@@ -37,7 +40,10 @@ public final class ClientContext {
         sessions.add(session);
     }
 
-    /** Returns the failure that the client's sessions report when they deregister, or an empty string (H2). */
+    /**
+     * Returns the failure that was passed to {@code GatewayClient.fail}, or an empty string. The client's sessions
+     * report it when they deregister, so that the gateway lists the node as failed (H2).
+     */
     public String failure() {
         return failure;
     }

@@ -127,10 +127,12 @@ public record ConnectionFault(String message, boolean isTransient, boolean isRev
     }
 
     /**
-     * Returns whether the failure is a {@code certificate_revoked} alert that certainly came from the gateway. Anyone
-     * could forge an alert during the handshake, so only a later one counts. Under TLS 1.3, the gateway's refusal does
-     * come later, after the client has completed its handshake (RFC 8446 §2). The JDK's own TLS throws the same
-     * exception in both cases, so only the alerts that BoringSSL reports can prove a revocation.
+     * Returns whether the failure is a TLS alert {@code certificate_revoked} that certainly came from the gateway.
+     * Anyone on the network could forge an alert during the handshake, so only an alert after the handshake counts.
+     * Under TLS 1.3, the gateway does refuse a certificate after the client has completed its handshake (RFC 8446 §2).
+     *
+     * <p>Only BoringSSL reports the two cases with different exceptions. With the JDK's own TLS, the result is always
+     * false.
      */
     public static boolean provesRevocation(Throwable failure) {
         return causes(failure).stream()

@@ -33,7 +33,8 @@ public interface Dialer {
     }
 
     /**
-     * Waits for the renewal that {@link #fault} has requested after a refusal of the credentials.
+     * Waits for new credentials after the gateway has refused the current ones. {@link #fault} has already started the
+     * renewal.
      *
      * @return whether the call should be repeated
      */
@@ -41,7 +42,10 @@ public interface Dialer {
         return false;
     }
 
-    /** Returns the addresses that came with the credentials, in order of preference. Empty if targets are fixed. */
+    /**
+     * Returns the gateway addresses that the latest enrollment or renewal supplied, in order of preference. Empty if
+     * the application has configured the addresses itself.
+     */
     default List<Target> targets() {
         return List.of();
     }

@@ -96,9 +96,14 @@ public final class Failures {
     }
 
     /**
-     * Chooses which of two failures to report after a call has failed at several addresses. A transient failure is
-     * preferred to a permanent one. If both are transient or both are permanent, the failure with the longer retry
-     * delay is chosen, and then a timeout, because a write that timed out may have been applied.
+     * Chooses which of two failures to report after a call has failed at several addresses. The order of preference is:
+     *
+     * <ol>
+     *   <li>a revocation;
+     *   <li>a transient failure, because a retry at that gateway may succeed;
+     *   <li>the failure with the longer retry delay;
+     *   <li>a timeout, because the caller must know that a write may have been applied.
+     * </ol>
      */
     private static GatewayException preferredForRetry(GatewayException first, GatewayException second) {
         if (first.hasReason(REVOKED) || second.hasReason(REVOKED)) { // A revocation holds at every gateway.
@@ -136,7 +141,10 @@ public final class Failures {
                 || failure.hasReason("MEMORY_BUDGET_EXHAUSTED");
     }
 
-    /** Returns whether the gateway refused the credentials of an enrolled directory, which are being renewed. */
+    /**
+     * Returns whether the gateway refused credentials that the client renews automatically, so that a retry may
+     * succeed.
+     */
     static boolean mayBeFixedByRenewal(GatewayException failure) {
         return failure.isTransient()
                 && failure.getCause() instanceof StatusRuntimeException e

@@ -25,8 +25,8 @@ public final class GatewayChannel extends Channel {
     }
 
     /**
-     * Returns the context behind {@code GatewayClient.channel()}. The command line and the legacy classes hold only a
-     * client, and reach its internals in this way.
+     * Returns the client's internals, given the channel that {@code GatewayClient.channel()} returns. The command line
+     * and the legacy classes need those internals, which the public {@code GatewayClient} does not expose.
      */
     public static ClientContext contextOf(Channel clientChannel) {
         return ((GatewayChannel) clientChannel).context;

@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves a client from a gateway with stale state to a gateway with fresher state (R2). A search calls {@code GetLeader}
- * at each other address, on a new connection, and the client moves only if one of the replies is fresher. The search
- * does not use the health check, because a gateway that has lost etcd serves reads but fails its health check.
+ * Moves a client away from a gateway that has lost contact with etcd, to a gateway with fresher state (R2). A search
+ * calls {@code GetLeader} at each other address, on a new connection, and the client moves only if one of the replies
+ * is fresher. The health check would not do for this comparison, because it fails at every gateway that has lost etcd.
  *
  * <p>While the state stays stale, the interval between searches doubles from about 1 s to about 30 s, so that an outage
  * of etcd causes little additional load. Thread-safe: mutable state is guarded by {@code this}.
@@ -34,7 +34,7 @@ final class GatewaySearch {
     private long interval;
     private double jitter = 1;
     private boolean isSearching;
-    /** The number of searches since the last reply with current state. */
+    /** The number of searches since a gateway last replied with up-to-date state. */
     private int searches;
 
     GatewaySearch(ChannelPool pool, RandomGenerator random, LongSupplier nanoClock) {

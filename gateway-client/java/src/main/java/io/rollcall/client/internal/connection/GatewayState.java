@@ -36,9 +36,9 @@ public record GatewayState(Revision revision, Duration age) {
     }
 
     /**
-     * Returns whether this state is fresher, so that a client should leave the gateway with {@code stale}. The
-     * revisions are compared before the ages, because a gateway that has only just lost etcd still reports an age of
-     * zero.
+     * Returns whether this state is fresher than {@code stale}, so that the client should move to this state's gateway.
+     * The revisions are compared before the ages, because a gateway that has only just lost etcd still reports an age
+     * of zero.
      */
     boolean isFresherThan(GatewayState stale) {
         if (!revision.registryId().equals(stale.revision.registryId())) {

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  * overloaded, reconnecting only adds to its work. If it is frozen behind a load balancer, however, reconnecting is the
  * only way to reach another one.
  *
- * <p>The wait normally grows with the duration of the outage. A refused connection shows that a gateway is restarting
- * or gone, so that all of its nodes will connect at once. After that, the client waits one to two minutes right away.
- * Thread-safe.
+ * <p>The wait normally grows with the duration of the outage. The exception follows a refused connection, which shows
+ * that a gateway is restarting or gone. All of its nodes will then connect at once, and handshakes will be slow, so the
+ * client waits one to two minutes from the first attempt on. Thread-safe.
  */
 public final class HandshakeTimeout {
-    /** Netty's default. */
+    /** The shortest time limit for a TLS handshake, which is Netty's default. */
     static final Duration MIN = Duration.ofSeconds(10);
 
     /**
@@ -35,7 +35,10 @@ public final class HandshakeTimeout {
             return nanoClock.getAsLong() - startedAt >= time.toNanos();
         }
 
-        /** Returns whether the connection must be kept, however many calls have missed their deadlines. */
+        /**
+         * Returns whether it is too early to give up on this connection, even if calls on it have missed their
+         * deadlines.
+         */
         boolean isInGracePeriod() {
             return !hasLasted(gracePeriod);
         }

@@ -96,7 +96,8 @@ final class LenientResolver extends NameResolver {
         HostPort hop = route.firstHop();
         List<InetAddress> found = Target.lookUp(hop);
         if (found.isEmpty()) {
-            // Let the connection fail instead of the lookup, for which gRPC would log a stack trace on every retry.
+            // If the name cannot be resolved, pass it to gRPC unresolved, so that the connection fails instead of the
+            // lookup. For a failed lookup, gRPC would log a stack trace on every retry.
             return Stream.of(InetSocketAddress.createUnresolved(hop.host(), hop.port()));
         }
         return found.stream()

@@ -25,7 +25,10 @@ import java.util.function.Consumer;
  */
 record LostConnectionInterceptor(BooleanSupplier hasWaited, Consumer<Status> onUnavailable)
         implements ClientInterceptor {
-    /** The description of a DEADLINE_EXCEEDED that concerns the connection, and not the deadline of the call. */
+    /**
+     * The description of the DEADLINE_EXCEEDED status that this interceptor creates for an unanswered connection. It
+     * distinguishes that status from a call that has reached its own deadline.
+     */
     static final String UNANSWERED = "the gateway did not respond on a new connection";
 
     @Override
@@ -43,8 +46,9 @@ record LostConnectionInterceptor(BooleanSupplier hasWaited, Consumer<Status> onU
             @Override
             public void onClose(Status status, Metadata trailers) {
                 Status reported = corrected(status);
-                // An UNAVAILABLE with trailers came from the gateway, so the connection works. The channel's state is
-                // no reliable test, because a first call can complete before the state is READY.
+                // An UNAVAILABLE status with trailers was sent by the gateway, so only one without trailers means a
+                // lost connection. The channel's state would not show this reliably, because a first call can complete
+                // before the state is READY.
                 if (reported.getCode() == Status.Code.UNAVAILABLE
                         && trailers.keys().isEmpty()) {
                     onUnavailable.accept(reported);

@@ -13,8 +13,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes reads that do not go back in time (R1), and that prefer a gateway with current state (R2). Thread-safe.
  *
- * <p>A reply can be older than the requested position if the registry was restored. The read is then repeated at the
- * next address. If the last reply is still older, the client continues from that reply.
+ * <p>Each read names the highest revision that the client has seen. The reply can still be older if the registry was
+ * restored from a backup. The read is then repeated at the next address. If the third reply is older too, the client
+ * accepts it, and continues from its revision.
  */
 public record Reads(RetryingCalls calls, ChannelPool pool) {
     private static final Logger log = LoggerFactory.getLogger(Reads.class);
@@ -29,7 +30,10 @@ public record Reads(RetryingCalls calls, ChannelPool pool) {
         return request.getDescriptorForType().findFieldByName("not_before");
     }
 
-    /** Returns the request with its {@code not_before} field set, unless the position is empty. */
+    /**
+     * Returns the request with {@code not_before} set to the given revision, so that the gateway does not answer from
+     * older state. Returns the request unchanged if it has no such field, or the client has seen no revision yet.
+     */
     @SuppressWarnings("unchecked") // A message's builder builds the same type of message.
     public static <Q extends Message> Q notBefore(Position position, Q request) {
         FieldDescriptor field = positionField(request);
@@ -39,7 +43,8 @@ public record Reads(RetryingCalls calls, ChannelPool pool) {
     }
 
     /**
-     * Makes a read within the client's deadline. Returns a stale reply if no gateway is known to be fresher.
+     * Makes a read within the client's deadline. If the gateway has lost contact with etcd and no fresher gateway is
+     * found, its possibly outdated reply is returned.
      *
      * @throws GatewayException if the read was refused or no address responded
      */

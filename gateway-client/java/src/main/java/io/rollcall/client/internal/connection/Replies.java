@@ -35,8 +35,8 @@ public final class Replies {
     private static final Duration DEFAULT_NODE_TIMEOUT = Duration.ofMinutes(5);
 
     /**
-     * This client's version. Most nodes of a cluster run the same one, so their entries share this object to save
-     * memory.
+     * This client's version. Most nodes of a cluster run the same version, so their {@code Node} records share this
+     * object to save memory.
      */
     private static final Optional<String> OWN_VERSION = Optional.of(Version.current());
 

@@ -30,17 +30,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes gateway calls with a deadline, and also tries the next address if the current address is unavailable or does
- * not respond within its share of the deadline. Every request must be safe to repeat. A registration is, because it
- * carries a session id (the incarnation) that lets the gateway recognize a repeat. Calls block the calling thread, and
- * interrupting the thread cancels the call.
+ * Makes gateway calls with a deadline, whose time is divided among the gateway addresses. If the current address is
+ * unavailable, or does not respond within its part of the time, the call is also sent to the next address.
+ *
+ * <p>Every request must therefore be safe to repeat. A registration is safe because it carries a session id (the
+ * incarnation), by which the gateway recognizes a repeat. Calls block the calling thread, and interrupting the thread
+ * cancels the call.
  */
 public final class RetryingCalls {
 
     private static final Logger log = LoggerFactory.getLogger(RetryingCalls.class);
 
     /**
-     * A call divides its remaining time among the addresses that it has not tried, but into at most this many shares.
+     * A call divides its remaining time among the addresses that it has not tried. With many addresses, each would get
+     * too little time, so the time is divided into at most this many parts.
      */
     private static final int MAX_SHARES = 3;
 
@@ -70,8 +73,9 @@ public final class RetryingCalls {
     }
 
     /**
-     * Makes a unary call, trying each address in turn. An attempt that exceeds its share of the deadline keeps running
-     * beside the next attempt, because its gateway may only be slow. The first response completes the call.
+     * Makes a unary call, trying each address in turn. If an address has not responded within its part of the deadline,
+     * the next address is tried. The earlier attempt keeps running, because its gateway may only be slow, and the first
+     * response completes the call.
      *
      * @param timeout how long to wait for the response. If the client's configured deadline is shorter, the deadline
      *     applies instead.
@@ -99,7 +103,8 @@ public final class RetryingCalls {
             MethodDescriptor<Q, R> method, Q request, Deadline deadline) {
         Set<Target> tried = new HashSet<>();
         @Nullable GatewayException bestFailure = null;
-        // The address of the latest attempt, until that attempt fails or exceeds its share.
+        // The channel of the latest attempt. It becomes null when that attempt fails or uses up its part of the
+        // deadline, so that the next address is tried.
         @Nullable ServerChannel current = null;
         Deadline shareEnd = deadline;
         try (Attempts<Q, R> attempts = new Attempts<>(method, request)) {
@@ -170,12 +175,15 @@ public final class RetryingCalls {
         return position;
     }
 
-    /** Calls {@link GatewaySearch#leaveIfStale} with a share of the time until the deadline. */
+    /**
+     * Looks for a fresher gateway if {@code state} is stale, like {@link GatewaySearch#leaveIfStale}. The search may
+     * use only a part of the remaining time, so that the read can still be repeated at the new gateway.
+     */
     boolean leaveIfStale(ServerChannel server, GatewayState state, Deadline deadline) {
         return pool.search().leaveIfStale(server, state, remaining(deadline).dividedBy(MAX_SHARES));
     }
 
-    /** Returns the share of the client's deadline that a call would give to the preferred address. */
+    /** Returns how long a call would wait for the preferred address before it tried the next one. */
     public Duration firstAttemptTimeout() {
         return remaining(shareEnd(after(deadline()), pool.preferred(), Set.of()));
     }

@@ -27,8 +27,8 @@ public final class ServerChannel {
     private static final int MAX_MISSED_DEADLINES = 2;
 
     /**
-     * If a new connection fails after this time, its handshake was waiting at the gateway, because a failure to connect
-     * over TCP would have come sooner.
+     * If a new connection fails after more than this time, the client assumes that the TCP connection was established
+     * and that the gateway did not answer the TLS handshake. A TCP connection attempt would have timed out sooner.
      */
     private static final Duration SLOW_HANDSHAKE = Duration.ofSeconds(6);
 
@@ -45,7 +45,7 @@ public final class ServerChannel {
     private volatile ManagedChannel channel;
     private volatile boolean isRetired;
 
-    /** The latest connection, or null once the gateway has responded on it. */
+    /** The latest attempt to connect, or null once the gateway has responded on that connection. */
     private volatile HandshakeTimeout.@Nullable Attempt attempt;
 
     public ServerChannel(Target target, Dialer dialer, HandshakeTimeout timeouts) {
@@ -70,7 +70,8 @@ public final class ServerChannel {
             if (ConnectionFault.isPortClosed(status)) {
                 timeouts.recordRefusal();
             }
-            // A call can fail before its channel has entered the TRANSIENT_FAILURE state.
+            // Replace the gRPC channel now, so that the next call opens a new connection. Waiting for the state
+            // TRANSIENT_FAILURE is not enough, because a call can fail before the channel enters that state.
             if (current.getState(false) != ConnectivityState.READY) {
                 reconnect(current);
             }
@@ -92,7 +93,10 @@ public final class ServerChannel {
         return current == null ? HandshakeTimeout.MIN : current.timeout();
     }
 
-    /** Returns whether a connection has been pending for so long that its TCP part must have succeeded. */
+    /**
+     * Returns whether the channel has been connecting for longer than a TCP connection attempt can take. In that case,
+     * the gateway has accepted the connection, but has not finished the TLS handshake.
+     */
     boolean isAwaitingHandshake() {
         HandshakeTimeout.Attempt pending = attempt;
         return pending != null
@@ -100,7 +104,7 @@ public final class ServerChannel {
                 && channel.getState(false) == ConnectivityState.CONNECTING;
     }
 
-    /** Closes a connection that waits for its handshake, once its calls have ended. */
+    /** Abandons a connection that is still being established. It closes when the calls that wait for it have ended. */
     void stopConnecting() {
         ManagedChannel current = channel;
         if (current.getState(false) == ConnectivityState.CONNECTING) {
@@ -229,8 +233,9 @@ public final class ServerChannel {
     }
 
     /**
-     * Cancels the watches that do not run on the destination's connection, if that connection is ready. The destination
-     * may be this channel, whose watches stay on the previous connection after a {@link #reconnect}.
+     * Cancels this channel's watches so that they reopen on the destination's connection, if that connection is ready.
+     * The destination may be this channel itself, because a {@link #reconnect} leaves the watches on the old
+     * connection.
      */
     void moveWatchesTo(ServerChannel destination) {
         watches.forEach((canceler, used) -> {

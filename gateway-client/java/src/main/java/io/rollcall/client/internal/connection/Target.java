@@ -47,8 +47,8 @@ public record Target(HostPort address, HostPort endpoint) {
     }
 
     /**
-     * Returns the route to this target. One IP address of a host name is always reached directly, because the client
-     * resolves only names that need no proxy.
+     * Returns how to reach this target: directly or through a proxy. A target that is one IP address of a host name is
+     * always reached directly, because the client does not resolve names that need a proxy.
      */
     public Route route() {
         return isResolved() ? new Route(endpoint, Optional.empty()) : Route.to(address);

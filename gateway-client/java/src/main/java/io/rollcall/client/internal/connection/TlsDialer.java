@@ -149,7 +149,8 @@ public final class TlsDialer implements Dialer {
 
     @Override
     public Optional<ConnectionFault> fault(Target target, StatusRuntimeException failure) {
-        // Blame an expired or future credential only if the gateway has refused it. This machine's clock may be wrong.
+        // If the certificate or token appears to be expired or not yet valid, report that as the cause only if the
+        // gateway has refused the credentials. This machine's clock may be wrong.
         return invalidity()
                 .or(() -> token.validity().flatMap(TlsDialer::expiry))
                 .filter(fault -> ConnectionFault.refusesCredentials(failure))

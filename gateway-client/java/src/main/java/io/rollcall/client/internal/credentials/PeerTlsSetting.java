@@ -7,7 +7,7 @@ public final class PeerTlsSetting {
     private PeerTlsSetting() {}
 
     /**
-     * Parses the setting, which is false if it is null.
+     * Parses the setting's value. Null means false.
      *
      * @throws IllegalArgumentException unless the value is {@code true} or {@code false}, so that a typo cannot
      *     disable TLS

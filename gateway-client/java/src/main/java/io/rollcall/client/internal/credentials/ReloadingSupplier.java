@@ -23,8 +23,8 @@ public final class ReloadingSupplier<T> implements Supplier<T> {
 
     private final List<Path> files;
     /**
-     * The number of primary files, which come first in {@code files}. A change to a primary file always triggers a
-     * reload. A change to any of the remaining (companion) files triggers a reload only if the previous reload failed.
+     * How many entries at the start of {@code files} always trigger a reload when they change. The remaining entries
+     * are the companion files, whose changes trigger a reload only if the previous reload failed.
      */
     private final int primaryCount;
 

@@ -23,8 +23,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The dialer for an enrolled directory, which is replaced after each renewal. If a gateway refuses its credentials, the
- * dialer requests a renewal, and reports the refusal as transient for as long as a renewal may fix it.
+ * The dialer for credentials that the gateway has issued and that the client renews. Each renewal creates a new dialer.
+ * If a gateway refuses the credentials, the dialer requests a renewal, and reports the refusal as transient for as long
+ * as a renewal may fix it.
  */
 public record EnrolledDialer(TlsDialer tls, EnrollmentState state, List<Target> targets, Renewer renewer)
         implements Dialer {
@@ -45,8 +46,8 @@ public record EnrolledDialer(TlsDialer tls, EnrollmentState state, List<Target> 
         boolean isRenewing = renewer.onRefused(state);
         Optional<CredentialsException> obstacle = renewer.lastFailure();
         if (obstacle.isPresent()) {
-            // The renewal's failure can also prove a revocation. That matters once the certificate has expired, because
-            // the node port then refuses it without checking whether it is revoked.
+            // The node port refuses an expired certificate without checking whether it is also revoked. In that case,
+            // only the reason for the failed renewal shows a revocation, so check both.
             boolean isRevoked = ConnectionFault.provesRevocation(failure)
                     || (obstacle.get() instanceof EnrollmentException e && EnrollmentFailures.locksOut(e));
             return Optional.of(new ConnectionFault(

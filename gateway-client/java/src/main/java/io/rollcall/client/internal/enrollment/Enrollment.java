@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Enrolls a credentials directory and renews it. An application calls {@code GatewayClientBuilder.enroll} instead, and
- * its client renews the directory.
+ * Obtains a node's credentials with a join token, stores them in a directory, and renews them. An application does not
+ * use this class, but calls {@code GatewayClientBuilder.enroll}, and its client then renews the credentials.
  *
  * <p>Thread-safe. Several processes may use the same directory. Methods throw {@link EnrollmentException} if a request
  * fails or the directory cannot be written, and {@link CredentialsException} if a file cannot be read.
@@ -48,8 +48,9 @@ public final class Enrollment {
     private static final Duration MIN_RETRY_TIME = Duration.ofSeconds(1);
 
     /**
-     * How often to try to verify an enrolled directory. A retry helps because a load balancer may send it to another
-     * gateway, but each one delays the node's start while all gateways are down.
+     * The maximum number of attempts to {@linkplain #verify verify} that an enrolled directory can still renew. A retry
+     * helps because a load balancer may send it to another gateway, but each one delays the node's start while all
+     * gateways are down.
      */
     private static final int MAX_VERIFY_ATTEMPTS = 3;
 
@@ -103,11 +104,13 @@ public final class Enrollment {
     }
 
     /**
-     * Makes sure that the directory is enrolled in the token's namespace. An enrolled directory is first
-     * {@linkplain #verify verified}, and uses the token only if a gateway responds that its key is unknown or has
-     * expired. The directory keeps its key and its identity in that case. The gateway refuses this new enrollment if
-     * the key or the identity was revoked, or if the key was replaced. If another key holds the identity by now, the
-     * token must have been created for exactly that identity.
+     * Makes sure that the directory is enrolled in the token's namespace. A new directory enrolls with the token. An
+     * enrolled directory is only {@linkplain #verify verified}, unless a gateway responds that its key is unknown or
+     * has expired.
+     *
+     * <p>In that case, the directory enrolls again with the token, and keeps its key and its identity. The gateway
+     * refuses that if the key or the identity was revoked, or if the key was replaced. If the gateway has given the
+     * identity to another key in the meantime, only a token that was created for exactly this identity is accepted.
      *
      * <p>A request with the token is retried until the timeout if it fails transiently. A failure changes no existing
      * file, and the call can be repeated.
@@ -130,7 +133,12 @@ public final class Enrollment {
         return token;
     }
 
-    /** @param explicit the targets that a client was given, at whose hosts the directory may renew too */
+    /**
+     * Like {@link #enroll(String, EnrollmentOptions)}, with a parsed token.
+     *
+     * @param explicit the gateway addresses that the application has configured. A renewal tries their hosts as well as
+     *     the addresses that are stored in the directory.
+     */
     public EnrollmentResult enroll(JoinToken token, EnrollmentOptions options, List<Target> explicit) {
         EnrollmentState state = state().orElse(null);
         if (state == null) {
@@ -139,8 +147,8 @@ public final class Enrollment {
                     : useToken(token, options, Optional.empty());
         }
         String enrolled = "is enrolled as " + state.identity() + " of namespace " + state.namespace();
-        // A directory keeps its key, so it must not move to another namespace. That namespace would accept the key even
-        // if this one has revoked it.
+        // An enrolled directory must not move to another namespace, because it would keep its key. The new namespace
+        // would accept that key even if the old namespace has revoked it.
         if (!state.namespace().equals(token.namespace())) {
             throw inUse(enrolled + ", but the join token is for " + token.namespace() + "; choose an empty directory");
         }
@@ -164,7 +172,8 @@ public final class Enrollment {
         try {
             return useToken(token, options, Optional.of("node/" + nodeId));
         } catch (EnrollmentException e) {
-            // The gateway's own advice for these refusals is meant for a directory that has been enrolled before.
+            // The gateway's messages for these two refusals assume a directory that has been enrolled before. This
+            // directory is new, so explain instead why the requested node ID is not available.
             String cause =
                     switch (e.reason()) {
                         case "key_in_use" -> "the join token does not permit that ID";
@@ -179,9 +188,10 @@ public final class Enrollment {
     }
 
     /**
-     * Returns whether the token is for another gateway than the directory, as after a reinstallation. It is not enough
-     * that the token pins an unknown CA, because an old token may pin a CA that has since been retired, and must not
-     * prevent a restart. The token's addresses must also lead to a gateway that has the pinned CA.
+     * Returns whether the join token is from a different gateway than the one that enrolled the directory, as after a
+     * reinstallation. A token contains the fingerprint of its gateway's CA. An unknown fingerprint alone proves
+     * nothing, because the token may simply be older than a CA rotation, and must not prevent a restart then. The
+     * token's addresses must also lead to a gateway that has that CA.
      */
     private boolean isForAnotherGateway(JoinToken token, EnrollmentState state, EnrollmentOptions options) {
         boolean isOwnToken = token.secret().isPresent() && state.joinTokenId().equals(tokenId(token));
@@ -204,8 +214,9 @@ public final class Enrollment {
     }
 
     /**
-     * Checks that the directory can renew, and replaces its files only if they are due or outdated. A transient failure
-     * is part of the result, so that an enrolled node can start while the gateways are down.
+     * Checks that the gateway still accepts the directory's key, by requesting new credentials. They are installed only
+     * if the present ones are outdated or due for renewal. A transient failure is returned in the result instead of
+     * being thrown, so that an enrolled node can start while the gateways are down.
      */
     public EnrollmentResult verify() {
         EnrollmentState state = requireState();
@@ -214,7 +225,8 @@ public final class Enrollment {
 
     private EnrollmentResult verify(
             EnrollmentState state, EnrollmentOptions options, List<HostPort> addresses, List<HostPort> fallbacks) {
-        // Prefer the token file in the options to the stored path, because a pod may now mount its token elsewhere.
+        // If the options name a file with the pod's service account token, prefer it to the path that was stored at the
+        // enrollment. The pod may now mount its token elsewhere.
         Optional<Path> podToken = state.kubernetesToken().map(options.kubernetesToken()::orElse);
         try {
             EnrollmentReply reply = withRetries(
@@ -235,8 +247,8 @@ public final class Enrollment {
     }
 
     /**
-     * Enrolls with the join token. An existing key is kept, so a single rename replaces the old credentials, and the
-     * same request can be repeated after a crash.
+     * Enrolls with the join token. If the directory already has a key, the key is kept. The old credentials can then be
+     * replaced in one atomic rename, and the same request can be repeated after a crash.
      */
     private EnrollmentResult useToken(JoinToken token, EnrollmentOptions options, Optional<String> identity) {
         directory.foreignFile().ifPresent(file -> {
@@ -257,9 +269,12 @@ public final class Enrollment {
     /**
      * Sends the enrollment request, and retries it until the timeout.
      *
-     * <p>The gateway's CA is downloaded only once from each address. If every attempt opened two connections, a
-     * round-robin load balancer with two gateways would send every request to the same gateway. Each address gets its
-     * own download, because the token pins only the CA's key, and a server could alter the rest of the certificate.
+     * <p>The request needs the gateway's CA certificate, which is downloaded on a separate connection, but only once
+     * per address. If every attempt opened two connections, a round-robin load balancer with two gateways would send
+     * every download to one gateway, and every enrollment request to the other, even if that one is failing.
+     *
+     * <p>A certificate from one address is not used for another. The token's fingerprint covers only the CA's key, so a
+     * server could have altered the rest of the certificate.
      */
     private EnrollmentReply requestUntilTimeout(JoinToken token, EnrollmentOptions options, Optional<String> identity) {
         Map<HostPort, X509Certificate> cas = new HashMap<>();
@@ -308,8 +323,9 @@ public final class Enrollment {
     }
 
     /**
-     * Adds advice if the token cannot verify the gateway. A token pins the CA that the gateway had when the token was
-     * created, so it stops working after a rotation. That mainly affects the token for pods, which is kept for years.
+     * Adds advice if the gateway's CA does not match the fingerprint in the join token. The fingerprint is that of the
+     * CA at the time when the token was created, so a token stops working after a CA rotation. That mainly affects the
+     * token for pods, which is kept for years.
      */
     private static EnrollmentException explainRotation(JoinToken token, EnrollmentException failure) {
         if (!failure.reason().equals(EnrollmentFailures.UNTRUSTED_SERVER)) {
@@ -345,8 +361,8 @@ public final class Enrollment {
     }
 
     /**
-     * Renews the credentials now, even if they have expired, and replaces the files atomically. The directory's CAs
-     * must verify the server. Transient failures are retried until the timeout.
+     * Renews the credentials now, even if they have expired, and replaces the files atomically. The server must have a
+     * certificate from a CA in the directory's {@code ca.pem}. Transient failures are retried until the timeout.
      *
      * @param addresses the enrollment ports as {@code host} or {@code host:port}, or none to use the stored addresses.
      *     The default port is that of the first stored address.
@@ -374,8 +390,9 @@ public final class Enrollment {
     }
 
     /**
-     * Returns the enrollment ports to try: the given or else the stored addresses, and the hosts of a client's explicit
-     * targets. The latter help if the stored addresses no longer exist.
+     * Returns the addresses at which to request a renewal. These are the {@code given} addresses or, if there are none,
+     * the ones stored in the directory. The hosts of the client's configured {@code targets} are added, in case the
+     * stored addresses no longer exist.
      */
     private static List<HostPort> addresses(EnrollmentState state, List<String> given, List<Target> targets) {
         int port = HostPort.parse(state.enrollAddresses().get(0), JoinToken.DEFAULT_PORT)
@@ -391,8 +408,9 @@ public final class Enrollment {
     /**
      * Requests new credentials, without installing them.
      *
-     * @param isProvisional true if the gateway must not assume that the node uses the new credentials until an
-     *     {@link UpdateCheck} reports their version
+     * @param isProvisional true if the node may not start to use the new credentials right away. The gateway then
+     *     assumes that the node still has the old gateway addresses and CAs, until an {@link UpdateCheck} reports the
+     *     new ones.
      */
     private EnrollmentReply requestRenewal(
             EnrollmentState state,
@@ -415,7 +433,8 @@ public final class Enrollment {
 
     /**
      * Renews the credentials in the background whenever they are due, until the result is closed. A failed renewal is
-     * retried at least once a minute. A connection to the node port detects changed addresses and CAs.
+     * retried at least once a minute. The method also connects to the gateway's node port, to renew early if the
+     * gateways' addresses or CAs change.
      */
     public Renewal keepRenewed(RenewalListener listener) {
         writer.requireWritable();
@@ -430,8 +449,8 @@ public final class Enrollment {
     }
 
     /**
-     * Returns the renewer for a client. It fails if the directory is enrolled again as another identity, because a
-     * running client cannot change its identity.
+     * Returns the {@link Renewer} for a running client. Its renewals fail if someone enrolls the directory again as
+     * another identity, because a running client cannot change its identity.
      */
     public Renewer clientRenewer(List<Target> explicit) {
         EnrollmentState first = requireState();

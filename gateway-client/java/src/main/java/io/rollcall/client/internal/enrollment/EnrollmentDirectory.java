@@ -77,11 +77,11 @@ public record EnrollmentDirectory(Path path) {
     }
 
     /**
-     * Keeps root from using a directory that another user controls. This method checks each file that affects a
-     * renewal, and not just the directory. A volume that a pod's containers share belongs to root, for example, while
-     * its files belong to the sidecar's user.
+     * Keeps root from using a directory that another user controls. This method checks the owner of each file that
+     * affects a renewal, because the directory's owner can differ. For example, a volume that a pod's containers share
+     * belongs to root, while its files belong to the sidecar's user.
      *
-     * @throws OtherUserException if this process runs as root, and one of them is another user's
+     * @throws OtherUserException if this process runs as root, and one of the files belongs to another user
      */
     public void checkOwner() {
         RootGuard.check(path.resolve(KEY));
@@ -99,7 +99,10 @@ public record EnrollmentDirectory(Path path) {
         return Files.exists(path.resolve(STATE), NOFOLLOW_LINKS) || findState().isPresent();
     }
 
-    /** Returns a credential file that is not part of an enrollment, and that enrolling would replace. */
+    /**
+     * Returns a credential file that was put into the directory by other means than an enrollment, and that enrolling
+     * would overwrite. Empty if there is none.
+     */
     Optional<Path> foreignFile() {
         return Stream.concat(LINKS.stream(), Stream.of(CURRENT, "tls.crt", "tls.key"))
                 .map(path::resolve)
@@ -125,7 +128,10 @@ public record EnrollmentDirectory(Path path) {
         return target(name).equals(path.resolve(CURRENT).resolve(name));
     }
 
-    /** Returns the directories that may hold issued files. The names of the {@code issued-…} ones sort by time. */
+    /**
+     * Returns the directories in which to look for a credential file: the {@code preferred} ones, and then the
+     * {@code issued-…} directories of earlier renewals, newest first, and {@code current}.
+     */
     private Stream<Path> sources(Path... preferred) {
         Stream<String> others = Stream.ofNullable(path.toFile().list())
                 .flatMap(Stream::of)
@@ -150,8 +156,8 @@ public record EnrollmentDirectory(Path path) {
     }
 
     /**
-     * Returns the gateway's CAs. It prefers the top-level {@code ca.pem}, which connections use and an operator may
-     * have replaced.
+     * Returns the CA certificates that verify the gateway. The top-level {@code ca.pem} is preferred to the copies from
+     * earlier renewals, because the client's connections use that file, and an operator may have replaced it.
      */
     List<X509Certificate> gatewayCas() {
         return sources(path, target(CURRENT))
@@ -161,9 +167,9 @@ public record EnrollmentDirectory(Path path) {
     }
 
     /**
-     * Returns the key that signs a request. The directory's files determine where the request goes, and which file is
-     * sent as a pod's token. Their owner could therefore make root send any file anywhere, so root is refused another
-     * user's directory.
+     * Returns the key that signs an enrollment or renewal request. Root is refused the key of another user's directory.
+     * The directory's files determine where the request goes, and which file is sent as a pod's token, so their owner
+     * could make root send any file to any server.
      *
      * @throws CredentialsException if the key cannot be read, or must not be used
      */
@@ -190,17 +196,18 @@ public record EnrollmentDirectory(Path path) {
     }
 
     /**
-     * Reads the latest state. The link {@code current} is resolved once, so all files belong to the same renewal.
+     * Reads the result of the latest renewal. The link {@code current} is resolved only once, so all files belong to
+     * the same renewal.
      *
-     * @throws CredentialsException if the directory has lost its state, or the state has an unknown field
+     * @throws CredentialsException if {@code enrollment.json} is missing or damaged, or has an unknown field
      */
     public EnrollmentState state() {
         return findState().orElseThrow(this::explainUnreadableState);
     }
 
     /**
-     * Returns the error for a state that cannot be read. If the cause is a link that root refuses to follow, the state
-     * may be intact, so the error reports the link instead of a loss.
+     * Returns the error for an {@code enrollment.json} that cannot be read. If the cause is a symbolic link that root
+     * refuses to follow, the file may be intact, so the error names the link instead of reporting the file as lost.
      */
     private CredentialsException explainUnreadableState() {
         try {
@@ -222,8 +229,9 @@ public record EnrollmentDirectory(Path path) {
     }
 
     /**
-     * Reads the state, or returns an empty stream if it is damaged. An unknown field causes an exception instead,
-     * because another release may have written it, and a repair would drop it.
+     * Reads {@code enrollment.json}, or returns an empty stream if it is damaged. An unknown field causes an exception
+     * instead. Another release may have written that field, and treating the file as damaged would lead to a renewal
+     * that rewrites the file without it.
      */
     private Stream<EnrollmentState> tryReadState(Path issued, boolean isLinked) {
         Stream<JsonFields> parsed = tryRead(issued.resolve(STATE), file -> JsonFields.parse(CredentialFile.read(file)));

@@ -27,9 +27,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
-/** The enrollment port of one gateway. Each method throws an {@link EnrollmentException} with a remedy. */
+/**
+ * Calls the enrollment port of one gateway. On failure, each method throws an {@link EnrollmentException} whose message
+ * says what to fix.
+ */
 record EnrollmentPort(HostPort address, Clock clock) {
-    /** The maximum length of a server's text in a message. */
+    /** The maximum length of text from the server that an error message quotes. */
     static final int MAX_QUOTED_LENGTH = 400;
 
     static final String IF_MOVED =
@@ -40,7 +43,10 @@ record EnrollmentPort(HostPort address, Clock clock) {
     private static final Pattern OTHER_PROTOCOL = Pattern.compile(
             "unrecognized SSL message|certificate_required|bad_certificate|no_application_protocol|Invalid Http");
 
-    /** Downloads the gateway's CA certificates, and returns only the certificate that matches the pin (E3). */
+    /**
+     * Downloads the gateway's CA certificates over an unauthenticated connection, and returns only the one whose key
+     * has the fingerprint {@code pin} from the join token (E3).
+     */
     X509Certificate fetchCa(String pin, Duration timeout) {
         try {
             return Pem.certificates(bodyOf(HttpsCall.getUnverified(address, "/v1/ca", timeout), false)).stream()
@@ -72,7 +78,12 @@ record EnrollmentPort(HostPort address, Clock clock) {
         }
     }
 
-    /** @param isAuthenticated whether the server is known to be the gateway, so that its advice may be repeated */
+    /**
+     * Returns the body of a successful response, and throws for any other response.
+     *
+     * @param isAuthenticated whether TLS has proved that the server is the gateway. Only then are its error code and
+     *     message passed on, because an impostor could give harmful advice.
+     */
     private byte[] bodyOf(HttpsCall.Response response, boolean isAuthenticated) {
         if (response.status() == 200) {
             return response.body();

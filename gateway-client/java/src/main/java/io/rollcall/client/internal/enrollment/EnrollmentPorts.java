@@ -18,12 +18,12 @@ import java.util.random.RandomGenerator;
 /** Sends a request to one gateway's enrollment port after another, until a gateway accepts or refuses it. */
 record EnrollmentPorts(Clock clock, LongSupplier nanoTime, RandomGenerator random) {
     /**
-     * A request divides its remaining time among the addresses that it has not tried, but into at most this many
-     * shares.
+     * A request divides its remaining time among the addresses that it has not tried. With many addresses, each would
+     * get too little time, so the time is divided into at most this many parts.
      */
     private static final int MAX_SHARES = 3;
 
-    /** The permanent failures that concern only one address. */
+    /** The permanent failures that concern only one address, so that the next address is still worth trying. */
     private static final Set<String> ADDRESS_FAULTS = Set.of(
             EnrollmentFailures.WRONG_PORT,
             EnrollmentFailures.UNTRUSTED_SERVER,
@@ -59,12 +59,13 @@ record EnrollmentPorts(Clock clock, LongSupplier nanoTime, RandomGenerator rando
                         || (!e.isTransient() && !ADDRESS_FAULTS.contains(e.reason()))) {
                     throw e;
                 }
-                // Put the failure of a loopback address last. Among equally useful failures, the first is reported, and
-                // a loopback address is expected to fail on every machine but the gateway's.
+                // If all addresses fail in similar ways, the first failure in this list is reported. Put the failure of
+                // a loopback address last, because that address is expected to fail on every machine but the gateway's.
                 failures.add(Host.isLoopback(address.host()) ? failures.size() : 0, e);
             }
         }
-        // Prefer a transient failure, because that gateway may recover. Among those, prefer a gateway's own message.
+        // Report a transient failure if there is one, because that gateway may recover and the caller should retry.
+        // Among transient failures, a gateway's own error message is more useful than "unreachable".
         throw failures.stream()
                 .max(Comparator.comparing(EnrollmentException::isTransient)
                         .thenComparing(failure -> !failure.reason().equals(EnrollmentFailures.UNREACHABLE)))

@@ -45,8 +45,8 @@ final class EnrollmentReply {
         state.put("namespace", namespace);
         state.put("identity", identity);
         state.put("targets", reply.addresses("targets"));
-        // Also keep the address that has just worked. If an administrator has mistyped the announced addresses, the
-        // node could not otherwise fetch the corrected ones.
+        // Store the address that has just worked, in addition to those in the reply. If an administrator has mistyped
+        // the addresses in the gateway's configuration, the node needs this one to fetch the corrected list.
         Set<String> addresses = new LinkedHashSet<>(reply.addresses("enroll_addresses"));
         addresses.add(gateway.toString());
         state.put("enroll_addresses", addresses);
@@ -123,8 +123,11 @@ final class EnrollmentReply {
 
     /**
      * Returns whether this reply should replace the installed credentials, because those are damaged, due for renewal
-     * or outdated. The subject and the CAs are compared as well as the version. If the reply to an enrollment was lost,
-     * the version can be unchanged although the namespace was recreated or the node has become ephemeral.
+     * or outdated.
+     *
+     * <p>The reply's {@code version} changes with the gateways' addresses and CAs, but does not reveal every change. If
+     * the reply to an earlier enrollment was lost, the namespace may have been recreated, or the node may have become
+     * ephemeral, with the same version. The certificate's subject and the namespace's CAs are therefore compared too.
      */
     boolean supersedes(EnrollmentState installed, Instant now) {
         if (installed.damage().isPresent()) {

@@ -25,7 +25,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The body of {@code POST /v1/enroll}. This class is not a record, so that {@code toString} omits the proof. */
+/**
+ * The body of {@code POST /v1/enroll}. This class is not a record, because a record's {@code toString} would print the
+ * join token's secret.
+ */
 final class EnrollmentRequest {
     private final KeyPair key;
     private final String namespace;
@@ -38,7 +41,11 @@ final class EnrollmentRequest {
         kubernetesToken.ifPresent(file -> claims.put("kubernetes_token", CredentialFile.token(file)));
     }
 
-    /** @param identity the identity that the directory must keep, if it has one */
+    /**
+     * Builds a request that enrolls the key with a join token.
+     *
+     * @param identity the identity that the gateway must assign, such as {@code node/3}, or empty to accept any
+     */
     static EnrollmentRequest enrollment(
             KeyPair key, JoinToken token, EnrollmentOptions options, Optional<String> identity) {
         EnrollmentRequest request = new EnrollmentRequest(key, token.namespace(), options.kubernetesToken());
@@ -76,7 +83,8 @@ final class EnrollmentRequest {
     }
 
     /**
-     * Reports the version that the directory has now, so that the gateway does not assume that its reply is installed.
+     * Adds the {@linkplain EnrollmentState#version() version} of the gateway addresses and CAs that the directory has
+     * now. Without it, the gateway would assume that the node installs the newer ones in its reply.
      */
     void reportInstalled(String version) {
         claims.put("installed_version", version);

@@ -15,11 +15,12 @@ import java.util.Optional;
  * @param version an opaque value that changes with the gateways' addresses and CAs
  * @param renewAt the time of the next renewal, on this machine's clock
  * @param notBefore the start of the certificate's validity
- * @param expiresAt the time at which the certificate and the token expire, or the epoch if they are unusable
+ * @param expiresAt the time at which the certificate and the token expire, or {@link Instant#EPOCH} if they are
+ *     unusable
  * @param joinTokenId the id of the join token that enrolled the key, or empty for a Kubernetes pod
  * @param kubernetesToken the service account token that each renewal presents, or empty outside Kubernetes
  * @param files the files of this renewal. The next renewal writes other files, and a later renewal deletes these.
- * @param damage a fault of the directory that a renewal repairs
+ * @param damage describes a missing or corrupt file or link, which the next renewal repairs. Empty if there is none.
  */
 public record EnrollmentState(
         String namespace,

@@ -48,8 +48,8 @@ import org.slf4j.LoggerFactory;
 record EnrollmentWriter(Path path) {
     private static final Logger log = LoggerFactory.getLogger(EnrollmentWriter.class);
     /**
-     * An {@code issued-…} directory that is younger than this is not deleted, because another process may be about to
-     * publish it.
+     * An {@code issued-…} directory that is younger than this is not deleted, because another process may have just
+     * written it, and be about to point the link {@code current} at it.
      */
     private static final Duration MIN_AGE = Duration.ofMinutes(1);
     /** The setgid bit, and the group's permission to enter. Kubernetes sets both on a volume with an fsGroup. */
@@ -124,9 +124,11 @@ record EnrollmentWriter(Path path) {
     }
 
     /**
-     * Stores the files, makes them current in one rename, and then restores any missing links.
+     * Writes the files into a new {@code issued-…} directory, and points the link {@code current} at it in one rename.
+     * Then restores any missing top-level links.
      *
-     * @param files the contents by name. The state must come last, so that a directory with a state is complete.
+     * @param files the contents by name. {@code enrollment.json} must come last, so that its presence shows that the
+     *     directory is complete.
      */
     void publish(Map<String, String> files) {
         EnrollmentDirectory directory = new EnrollmentDirectory(path);
@@ -166,10 +168,10 @@ record EnrollmentWriter(Path path) {
     }
 
     /**
-     * Replaces a file with a link. If the credentials were copied without their links, the file may be a directory,
-     * which a link cannot replace. That directory is first moved aside, by a rename that fails harmlessly if another
-     * process has just replaced it. On OverlayFS, a directory from the container's image cannot be renamed, so it is
-     * deleted.
+     * Replaces a file with a symbolic link. If the credentials were copied by a tool that follows links,
+     * {@code current} is a real directory, which a rename cannot replace with a link. The directory is therefore moved
+     * aside first. That move fails harmlessly if another process has just replaced the directory. On OverlayFS, a
+     * directory from the container's image cannot be moved, so it is deleted instead.
      */
     private void replace(Path file, Path link) throws IOException {
         if (Files.isDirectory(file, NOFOLLOW_LINKS)) {

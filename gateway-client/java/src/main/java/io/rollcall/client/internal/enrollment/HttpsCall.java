@@ -76,12 +76,16 @@ final class HttpsCall {
     static Response post(HostPort server, String path, X509TrustManager trust, String body, Duration timeout)
             throws IOException {
         HttpsCall call = new HttpsCall(server, path, trust);
-        // This also replaces the JVM's default verifier, which the application may have made permissive.
+        // Setting a verifier also overrides the JVM's default one, which the application may have changed to accept any
+        // host name.
         call.connection.setHostnameVerifier(call::acceptsMismatch);
         return call.await(body, timeout);
     }
 
-    /** Called if the JDK finds no match for the host, which is always the case for a name with an underscore. */
+    /**
+     * Decides whether to accept a certificate in which the JDK has not found the host name. The JDK never matches a
+     * name with an underscore, so this method checks such a name itself, and refuses all other mismatches.
+     */
     private boolean acceptsMismatch(String host, SSLSession session) {
         try {
             if (host.contains("_")) {

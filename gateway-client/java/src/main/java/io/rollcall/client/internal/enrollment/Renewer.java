@@ -38,8 +38,8 @@ public final class Renewer implements Renewal {
     private static final Duration MAX_RETRY_DELAY_AFTER_EXPIRY = Duration.ofSeconds(10);
 
     /**
-     * How long a refusal may be blamed on an outdated gateway. A load balancer stops using a gateway that has lost etcd
-     * within this time.
+     * A gateway that has lost etcd can refuse a newly renewed certificate, because it has not learned of the key. For
+     * at most this long, such a refusal counts as transient. By then, a load balancer has stopped using that gateway.
      */
     private static final Duration MAX_GATEWAY_LAG = Duration.ofSeconds(20);
 
@@ -51,7 +51,10 @@ public final class Renewer implements Renewal {
     private final RandomGenerator random;
     private final Backoff backoff;
 
-    /** The scheduler of the {@link UpdateCheck}. It is separate, because a check's call may wait for a renewal. */
+    /**
+     * The scheduler of the {@link UpdateCheck}. A check's call may wait for a renewal, so the two must not share a
+     * scheduler, which runs only one task at a time.
+     */
     private final SessionScheduler checks = new SystemScheduler();
 
     private volatile RenewalListener listener = renewed -> {};
@@ -60,13 +63,19 @@ public final class Renewer implements Renewal {
     private long dueAt;
 
     private @Nullable CredentialsException lastFailure;
-    /** Completes when the renewal that a refusal has requested was attempted. Null if there is no such request. */
+    /**
+     * When a gateway refuses the credentials, {@link #onRefused} requests a renewal. This future completes when that
+     * renewal has succeeded or failed. Null if no renewal is requested.
+     */
     private @Nullable CompletableFuture<@Nullable Void> requested;
-    /** Until this time, further refusals request no renewal. */
+    /**
+     * Until this time, a gateway's refusal of the credentials causes no renewal, because one was requested recently.
+     */
     private long ignoreRefusalsUntil;
     /**
-     * Until this time, {@link #isGatewayLagPlausible} returns true. The time ends before a refusal can request the next
-     * renewal, so that a lasting refusal is eventually reported as permanent.
+     * Until this time, a refusal of the renewed credentials is blamed on an outdated gateway, and counts as transient.
+     * The time is earlier than {@link #ignoreRefusalsUntil}. If it were not, each refusal could start the next period,
+     * and a lasting refusal would never be reported as permanent.
      */
     private long assumeLagUntil;
 
@@ -103,8 +112,9 @@ public final class Renewer implements Renewal {
                 renewal.accept(List.of());
                 reload();
             } catch (EnrollmentException e) {
-                // With expired credentials, start anyway if the failure may be temporary. That includes not_enrolled,
-                // because a gateway that was restored from a backup may not know the key (S1).
+                // If the credentials have expired and the renewal has failed, let the client start anyway, provided
+                // that the failure may be temporary. The refusal not_enrolled counts as temporary, because a gateway
+                // that was restored from a backup may not know the key (S1).
                 boolean isInconclusive = e.isTransient() || e.reason().equals("not_enrolled");
                 if (!isValid && !(isInconclusive && state().isUsable())) {
                     throw e;
@@ -114,7 +124,11 @@ public final class Renewer implements Renewal {
         }
     }
 
-    /** @param isEager false to delay the first poll, so that a short-lived process does not renew valid credentials */
+    /**
+     * Starts to poll the directory, and to renew it when that is due.
+     *
+     * @param isEager false to delay the first poll, so that a short-lived process does not renew valid credentials
+     */
     public void start(RenewalListener listener, boolean isEager) {
         this.listener = listener;
         if (isEager) {
@@ -124,7 +138,11 @@ public final class Renewer implements Renewal {
         }
     }
 
-    /** Starts an {@link UpdateCheck}, which sends its reports to {@code gateway}. */
+    /**
+     * Starts to check regularly whether the gateways' addresses or CAs have changed. See {@link UpdateCheck}.
+     *
+     * @param gateway makes one check's call to the gateway, like {@link UpdateCheck#report}
+     */
     public void checkForUpdates(Function<EnrollmentState, List<String>> gateway) {
         new UpdateCheck(directory, isWritable, gateway, this::renewEarly, checks, random).schedule();
     }
@@ -248,8 +266,8 @@ public final class Renewer implements Renewal {
     }
 
     /**
-     * Returns whether a refusal has recently caused a renewal. If that renewal has succeeded, a gateway that still
-     * refuses the certificate has probably lost etcd, and does not know the key or the namespace yet.
+     * Returns whether the credentials were refused and renewed only moments ago. A gateway that still refuses the new
+     * certificate has then probably lost etcd, and does not know the key or the namespace yet.
      */
     synchronized boolean isGatewayLagPlausible() {
         return scheduler.nanoTime() - assumeLagUntil < 0;

@@ -6,8 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection for the {@link UpdateCheck} of a process that has no client. It stays open until the next renewal,
- * because a TLS handshake costs the gateway far more than a check. Thread-safe.
+ * The connection through which {@code rollcall enroll --keep}, which has no client of its own, checks whether the
+ * gateways' addresses or CAs have changed ({@link UpdateCheck}). It stays open until the next renewal, because a TLS
+ * handshake costs the gateway far more than a check. Thread-safe.
  */
 final class SidecarConnection {
     private final Duration timeout;
@@ -21,8 +22,8 @@ final class SidecarConnection {
     synchronized List<String> report(EnrollmentState state) {
         if (client == null || !state.equals(openedWith)) {
             close();
-            // These files are in an issued-… directory, which is not an enrolled directory, so this client does not
-            // start a second renewer.
+            // A client that is given an enrolled directory starts to renew it. These paths lead into an issued-…
+            // subdirectory instead, so this client does not start a second renewer.
             client = GatewayClient.builder()
                     .targets(state.targets())
                     .credentials(state.files())

@@ -22,9 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports the version of an enrolled directory to a gateway, and renews the directory early if the gateways' addresses
- * or CAs have changed. A check causes at most one renewal. The intervals are random, so that the nodes do not all renew
- * at once. The {@link Renewer} finds the new files as if another process had written them. Runs on its scheduler only.
+ * Regularly sends a gateway the version of the gateway addresses and CAs that an enrolled directory holds. If they have
+ * changed since, this class renews the directory early to fetch the new ones, at most once per check. The
+ * {@link Renewer} then finds the new files as if another process had written them.
+ *
+ * <p>The intervals are random, so that the nodes do not all renew at once. Runs on its scheduler only.
  */
 public final class UpdateCheck {
 
@@ -33,22 +35,24 @@ public final class UpdateCheck {
     static final long MAX_INTERVAL_MILLIS = 45_000;
 
     /**
-     * The time between a renewal and the report of its version. The report can advance a CA rotation, so the other
-     * processes that read the directory must have time to reload it first.
+     * How long to wait after a renewal before reporting that the new CAs are installed. The report can let a CA
+     * rotation proceed to its next step, so other processes that use the directory need time to reload the files first.
      */
     private static final Duration REPORT_DELAY = Duration.ofSeconds(15);
 
     /**
-     * If the node port is unreachable, a renewal may fetch its new address. The first such renewal follows this many
-     * missed checks, and later ones follow every {@link #RENEWAL_INTERVAL} checks.
+     * If the node port is unreachable, the gateway may have moved, and a renewal at the enrollment port can fetch its
+     * new address. A renewal is tried after this many failed checks, and then after every {@link #RENEWAL_INTERVAL}
+     * more.
      */
     private static final int FIRST_RENEWAL = 2;
 
     private static final int RENEWAL_INTERVAL = 8;
 
     /**
-     * If the checks time out, only one in this many causes a renewal, which is at most one in five minutes. A gateway
-     * that accepts connections but does not respond is most likely overloaded, and renewals would add to its load.
+     * If the checks time out, only one timeout in this many causes a renewal, which makes at most one renewal in five
+     * minutes. A gateway that accepts connections but does not respond is most likely overloaded, and renewals would
+     * add to its load.
      */
     private static final int TIMEOUTS_PER_RENEWAL = 11;
 
@@ -83,7 +87,10 @@ public final class UpdateCheck {
         this.random = random;
     }
 
-    /** Sends the directory's version, and returns the addresses at which to renew now, if any. */
+    /**
+     * Sends the gateway the version of the addresses and CAs that the directory holds. If that version is outdated,
+     * returns the enrollment addresses at which to renew now. If it is not, returns an empty list.
+     */
     public static List<String> report(GatewayClient client, EnrollmentState state) {
         HealthCheckRequest request = HealthCheckRequest.newBuilder()
                 .setEnrollmentVersion(state.version())
@@ -93,9 +100,9 @@ public final class UpdateCheck {
             return calls.call(GatewayServiceGrpc.getHealthCheckMethod(), request)
                     .getRenewalAddressesList();
         } catch (GatewayException e) {
-            // Probe the ports to distinguish an overloaded gateway (DEADLINE_EXCEEDED) from one that may have moved
-            // (UNAVAILABLE). The error alone does not: an old address may drop packets, and a closed port may have just
-            // opened.
+            // Find out whether the gateway is overloaded or may have moved. The error alone does not show that: an
+            // abandoned address can time out too, and a refused connection can come from a gateway that is just
+            // starting. So probe the ports, and report DEADLINE_EXCEEDED if one is open, and UNAVAILABLE if none is.
             if (Failures.hasCode(e, Status.Code.DEADLINE_EXCEEDED)
                     || ConnectionFault.causes(e).stream().anyMatch(ConnectException.class::isInstance)) {
                 throw Failures.from(
@@ -116,7 +123,8 @@ public final class UpdateCheck {
                 check(directory.get());
             }
         } catch (RuntimeException e) {
-            // Sessions and watches report an outage themselves.
+            // Log no warning if the gateway is unreachable, because the client's sessions and watches already log the
+            // outage.
             if (missedChecks > 0 || timeouts > 0 || Thread.currentThread().isInterrupted()) {
                 log.debug("Cannot reach a gateway to fetch its addresses and CAs", e);
             } else {
@@ -125,7 +133,7 @@ public final class UpdateCheck {
         }
     }
 
-    /** Returns whether a renewal is due. */
+    /** Counts a failed check, and returns whether enough have failed to try a renewal. */
     private boolean countFailure(GatewayException failure) {
         if (!Failures.hasCode(failure, Status.Code.DEADLINE_EXCEEDED)) {
             return ++missedChecks >= nextRenewal;

@@ -17,7 +17,7 @@ public final class AdvertisedAddress {
 
     private final Binder binder;
 
-    /** The host of the previous check if the machine had it, or else empty. */
+    /** The advertised IP address if the machine had it at the previous check, or else empty. */
     private String localHost = "";
 
     /** Throws a {@link BindException} unless the machine has the address. */
@@ -35,7 +35,10 @@ public final class AdvertisedAddress {
         this.binder = binder;
     }
 
-    /** Returns true once for each loss. Resolves no name, because a lookup could delay a heartbeat. */
+    /**
+     * Returns true if the machine had this IP address at the previous call, and no longer has it. A host name is never
+     * checked, because its lookup could delay a heartbeat.
+     */
     boolean detectLoss(String host) {
         boolean wasLocal = host.equals(localHost);
         if (!Host.isIpAddress(host)) {
@@ -54,7 +57,7 @@ public final class AdvertisedAddress {
         return false;
     }
 
-    /** Returns the warning of the client and the command line. */
+    /** Returns the text with which both the client library and the command line warn about a lost address. */
     public static String describeLoss(String host) {
         return "this machine no longer has the advertised address " + host
                 + "; restore that address, or restart the node with the current one";

@@ -5,11 +5,12 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Decides whether an exception is a failure, and remembers the one that ends this process (H2). Thread-safe.
+ * Decides whether an exception is reported to the gateway as a node's failure, and remembers the uncaught exception
+ * that ends this process (H2). Thread-safe.
  *
  * <p>This class only supplies the failure that a deregistration reports, and never deregisters a node itself. Once all
  * members have deregistered, a new cluster may start without any check that their servers have stopped (B4). Only the
- * program or its adapter knows when its server has stopped, so it must choose the moment.
+ * program or its adapter knows when its server has stopped, so it must choose when to deregister.
  */
 public final class Crashes {
     private static final AtomicReference<String> UNCAUGHT = new AtomicReference<>("");

@@ -20,7 +20,10 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tracks the description that a node must be listed with, and when to send it. Thread-safe. */
+/**
+ * Holds the node's latest description (its address, capabilities and metadata) and the one that the gateway last
+ * accepted, and decides when to send an update. Thread-safe.
+ */
 final class DescriptionUpdates {
     private static final Logger log = LoggerFactory.getLogger(DescriptionUpdates.class);
 
@@ -41,7 +44,10 @@ final class DescriptionUpdates {
      */
     private boolean isPending;
 
-    /** Whether the gateway may have stored more than one description, so that a restore can bring back an old one. */
+    /**
+     * Whether the application has ever changed the description. Only then can a restored backup of the gateway hold an
+     * outdated one.
+     */
     private boolean hasChanged;
 
     private boolean isThrottled;
@@ -63,12 +69,18 @@ final class DescriptionUpdates {
         return accepted;
     }
 
-    /** Replaces everything except the reason for being unready. Returns whether an update has become pending. */
+    /**
+     * Replaces the description, but keeps the metadata entry that states why the node is unready. Returns true if an
+     * update must now be sent and none was pending before.
+     */
     synchronized boolean set(NodeDescription description) {
         return replace(withReason(description, latest.metadata().getOrDefault(UNREADY_REASON_KEY, "")));
     }
 
-    /** Replaces the reason for being unready, which may be empty. Returns whether an update has become pending. */
+    /**
+     * Sets the metadata entry that states why the node is unready, or removes it if the reason is empty. Returns true
+     * if an update must now be sent and none was pending before.
+     */
     synchronized boolean setUnreadyReason(String reason) {
         return replace(withReason(latest, Printable.line(reason, Printable.MAX_MESSAGE_LENGTH)));
     }
@@ -96,8 +108,9 @@ final class DescriptionUpdates {
     }
 
     /**
-     * Sends the description again if the gateway may have lost the last update, as after a restore. That is possible if
-     * a heartbeat's revision is older than the update's, or is from another registry or branch.
+     * Schedules the description to be sent again if the gateway may have lost the last update, as after a restore. The
+     * sign of that is a heartbeat reply whose revision is older than the update's, or is from another registry or
+     * branch.
      */
     synchronized void onHeartbeat(Revision current, Revision acceptedAt) {
         if (hasChanged && (!isSameHistory(current, acceptedAt) || current.number() < acceptedAt.number())) {
@@ -111,8 +124,8 @@ final class DescriptionUpdates {
     }
 
     /**
-     * Compares the node's entry in a view with the description that the gateway last accepted, and sends the
-     * description again if they differ. Returns whether an update has become pending.
+     * Compares the node's entry in a watch's view with the description that the gateway last accepted. If they differ,
+     * the description must be sent again. Returns true in that case, unless an update was already pending.
      */
     synchronized boolean onListed(Node entry, Revision listedAt, Revision acceptedAt) {
         if (isSameHistory(listedAt, acceptedAt) && listedAt.number() < acceptedAt.number()) {
@@ -146,8 +159,9 @@ final class DescriptionUpdates {
     }
 
     /**
-     * Postpones the next attempt. Returns whether the update was discarded because the gateway refused its details. The
-     * accepted details are then sent again, unless newer ones are waiting.
+     * Handles a failed update by postponing the next attempt. If the gateway has refused the description itself, as for
+     * a quota, the update is discarded, and the method returns true. The node then returns to its last accepted
+     * description, unless the application has set a newer one.
      */
     synchronized boolean onFailure(NodeDescription sent, GatewayException failure, Duration maxBackoff) {
         if (isPending) {

@@ -18,8 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Requests the next epoch in the background while a joining node has no member to join, and probes the members that
- * the gateway names (B4). Thread-safe; the mutable state is guarded by {@code this}, which is never held during a call.
+ * Requests the next epoch from the gateway in the background, while a joining node has no member to join (B4). If
+ * members have stopped sending heartbeats, the gateway returns their addresses, and this class checks whether they
+ * still accept TCP connections.
+ *
+ * <p>Thread-safe; the mutable state is guarded by {@code this}, which is never held during a call.
  */
 public final class EpochRequester {
 
@@ -27,8 +30,8 @@ public final class EpochRequester {
     private static final long MIN_PAUSE_MILLIS = 2_000;
 
     /**
-     * The pause between a node's requests grows by this much for each node in the namespace. Together, all nodes then
-     * use at most a tenth of the namespace's default write rate.
+     * The pause between a node's requests for the next epoch grows by this much for each node in the namespace. Even if
+     * all nodes are waiting, their requests then use at most a tenth of the namespace's default write rate.
      */
     private static final long PAUSE_MILLIS_PER_NODE = 50;
 
@@ -45,8 +48,9 @@ public final class EpochRequester {
     private long respondedAt;
 
     /**
-     * Until this time, the members count as running even if a probe fails. It is one node timeout after the last
-     * successful probe, in the scheduler's nanoseconds. Only the scheduler's tasks use this field.
+     * Until this time, the previous epoch's members count as running even if they refuse connections. It is one node
+     * timeout after one of them last accepted a connection, as a {@link SessionScheduler#nanoTime} value. Only the
+     * scheduler's tasks use this field.
      */
     private long presumedRunningUntil;
 
@@ -107,7 +111,7 @@ public final class EpochRequester {
         }
     }
 
-    /** Returns an empty response after a failure. */
+    /** Requests the next epoch. If the call fails, logs the failure and returns an empty response. */
     private RequestEpochResponse tryRequest(Wait current) {
         try {
             return request(current);
@@ -136,8 +140,9 @@ public final class EpochRequester {
                             + running.getHost() + " accepts connections on port " + running.getPort())
                     .build();
         }
-        // Report the members as gone only after their probes have failed for a whole node timeout. A long outage
-        // involves thousands of probes, and one brief network fault must not end the epoch.
+        // No member accepts connections now, but report that to the gateway only after it has been so for a whole node
+        // timeout. If running members are cut off from the gateway for long, this node probes them thousands of times,
+        // and one brief network fault must not end their epoch.
         long leftMillis =
                 Duration.ofNanos(presumedRunningUntil - scheduler.nanoTime()).toMillis();
         return leftMillis > 0 ? reply.toBuilder().setTimeLeftMs(leftMillis).build() : send(current, reply.getProbeId());

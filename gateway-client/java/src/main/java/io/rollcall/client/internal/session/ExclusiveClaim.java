@@ -39,7 +39,10 @@ public final class ExclusiveClaim {
         return isContested ? TimeUnit.NANOSECONDS.toMillis(nanoTime - refusedAt) : 0;
     }
 
-    /** Returns whether the gateway's latest decision was to keep another session. */
+    /**
+     * Returns whether the gateway has refused this registration in favor of another session of the same node, and has
+     * not accepted one since.
+     */
     public synchronized boolean isContested() {
         return isContested;
     }

@@ -50,7 +50,10 @@ public final class HealthCalls {
         return fields;
     }
 
-    /** Ends a listed service's session as failed (H2). The caller must still close the session. */
+    /**
+     * Ends the session of a service under {@code rollcall run}, so that the gateway shows the service as failed (H2).
+     * The caller must still close its {@code NodeSession}.
+     */
     public static void reportFailure(GatewayClient client, long incarnation, String text) {
         RemoveNodeRequest.Builder request =
                 failure(text).setNodeId(client.nodeId().orElseThrow()).setIncarnation(incarnation);
@@ -58,8 +61,9 @@ public final class HealthCalls {
     }
 
     /**
-     * Registers a service that is not listed, only so that it can report its failure, and returns the incarnation. The
-     * session never becomes ready, and does not replace an active session of the node.
+     * Registers a service that has no session, as when it has never passed its check, and returns the incarnation. The
+     * only purpose is {@link #reportFailure}, which needs a session. This session never becomes ready, and does not
+     * replace an active session of the node.
      */
     public static long registerForFailure(GatewayClient client, NodeDescription service) {
         RegisterNodeRequest request = RegisterNodeRequest.newBuilder()

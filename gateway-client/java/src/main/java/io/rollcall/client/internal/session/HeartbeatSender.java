@@ -103,8 +103,8 @@ public final class HeartbeatSender {
     }
 
     /**
-     * Sends an additional unary heartbeat if the token has changed or expires soon. An open stream carries no tokens,
-     * so the gateway could not otherwise distinguish a renewed token from one that is about to expire.
+     * Sends an additional unary heartbeat if the token has changed or expires soon. A stream sends the token only when
+     * it is opened, so without this call the gateway would not learn whether the node has renewed its token.
      */
     private void presentTokenIfNeeded(HeartbeatRequest request, Duration timeout) {
         Optional<Validity> token =

@@ -22,7 +22,8 @@ public final class LeaderReports {
     }
 
     /**
-     * Sends one report for the command line, in the session that another process holds for the client's node.
+     * Sends one leader report for the command line, which has no session of its own. The report uses the incarnation of
+     * the process that is currently registered as the client's node.
      *
      * @throws GatewayException if the gateway refused the call or was unreachable
      * @throws IllegalStateException if the node is not registered, or the certificate does not belong to a node

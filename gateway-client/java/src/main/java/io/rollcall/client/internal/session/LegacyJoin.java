@@ -25,9 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Performs the ready step on behalf of a legacy node. Under {@code when-empty}, only a joining node can start the next
- * epoch (B4). A legacy application cannot discard a cluster once it has started one, so this class reports ready first,
- * and only then reveals the grant or the peers to the application. Only one thread at a time may call {@link #await}.
+ * Performs the ready step on behalf of a legacy node. The node needs that step under {@code when-empty}, because only a
+ * node that has registered as joining can start the next epoch (B4).
+ *
+ * <p>The order of the step is reversed: this class reports ready first, and only then passes the grant or the peers to
+ * the application. A legacy application cannot discard a cluster that it has started, so it must not see a grant that
+ * could still pass to another node. Only one thread at a time may call {@link #await}.
  */
 public final class LegacyJoin {
     private static final Logger log = LoggerFactory.getLogger(LegacyJoin.class);
@@ -43,12 +46,18 @@ public final class LegacyJoin {
     private final LegacyListener events;
     private final ClusterMember member;
 
-    /** The epoch in which the node's previous process was still listed as ready, or 0 if there is none. */
+    /**
+     * If the gateway still listed this node's previous process as ready when this one started, the epoch of that entry.
+     * In all other cases, 0. See {@link #awaitCrashDetection}.
+     */
     private final long doubtfulEpoch;
 
     private final long doubtfulUntil;
 
-    /** The start whose ready report may have been applied, or null if there is none. */
+    /**
+     * The epoch and role for which a ready report has been sent, or null if none has. The gateway may have applied the
+     * report even if the wait timed out, so the next call of {@link #await} repeats the same one.
+     */
     private @Nullable ClusterStart reported;
 
     /** The registration that {@link #await} has returned, or null while the node is waiting. */
@@ -68,7 +77,10 @@ public final class LegacyJoin {
         doubtfulUntil = System.nanoTime() + CRASH_DETECTION_TIME.toNanos();
     }
 
-    /** Continues a wait that has timed out. Returns false if its session has ended. */
+    /**
+     * Prepares to call {@link #await} again after it has timed out, with a new description and listener. Returns false
+     * if the session has ended in the meantime.
+     */
     public boolean resume(NodeDescription description, SessionListener listener) {
         if (member.state().isTerminal()) {
             close();
@@ -80,9 +92,9 @@ public final class LegacyJoin {
     }
 
     /**
-     * Returns the session once the node is ready. After a timeout, the node keeps waiting in the background, because
-     * the gateway may start the next epoch only after the node has been connected for longer than one call lasts (B4).
-     * Any other failure ends the session.
+     * Waits until the node is ready, and returns its session. After a timeout, the node stays registered and keeps
+     * waiting in the background. That is necessary because the gateway may start the next epoch only for a node that
+     * has been connected for longer than the timeout (B4). Any other failure ends the session.
      */
     public LegacySession await(Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
@@ -172,15 +184,19 @@ public final class LegacyJoin {
         return first == null ? 0 : first.epoch();
     }
 
-    /** Returns whether the application may see the node. A joining node may be waiting for another cluster. */
+    /**
+     * Returns whether the legacy application may see a node as its peer. Other nodes that are still joining are hidden,
+     * because they may be waiting for the next epoch's cluster.
+     */
     public boolean isVisible(Node node) {
         return node.id() == member.nodeId() || (!node.joining() && node.epoch() == epoch());
     }
 
     /**
-     * Returns the registration as the legacy application must see it. The gateway's first reply dates from before the
-     * peers were ready, so the result of {@link #await} replaces its peers and its leader. The reply to an update does
-     * not repeat the bootstrap grant, so the grant is carried over within the session.
+     * Adapts a registration for the legacy application. The gateway answered the first registration before the peers
+     * were ready, so its peers and leader are replaced with those that {@link #await} found. The reply to a later
+     * update does not repeat the bootstrap grant, so the grant is copied from the first registration of the same
+     * session.
      */
     Registration forApplication(Registration latest) {
         Registration first = result;

@@ -31,9 +31,9 @@ import org.slf4j.LoggerFactory;
  * Sends the leader reports of a legacy node, whose application reports only after an election. A node that receives the
  * bootstrap grant also reports itself as the leader, which confirms the grant (B3).
  *
- * <p>The gateway forgets a leader whose lease expires (L3), and the application would not report again. This class
- * therefore remembers a node's report of itself as a claim, and repeats it in the next session. It drops the claim as
- * soon as any reply shows another leader, term or epoch.
+ * <p>The gateway forgets a leader whose lease expires (L3), and the application would not report again. If a node
+ * reports itself as the leader, this class therefore remembers the report (the claim), and repeats it in the node's
+ * next session. It drops the claim as soon as any reply shows another leader, term or epoch.
  *
  * <p>Thread-safe. The state is guarded by {@code this}, which is never held during a call.
  */
@@ -53,7 +53,11 @@ public final class LegacyLeaderReports implements ReplyObserver {
     private @Nullable Revision lastGrant;
     private @Nullable Revision checkedAt;
 
-    /** @param incarnation the session that has sent the report, or {@link #UNSENT} */
+    /**
+     * This node's remembered report that it is the leader.
+     *
+     * @param incarnation the session that has sent the report, or {@link #UNSENT}
+     */
     private record Claim(OptionalLong term, Revision revision, long incarnation) {
         boolean isSupersededBy(LeaderState seen, int self) {
             if (seen.getTerm() < term.orElse(0)) {
@@ -70,7 +74,10 @@ public final class LegacyLeaderReports implements ReplyObserver {
         this.nodeId = loop.current().nodeId();
     }
 
-    /** Confirms the grant of the first registration on this thread, if there is one. Never throws. */
+    /**
+     * Begins to observe the client's replies. If the first registration has received the bootstrap grant, also reports
+     * this node as the leader, on the calling thread, which confirms the grant. Never throws.
+     */
     public void start() {
         calls.addObserver(this);
         adoptGrant();
@@ -84,7 +91,8 @@ public final class LegacyLeaderReports implements ReplyObserver {
                 throw new IllegalArgumentException("term: " + term.getAsLong() + " (expected: 1 or more)");
             }
             adoptGrant(); // This report supersedes a grant that no heartbeat has followed yet.
-            // The election has happened even if this call fails, so the previous claim must not be repeated.
+            // Replace the remembered report before the call. Even if the call fails, a new election has happened, and
+            // the result of the previous one must not be repeated.
             setClaim(leaderId == nodeId ? new Claim(term, loop.current().revision(), UNSENT) : null);
             return send(leaderId, term);
         }
@@ -114,8 +122,9 @@ public final class LegacyLeaderReports implements ReplyObserver {
         } else if (reply instanceof HeartbeatResponse heartbeat
                 && heartbeat.getStatus().equals("acknowledged")) {
             adoptGrant();
-            // While there is a claim, check the leader after each change. The application may never read it, so a
-            // deposed leader would not notice, and would repeat its claim after all leases have expired.
+            // While this node believes that it leads, read the recorded leader whenever the revision changes. The
+            // application may never read it. A replaced leader would then keep its old report, and send it again after
+            // all leases have expired.
             if (claim != null && (claim.incarnation() != loop.incarnation() || !revision.equals(checkedAt))) {
                 scheduler.schedule(Duration.ZERO, this::check);
             }
@@ -131,8 +140,9 @@ public final class LegacyLeaderReports implements ReplyObserver {
     }
 
     /**
-     * Reads the leader, which drops the claim if another node leads, and then sends the claim unless this session
-     * already has. After a failure, the next heartbeat causes another attempt.
+     * Reads the recorded leader, so that {@link #onReply} drops this node's remembered report if another node leads. If
+     * the report remains, and the current session has not sent it yet, sends it. After a failure, the next heartbeat
+     * causes another attempt.
      */
     private void check() {
         try {

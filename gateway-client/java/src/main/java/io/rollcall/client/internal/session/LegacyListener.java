@@ -21,7 +21,7 @@ final class LegacyListener implements SessionListener {
     /** Null until the node is ready. */
     private volatile @Nullable UnaryOperator<Registration> converter;
 
-    /** The last session whose registration was forwarded. Guarded by {@code this}. */
+    /** The incarnation of the last registration that was passed to the application. Guarded by {@code this}. */
     private long forwardedIncarnation;
 
     LegacyListener(SessionListener target) {
@@ -57,8 +57,9 @@ final class LegacyListener implements SessionListener {
     }
 
     /**
-     * Returns whether this session's registration is forwarded for the first time. Both the joining thread and the
-     * session's thread can deliver it, but the application must see its grant only once.
+     * Records that this session's registration is being passed to the application, and returns false if it already was.
+     * Both the thread that joins and the session's thread can deliver the same registration, but the application must
+     * see a bootstrap grant only once.
      */
     private synchronized boolean markForwarded(Registration registration) {
         boolean isNew = forwardedIncarnation != registration.incarnation();

@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-/** Checks whether expired members are still running, by opening TCP connections and sending nothing (B4). */
+/**
+ * Checks whether members whose leases have expired are still running (B4). A member counts as running if its address
+ * accepts a TCP connection. No data is sent.
+ */
 final class MemberProbe {
 
     /** Allows for one lost SYN, which is sent again after a second (RFC 6298 §2.1). */

@@ -45,19 +45,31 @@ public final class MemberReports {
     /** The revision in the reply to the last leader report. */
     private long answeredAt;
 
-    /** The revision of the latest view that has contradicted the last leader report, or 0 if no view has. */
+    /**
+     * The revision of the latest view in which the effect of the last leader report was missing, or 0 if there is none.
+     * If it is higher than {@link #answeredAt}, the report has been undone, and is sent again.
+     */
     private long undoneAt;
 
-    /** Whether a report or a registration has arrived since the current step began. */
+    /**
+     * Whether a new report or a new registration has arrived since {@link #step} last began. If so, another step is
+     * already scheduled.
+     */
     private boolean hasNews;
-    /** The start whose ready report was last refused with EPOCH_ENDED, or null if there is none. */
+    /**
+     * The epoch and role of the last ready report that the gateway refused with EPOCH_ENDED, or null if there is none.
+     */
     private @Nullable ClusterStart refused;
     /** The session that sent the refused report. */
     private long refusedIncarnation;
 
     private volatile @Nullable GatewayException failure;
 
-    /** @param result completes when the gateway acknowledges the report, or refuses it permanently */
+    /**
+     * A ready report that is being sent, or has been.
+     *
+     * @param result completes when the gateway acknowledges the report, or refuses it permanently
+     */
     private record Ready(ClusterStart start, boolean hasBeenReady, CompletableFuture<Void> result) {
         boolean isAcknowledged() {
             return result.isDone() && !result.isCompletedExceptionally();
@@ -111,8 +123,8 @@ public final class MemberReports {
     }
 
     /**
-     * Sends the ready report again, with the current readiness. A first report that is still pending is left alone,
-     * because a caller waits for its result.
+     * Sends the ready report again, with the member's current state (ready or unready). Does nothing while the node's
+     * very first ready report is pending, because a caller is waiting for the result of that report.
      */
     private synchronized void repeatReady() {
         if (ready != null && (ready.hasBeenReady() || ready.isAcknowledged())) {
@@ -121,7 +133,10 @@ public final class MemberReports {
         }
     }
 
-    /** Returns whether the gateway has refused the current session's ready report for this start. */
+    /**
+     * Returns whether the gateway has refused this session's ready report for the given epoch and role, because the
+     * epoch has ended.
+     */
     public synchronized boolean hasEnded(ClusterStart start) {
         return refused != null
                 && StartFinder.isSameAttempt(refused, start)
@@ -155,8 +170,8 @@ public final class MemberReports {
     }
 
     /**
-     * Sends the reports without delay. This is also called after each registration, because the gateway forgets the
-     * leader when the leader's session ends (L3).
+     * Sends the ready report and the leader report without delay. This method is also called after each registration,
+     * because the gateway forgets the leader when the leader's session ends (L3).
      */
     public synchronized void sendSoon() {
         isLeaderDue = true;
@@ -164,7 +179,10 @@ public final class MemberReports {
         scheduler.schedule(Duration.ZERO, this::step);
     }
 
-    /** Repeats a report if the view shows that it has been undone. */
+    /**
+     * Sends the ready report or the leader report again if the view shows a different readiness or leader than this
+     * node has reported.
+     */
     public synchronized void onView(ClusterView view, int self) {
         if (view.find(self).filter(node -> node.unready() != loop.isUnready()).isPresent()) {
             repeatReady();
@@ -228,9 +246,10 @@ public final class MemberReports {
         try {
             calls.call(GatewayServiceGrpc.getReportReadyMethod(), request);
         } catch (GatewayException e) {
-            // Only a node that has never been ready gives up, and its caller receives the refusal. For a member, nobody
-            // waits for the result, so the report is retried until the session ends. If the gateway loses its state
-            // before then, the session continues, and the node would otherwise stay listed as joining.
+            // Give up only if the epoch has ended and the node has never been ready; its caller then receives the
+            // refusal. For a node that has been ready, nobody waits for the result, so keep retrying until the session
+            // ends. The session may survive, if the gateway loses its state first, and without a retry the node would
+            // stay listed as joining.
             if (!e.hasReason("EPOCH_ENDED") || report.hasBeenReady()) {
                 throw e;
             }
@@ -238,7 +257,8 @@ public final class MemberReports {
             report.result().completeExceptionally(e);
             return;
         }
-        // If a new session has begun in the meantime, its registration triggers another report.
+        // If the node has registered again during the call, the acknowledgment was for the old session. Leave the
+        // result open, because the new registration triggers another report.
         if (loop.markReady(registration.incarnation(), report.start().epoch())) {
             report.result().complete(null);
         }
@@ -264,8 +284,9 @@ public final class MemberReports {
                         .setWithdraw(report.isWithdrawn())
                         .build());
         LeaderReport reply = Replies.leaderReport(response);
-        // A report without a term is always repeated, so that the gateway can detect a split (L5). One with a term is
-        // repeated only if it may still succeed, for example after the reported leader has become ready.
+        // A leader report without a term is always repeated, so that the gateway can detect two leaders (L5). A report
+        // with a term is repeated only if it was refused but may still succeed, for example once the reported leader is
+        // ready.
         boolean isSettled = report.isWithdrawn()
                 || (report.term().isPresent()
                         && (reply.accepted() || reply.term() > report.term().getAsLong()));

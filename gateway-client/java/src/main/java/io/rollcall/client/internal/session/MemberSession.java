@@ -14,7 +14,10 @@ import io.rollcall.v1.RemoveNodeRequest;
 import java.security.SecureRandom;
 import java.util.Optional;
 
-/** Connects a member's session, its reports and its watch, so that each reacts to the others. Thread-safe. */
+/**
+ * Holds the three parts of a cluster member (its heartbeat loop, its ready and leader reports, and its watch), and
+ * passes the events of each part to the others. Thread-safe.
+ */
 public final class MemberSession {
     private final RetryingCalls calls;
     private final int nodeId;
@@ -76,8 +79,8 @@ public final class MemberSession {
     }
 
     /**
-     * Sends a heartbeat at once if the view shows that the session has ended. Called after each change of the session
-     * or the view, because either can arrive first.
+     * Sends a heartbeat at once if the view shows that the session has ended, because the heartbeat's reply states the
+     * reason. Called whenever the session or the view changes, because either change can arrive first.
      */
     private void checkRegistration(ClusterView view) {
         if (loop.outage().isEmpty()

@@ -11,7 +11,10 @@ import java.util.function.Predicate;
  */
 record RunFilter(Optional<String> run) implements Predicate<Node> {
 
-    /** Returns whether the member may see the node. A service without a run serves every run. */
+    /**
+     * Returns whether the member may see the node. A service that is not leader-eligible and names no run, such as a
+     * dashboard, is visible to the members of every run.
+     */
     @Override
     public boolean test(Node node) {
         return node.run().equals(run) || (node.run().isEmpty() && !node.leaderEligible());

@@ -94,13 +94,16 @@ public final class SessionLoop {
      */
     private long retryNotBefore;
 
-    /** The revision with the highest epoch since the last heartbeat was scheduled. Guarded by {@code this}. */
+    /**
+     * Of the revisions in the client's replies since the last heartbeat was scheduled, the one with the highest epoch.
+     * It shows whether a new epoch began during a call. Guarded by {@code this}.
+     */
     private @Nullable Revision lastSeen;
 
     /** Whether {@link #sendHeartbeatSoon} was called since the last heartbeat began. */
     private volatile boolean isHeartbeatDue;
 
-    /** Whether no heartbeat has confirmed the latest registration. */
+    /** Whether the node has registered, but no heartbeat has been acknowledged since. */
     private volatile boolean awaitsFirstHeartbeat;
 
     public SessionLoop(
@@ -214,9 +217,13 @@ public final class SessionLoop {
     }
 
     /**
-     * Returns whether a refusal ends the session as revoked. It does not for a node that has never registered or been a
-     * member, whose caller receives the refusal as an exception instead. Nor does it if the credential files changed
-     * during the call, because only the previous certificate may be revoked.
+     * Returns whether the failure is a revocation that must end the session. There are two exceptions:
+     *
+     * <ul>
+     *   <li>The node has never registered or been a member. The caller that waits for the registration receives the
+     *       refusal as an exception instead.
+     *   <li>The credential files changed during the call, so the revocation may concern only the previous certificate.
+     * </ul>
      */
     private boolean isRevoked(GatewayException failure, List<String> stampsBeforeCall) {
         return failure.hasReason(Failures.REVOKED)
@@ -261,7 +268,7 @@ public final class SessionLoop {
         }
     }
 
-    /** Brings the next heartbeat forward. May be called from any thread. */
+    /** Sends the next heartbeat now instead of at the end of the interval. May be called from any thread. */
     public synchronized void sendHeartbeatSoon() {
         if (state == SessionState.REGISTERED) {
             isHeartbeatDue = true;
@@ -320,7 +327,10 @@ public final class SessionLoop {
         }
     }
 
-    /** Sends the description again if a restore or a delayed request has undone it. */
+    /**
+     * Checks a new view for a new epoch and for this node's entry. If the entry shows an outdated description, as after
+     * a restore of the gateway or a delayed request, the current description is sent again.
+     */
     public void onView(ClusterView view) {
         onRevision(view.revision());
         Registration latest = registration;
@@ -338,8 +348,8 @@ public final class SessionLoop {
      * the session.
      */
     private void sendUpdate() {
-        // Follow the update with a heartbeat. The update renews the lease outside the stream, and the gateway treats a
-        // broken stream as a sign of a crash only if that stream carried the latest renewal.
+        // Follow the update with a heartbeat on the stream. The gateway treats a broken stream as a sign of a crash
+        // only if that stream was the last to renew the lease, and the update renews it through a separate call.
         isHeartbeatDue = true;
         try {
             Registration updated = sendRegistration(deadline(), updates.latest());
@@ -349,9 +359,9 @@ public final class SessionLoop {
                             .equals(current().revision().registryId())) {
                 registration = updated;
             } else if (updated.bootstrap() || !hasEpochEnded(updated.revision())) {
-                // The epoch or the registry has changed, so the gateway treated the update as a new registration. The
-                // next step repeats it with the same incarnation and notifies the listener. A new incarnation would
-                // lose a bootstrap grant that the update has received.
+                // The epoch or the registry has changed, so the gateway treated the update as a new registration. Let
+                // the next step register again, which notifies the listener. Keep the incarnation, because the update
+                // may have received the bootstrap grant, which a new incarnation would lose.
                 transitionTo(SessionState.REJOINING);
             }
         } catch (GatewayException e) {
@@ -380,8 +390,8 @@ public final class SessionLoop {
                 }
             }
             case SESSION_END_REMOVED -> end(SessionState.EVICTED);
-            // A member must stop after RESET. The gateway can cancel a bootstrap grant without changing the epoch, and
-            // would then accept the member's next registration.
+            // After a reset, a member must stop instead of registering again. It cannot rely on the gateway to refuse
+            // it, because the gateway can cancel a bootstrap grant without changing the epoch.
             case SESSION_END_RESET -> {
                 if (memberOfEpoch != 0) {
                     end(SessionState.EPOCH_ENDED);
@@ -414,7 +424,7 @@ public final class SessionLoop {
 
     /**
      * Registers again. If the gateway refuses the latest description, the node registers with the last accepted one
-     * instead, so that a bad update does not keep it unlisted.
+     * instead, so that an invalid update does not keep the node out of the node list.
      */
     private void rejoin() {
         NodeDescription attempted = updates.latest();
@@ -442,7 +452,10 @@ public final class SessionLoop {
         }
     }
 
-    /** Ends the session of a member that the gateway has refused, and removes its entry of the old epoch (B7). */
+    /**
+     * Ends the session because the gateway has refused this member's epoch as ended (B7). Deregisters first, so that
+     * the node's entry from that epoch does not remain in the node list.
+     */
     private void endWithEpoch() {
         Registration latest = registration;
         if (latest != null) {
@@ -527,9 +540,9 @@ public final class SessionLoop {
         }
         recordResponse();
         notifier.registered(newRegistration);
-        // Send the first heartbeat at once, because it opens the stream by which the gateway detects a crash. Wait an
-        // interval only if the previous session ended at its first heartbeat. Two gateways with different registries
-        // could otherwise make the node register in a busy loop.
+        // Send the first heartbeat at once, because it opens the stream by which the gateway detects a crash. The
+        // exception is a node whose previous session ended at its very first heartbeat, which waits one interval. That
+        // happens if the node alternates between two gateways with different registries, and would become a busy loop.
         if (!awaitsFirstHeartbeat) {
             isHeartbeatDue = true;
         }
@@ -538,8 +551,8 @@ public final class SessionLoop {
     }
 
     /**
-     * Schedules the next heartbeat. It is sent at once if one was requested, or a higher epoch was seen, during the
-     * last call.
+     * Schedules the next heartbeat, normally after one interval. It is sent at once if, during the last call,
+     * {@link #sendHeartbeatSoon} was called or a reply showed a higher epoch.
      */
     private synchronized void scheduleHeartbeat() {
         Revision seen = lastSeen;
@@ -595,8 +608,8 @@ public final class SessionLoop {
         if (close()) {
             long current = incarnation;
             Registration latest = registration;
-            // If the node was between two sessions, as after a new epoch, the previous one may still be listed. End it
-            // too.
+            // If the node was in the middle of registering again, as after a new epoch, the gateway may still list its
+            // previous session. End that session too.
             if (leave(current, removal) && latest != null && latest.incarnation() != current) {
                 leave(latest.incarnation(), removal);
             }
@@ -659,7 +672,7 @@ public final class SessionLoop {
         return memberOfEpoch != 0;
     }
 
-    /** Returns the refusals that an exclusive session has received. */
+    /** Returns what the gateway's refusals have shown about another process that is registered as this node. */
     public ExclusiveClaim claim() {
         return claim;
     }

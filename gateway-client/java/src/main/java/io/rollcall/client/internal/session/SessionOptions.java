@@ -3,8 +3,9 @@ package io.rollcall.client.internal.session;
 /**
  * What a session declares in each of its registrations, and cannot change.
  *
- * @param hasDisk whether the node keeps its cluster's state, so that the gateway expects it to return (H1)
- * @param isExclusive whether the session waits for an active session of its node, instead of replacing it (S3)
+ * @param hasDisk whether the node stores its cluster's data on disk, so that the gateway expects it to return (H1)
+ * @param isExclusive what happens if the same node ID already has an active session. If true, this session waits until
+ *     that one has ended (S3). If false, it replaces that one.
  * @param needsNodeList whether the replies must list the other nodes
  */
 public record SessionOptions(boolean hasDisk, boolean isExclusive, boolean needsNodeList) {

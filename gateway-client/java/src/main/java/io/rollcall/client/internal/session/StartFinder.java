@@ -9,12 +9,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Derives from a joining node's registration and its view of the namespace how the node must start (B3). */
+/**
+ * Decides whether a joining node must bootstrap the cluster, join its ready members, or wait (B3). The decision uses
+ * the node's registration and its view of the namespace.
+ */
 public final class StartFinder {
     private StartFinder() {}
 
     /**
-     * Returns the start, or empty if the node must wait.
+     * Returns whether to bootstrap or which members to join, or empty if the node must wait.
      *
      * @param isReady whether the node has reported ready, so that its bootstrap grant has been used
      */
@@ -35,8 +38,9 @@ public final class StartFinder {
     }
 
     /**
-     * Returns whether both starts concern the same cluster. Equal epochs are not enough, because the gateway can cancel
-     * a node's bootstrap grant without changing the epoch (B7).
+     * Returns whether two {@link ClusterStart} values concern the same cluster. Equal epochs are not enough. The
+     * gateway can cancel a node's bootstrap grant without changing the epoch (B7), and the node must then join a
+     * different cluster than the one that it began to create.
      */
     public static boolean isSameAttempt(ClusterStart one, ClusterStart other) {
         return one.epoch() == other.epoch() && one.bootstrap() == other.bootstrap();
@@ -52,8 +56,9 @@ public final class StartFinder {
     }
 
     /**
-     * Returns whether a joining node cannot proceed in this epoch, because no member is ready or the bootstrap node is
-     * suspected. Only a leader-eligible node can be stalled.
+     * Returns whether a joining node cannot proceed in this epoch, and should request the next one. That is the case if
+     * the cluster has no ready member or, before the bootstrap is confirmed, if the bootstrap node is suspected. Always
+     * false for a node that is not leader-eligible.
      */
     static boolean isStalled(Registration registration, ClusterView view) {
         if (!includes(view, registration)
@@ -84,9 +89,9 @@ public final class StartFinder {
     }
 
     /**
-     * Completes the sentence "The node is waiting for".
+     * Describes what a joining node is waiting for, in words that complete the sentence "The node is waiting for".
      *
-     * @param obstacle what prevents the next epoch according to the gateway, if the node has requested it
+     * @param obstacle the gateway's reason for not starting the next epoch yet, if the node has requested that epoch
      */
     public static String describeWait(ClusterView view, int nodeId, Optional<String> obstacle) {
         boolean hasBegun = view.bootstrapConfirmed() || view.bootstrapNodeId().isPresent();

@@ -19,7 +19,7 @@ import org.pcollections.TreePMap;
 @SuppressWarnings("JdkObsolete") // ClusterView exposes a SortedMap.
 public final class NodeMap extends AbstractMap<Integer, Node> implements SortedMap<Integer, Node> {
     private final TreePMap<Integer, Node> all;
-    /** The same tree as {@link #all} unless a node has failed. */
+    /** The nodes that still hold a lease. If no node has failed, this is the same object as {@link #all}. */
     private final TreePMap<Integer, Node> live;
 
     private final Counts counts;

@@ -40,7 +40,7 @@ public final class ViewAssembler {
     private volatile @Nullable ClusterView unfilteredView;
 
     private NodeMap allNodes = NodeMap.from(new TreeMap<>());
-    /** Shares the tree of {@link #allNodes} while every node is visible. */
+    /** The nodes that pass the filter. While all nodes pass, this map shares its memory with {@link #allNodes}. */
     private NodeMap visibleNodes = allNodes;
 
     private LeaderState leader = LeaderState.getDefaultInstance();
@@ -212,7 +212,8 @@ public final class ViewAssembler {
 
     private void checkProgress(Revision revision) {
         Revision expected = requireView().revision();
-        // Revision 0, the empty namespace, is on every branch, and each gateway reports its own branch for it.
+        // Do not compare the branches at revision 0. The empty namespace is the same on every branch, and each gateway
+        // reports its own branch for it.
         boolean isSameBranch = revision.number() == 0
                 || revision.branch() == expected.branch()
                 || revision.branch() == 0

@@ -54,7 +54,7 @@ public final class WatchLoop {
     /** The latest failure of the current outage, or null if there is no outage. */
     private volatile @Nullable GatewayException outage;
 
-    /** Whether the listener was last notified of stale state. Accessed only by the watch's thread. */
+    /** Whether the listeners were last notified that the gateway has lost etcd. Accessed only by the watch's thread. */
     private boolean isStale;
 
     public WatchLoop(RetryingCalls calls, SessionScheduler scheduler, RandomGenerator random) {
@@ -102,8 +102,9 @@ public final class WatchLoop {
         GatewayException cause;
         List<String> stamps = calls.credentialStamps();
         try {
-            // Leave an unresponsive address quickly at first. During an outage, wait for the whole deadline, so that
-            // the watch can also start if every gateway is slow.
+            // On the first attempt, wait only for a part of the deadline, to move on quickly from an unresponsive
+            // address. After a failure, wait for the whole deadline, so that the watch can start even if every gateway
+            // is slow.
             Duration timeout = outage != null ? calls.deadline() : calls.firstAttemptTimeout();
             calls.stream(
                     GatewayServiceGrpc.getWatchNodesMethod(), assembler.begin(canResume), timeout, this::onMessage);
@@ -121,7 +122,8 @@ public final class WatchLoop {
             cause = Failures.from(Status.INTERNAL.withCause(e));
         }
         if (Failures.hasCode(cause, Status.Code.CANCELLED) && !stamps.equals(calls.credentialStamps())) {
-            // The client has moved to a connection with renewed credentials. That is not an outage.
+            // The client has canceled the stream itself, to move to a connection with renewed credentials. Reopen the
+            // stream at once, and report no outage.
             scheduler.schedule(Duration.ZERO, this::runStream);
         } else if (!isClosed) {
             reportOutage(cause);
@@ -191,8 +193,8 @@ public final class WatchLoop {
     }
 
     /**
-     * One listener. Its first view is delivered on the subscriber's thread, and later events on the watch's thread. The
-     * methods are synchronized so that these cannot overtake the first view.
+     * One listener. Its first view is delivered on the thread that subscribes, and later events on the watch's thread.
+     * The methods are synchronized so that a later event cannot reach the listener before the first view.
      */
     private final class Subscription {
         private final WatchListener listener;
