@@ -92,9 +92,9 @@ final class AdminClient {
             if (file.authorities().isEmpty()) {
                 return SSLContext.getDefault();
             }
-            // A console with its own console-certificate presents a certificate from the gateway's CA only to a client
-            // that lists this CA in the handshake (RFC 8446 §4.2.4), so turn that extension on. The JDK reads the
-            // property only once, before its first handshake.
+            // If the setting console-certificate is used, the console has two certificates. It presents the one from
+            // the gateway's CA only to a client that lists this CA in the handshake (RFC 8446 §4.2.4), so turn that TLS
+            // extension on. The JDK reads the property only once, before its first handshake.
             System.getProperties().putIfAbsent("jdk.tls.client.enableCAExtension", "true");
             return ServerTrust.in(file.path().toString(), file.authorities()).sslContext();
         } catch (GeneralSecurityException e) {
@@ -106,7 +106,10 @@ final class AdminClient {
         return file;
     }
 
-    /** Returns the age of the state in the last response, which is zero unless the gateway has lost etcd (R2). */
+    /**
+     * Returns how outdated the data in the last response may be. This is zero unless the gateway has lost contact with
+     * etcd (R2).
+     */
     Duration age() {
         return age;
     }
@@ -116,12 +119,15 @@ final class AdminClient {
         return call(request(path).GET().build(), false);
     }
 
-    /** Requests a change, and returns the response's body, which is a missing node if there is none. */
+    /** Requests a change, and returns the response's body, or Jackson's {@code MissingNode} if the body is empty. */
     JsonNode send(String method, String path, Map<String, ?> body) {
         return call(request(method, path, body), true);
     }
 
-    /** Sends a dry run, which changes nothing even if its response is lost. */
+    /**
+     * Sends a dry run. Unlike {@link #send}, it does not warn that a change may have been applied if no response
+     * arrives.
+     */
     JsonNode preview(String path, Map<String, ?> body) {
         return call(request("POST", path, body), false);
     }

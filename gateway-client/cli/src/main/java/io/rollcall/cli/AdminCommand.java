@@ -27,7 +27,7 @@ abstract class AdminCommand implements Callable<Integer> {
     @Mixin
     Output output = new Output();
 
-    /** A command sets this field to fail without an exception. */
+    /** The exit code after {@code run} has returned. A command sets it to fail without throwing an exception. */
     int exitCode = ExitCode.OK;
 
     private @Nullable AdminClient client;
@@ -40,7 +40,10 @@ abstract class AdminCommand implements Callable<Integer> {
         return exitCode;
     }
 
-    /** Reads the credentials on each call, because they may be replaced while a command runs. */
+    /**
+     * Returns a client for the administration API. It reads {@code admin.json} on each call, because the file may be
+     * replaced while a long command runs.
+     */
     final AdminClient client() {
         boolean isNamed = admin != null && !admin.toString().isEmpty();
         if (isNamed && !new File(String.valueOf(admin)).exists()) {
@@ -67,8 +70,8 @@ abstract class AdminCommand implements Callable<Integer> {
     }
 
     /**
-     * Returns the {@code --admin} option to append to a command that a message suggests, so that the suggested command
-     * uses the same credentials. Returns an empty string if it needs no option.
+     * Returns this command's {@code --admin} option, for a message that suggests another command to run with the same
+     * credentials. Returns an empty string if the option was not given, or equals {@code ROLLCALL_ADMIN}.
      */
     final String adminOption() {
         return admin == null || admin.toString().equals(System.getenv("ROLLCALL_ADMIN")) ? "" : " --admin " + admin;

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param url the console's origin, without a trailing slash
  * @param authorities the CAs that verify the console's certificate, or an empty list for the JVM's trust store
- * @param ca the text of the authorities
+ * @param ca the PEM text from which {@code authorities} was parsed
  * @param token an API token
  */
 record AdminFile(

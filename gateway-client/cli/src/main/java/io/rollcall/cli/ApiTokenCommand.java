@@ -97,8 +97,9 @@ final class ApiTokenCommand {
                     "lifetime",
                     lifetime);
             try {
-                // The gateway sends the token only once, so create the file before the request, in case that fails. A
-                // temporary file is readable only by its owner.
+                // The gateway reveals the new token only once. Create the file before the request, so that an
+                // unwritable directory cannot cause the token to be lost. A temporary file is readable only by its
+                // owner.
                 Path unfinished = Files.createTempFile(file.toAbsolutePath().getParent(), ".api-token", "");
                 try {
                     Files.writeString(

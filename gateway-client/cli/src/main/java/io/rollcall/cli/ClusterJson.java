@@ -31,7 +31,10 @@ final class ClusterJson {
         return json.without("not_ready");
     }
 
-    /** Returns a watch's event, with the cluster as in {@link #status}, and the live nodes as in the node list. */
+    /**
+     * Returns the JSON line that {@code rollcall node watch} prints for a view. It has the cluster's leader and epoch
+     * as in {@link #status}, and the live nodes in the format of {@code rollcall node list}.
+     */
     static ObjectNode view(String namespace, ClusterView view) {
         ObjectNode json = Json.object().put("event", "view").setAll(cluster(namespace, view));
         view.nodes().values().stream().map(node -> NodeJson.of(view, node)).forEach(json.putArray("nodes")::add);

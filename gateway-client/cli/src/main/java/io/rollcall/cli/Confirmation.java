@@ -13,7 +13,8 @@ final class Confirmation {
     private boolean isConfirmed;
 
     /**
-     * Returns whether the command asks the user. The answer can take a long time, during which the cluster may change.
+     * Returns whether the command prompts the user, which it does without {@code --yes}. The cluster may change while
+     * the prompt waits, so the caller must not rely on what it read before the prompt.
      */
     boolean isInteractive() {
         return !isConfirmed;

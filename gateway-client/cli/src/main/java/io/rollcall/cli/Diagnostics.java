@@ -50,7 +50,8 @@ final class Diagnostics implements AutoCloseable {
     private static final List<String> READ_ONLY_REASONS = List.of("NOT_OWNER", "NOT_READY");
 
     /**
-     * How long a renewal may be overdue before the check warns. A running client or sidecar starts it within this time.
+     * How long a renewal may be overdue before {@code doctor} warns. A running client, or
+     * {@code rollcall enroll --keep}, starts a due renewal within this time.
      */
     private static final Duration RENEWAL_TOLERANCE = Duration.ofSeconds(15);
 
@@ -81,7 +82,11 @@ final class Diagnostics implements AutoCloseable {
         }
     }
 
-    /** @param isEnrolled whether the certificate is renewed automatically, so that its short lifetime is no problem */
+    /**
+     * Returns the checks in the order in which they must run.
+     *
+     * @param isEnrolled whether the certificate is renewed automatically, so that its short lifetime is no problem
+     */
     List<Supplier<Finding>> steps(boolean shouldRegister, boolean isEnrolled) {
         List<Supplier<Finding>> steps = new ArrayList<>(List.of(
                 this::files,
@@ -191,14 +196,15 @@ final class Diagnostics implements AutoCloseable {
         try {
             health = client.health();
         } catch (GatewayException e) {
-            // A gateway that can neither reach the namespace's owner nor become the owner fails its health check. It
-            // still serves reads, so this is only a warning.
+            // A gateway fails its health check if it can neither reach the gateway that owns the namespace nor become
+            // the owner itself. It still serves reads, so this is only a warning.
             return e.reason().filter(READ_ONLY_REASONS::contains).isPresent()
                     ? Finding.warning("TLS", "connected with mutual TLS and HTTP/2, but " + e.getMessage())
                     : failedCall("TLS", e);
         }
-        // The gateway read its clock at some unknown moment during the call, which can take long because it includes
-        // the TLS handshake. Count only the part of the difference that the call's duration cannot explain.
+        // The gateway read its clock at some unknown moment during the call, and the call can take long because it
+        // includes the TLS handshake. Count as clock skew only how far the gateway's time lies before the call's start
+        // or after its end.
         Duration skew = Collections.max(List.of(
                 Duration.ZERO,
                 Duration.between(health.time(), before),
@@ -253,8 +259,8 @@ final class Diagnostics implements AutoCloseable {
     }
 
     /**
-     * Turns a failed call into a finding. A gateway whose state is outdated refuses every call, so that refusal is
-     * attributed to the step "state", whichever step made the call.
+     * Turns a failed call into a finding. A gateway whose state is outdated refuses every call, so the first check that
+     * calls it would get the blame. That refusal is therefore always reported under the check named "state".
      */
     private static Finding failedCall(String step, GatewayException failure) {
         return failure.reason().equals(Optional.of("GATEWAY_BEHIND"))

@@ -12,8 +12,8 @@ import picocli.CommandLine.ParseResult;
  */
 final class EchoedArguments {
     /**
-     * The labels of the arguments that may hold a secret. They include the server's command and the hooks of
-     * {@code rollcall run}, which may contain a password.
+     * The labels in {@code --help} of the arguments that may hold a secret. They include the server, check and position
+     * commands of {@code rollcall run}, which may contain a password.
      */
     private static final Set<String> SECRET_LABELS = Set.of("JOIN-TOKEN", "CMD", "COMMAND");
 

@@ -15,8 +15,9 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * A command that uses the administration API if it names a namespace, and the node port otherwise. Both forms print the
- * API's JSON, which {@link ClusterJson} and {@link NodeJson} build from the replies of the node port.
+ * A command with two forms. With a NAMESPACE argument, it calls the administration API with {@code admin.json}. Without
+ * one, it calls the node port with {@code --credentials}. Both forms print the API's JSON, into which
+ * {@link ClusterJson} and {@link NodeJson} convert the replies of the node port.
  */
 abstract class EitherPortCommand extends AdminCommand {
 
@@ -47,8 +48,8 @@ abstract class EitherPortCommand extends AdminCommand {
 
     @Override
     public Integer call() throws InterruptedException {
-        // Refuse the options of the other form instead of ignoring them. With an ignored --target or --admin, the
-        // command could act on a different gateway than the user intends.
+        // With NAMESPACE, --target has no effect, and without NAMESPACE, --admin has none. Refuse such options instead
+        // of ignoring them, because the command could otherwise act on a different gateway than the user intends.
         if (namespace().isPresent()) {
             nodePortOption().ifPresent(option -> {
                 throw new IllegalArgumentException(

@@ -152,7 +152,8 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
         if ("-".equals(joinToken)) {
             return Optional.of(new String(System.in.readNBytes(MAX_TOKEN_BYTES), StandardCharsets.UTF_8));
         }
-        // Read the variable here, and not as picocli's default value, which help and error messages would print.
+        // Read ROLLCALL_JOIN_TOKEN here instead of making it the parameter's default value. picocli would print a
+        // default value, and with it the secret, in help and error messages.
         return Optional.ofNullable(joinToken).or(() -> Optional.ofNullable(System.getenv("ROLLCALL_JOIN_TOKEN"))
                 .filter(text -> !text.isBlank()));
     }
@@ -174,7 +175,8 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
     }
 
     private void keep(Enrollment enrollment) throws InterruptedException {
-        // A failure to print does not stop the command, because another program depends on the renewals.
+        // Unlike other long-running commands, this one continues if it cannot write its output, because another program
+        // depends on the renewals.
         Renewal renewal = enrollment.keepRenewed(this);
         try (renewal) {
             new CountDownLatch(1).await();

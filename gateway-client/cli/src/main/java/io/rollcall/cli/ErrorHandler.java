@@ -111,9 +111,9 @@ final class ErrorHandler implements IParameterExceptionHandler, IExecutionExcept
     }
 
     /**
-     * Returns a note that names the environment variables which supplied these options, or an empty string. A forgotten
-     * variable can explain an unreachable gateway or refused credentials. The values are omitted, because a user may
-     * have put a secret there by mistake.
+     * Returns a note for an error message, which names the environment variables that supplied these options, or an
+     * empty string. A variable that the user has forgotten can explain an unreachable gateway or refused credentials.
+     * The values are omitted, because a user may have put a secret there by mistake.
      */
     private static String sources(CommandLine line, int exitCode, List<String> options) {
         List<String> variables = options.stream()

@@ -39,8 +39,9 @@ final class EvictCommand extends EitherPortCommand {
     private NodeChange change = new NodeChange();
 
     /**
-     * Returns the first argument if it names a namespace. A number can be either a node or a namespace, so in that case
-     * the kind of credentials decides.
+     * Returns the first argument if it names a namespace. A number such as "7" can be either a node ID or a namespace's
+     * name. It is a node ID with a node port option such as {@code --credentials}, and a namespace with {@code --admin}
+     * or without any node credentials. If the credentials come only from the environment, it is refused as ambiguous.
      */
     @Override
     Optional<String> namespace() {

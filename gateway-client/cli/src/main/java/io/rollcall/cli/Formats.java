@@ -70,7 +70,10 @@ final class Formats {
                 : "-";
     }
 
-    /** Describes why a session or a watch is retrying. Refused credentials are not an outage of the gateway. */
+    /**
+     * Describes why a session or a watch is retrying. A lasting refusal, as of the credentials, gets the prefix "action
+     * needed", so that the user does not mistake it for an outage of the gateway.
+     */
     static String outage(GatewayException cause) {
         return (cause.isTransient() ? "gateway unavailable, retrying: " : "action needed, retrying: ")
                 + cause.getMessage();

@@ -85,7 +85,10 @@ final class GatewayOptions {
                         .orElse(List.of("localhost:8090"));
     }
 
-    /** Returns the enrollment of {@code --credentials}, or empty unless the certificate is an enrolled directory's. */
+    /**
+     * Returns the means to renew the {@code --credentials} directory. Empty if that directory was not enrolled with a
+     * join token, or if {@code --cert} overrides its certificate.
+     */
     Optional<Enrollment> enrollment() {
         return Optional.ofNullable(certificate == null ? credentials : null)
                 .map(GatewayOptions::checkOwner)
@@ -150,8 +153,8 @@ final class GatewayOptions {
 
     /** Loads the credentials and returns a client, which connects on its first call. */
     GatewayClient open() {
-        // For an enrolled directory, pass no addresses. The client then reads them from the directory, after it has
-        // renewed expired credentials, which may bring newer addresses.
+        // For an enrolled directory, pass no gateway addresses, so that the client reads them from the directory
+        // itself. It does that after it has renewed expired credentials, and the renewal may bring newer addresses.
         return open(
                 targets == null && key == null && token == null && enrollment().isPresent() ? List.of() : targets());
     }

@@ -135,7 +135,10 @@ final class JoinTokenCommand {
             description = "Revokes a join token. The nodes that it has enrolled are not affected.",
             footer = "  rollcall join-token revoke alpha ID --reason 'posted in a chat'")
     static final class Revoke extends NamespacedCommand.Destructive {
-        /** A whole token is longer than this, because it contains the hash of a CA. */
+        /**
+         * An argument that is longer than this is a whole join token instead of an ID. A token is always longer,
+         * because it contains the hash of a CA.
+         */
         private static final int MAX_ID_LENGTH = 40;
 
         @Parameters(index = "1", paramLabel = "ID", description = "ID of the join token, or the whole token.")

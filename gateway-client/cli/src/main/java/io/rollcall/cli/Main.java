@@ -72,11 +72,12 @@ public final class Main {
         try {
             ProxyVariables.install(System.getenv());
         } catch (IllegalArgumentException e) {
-            // If the proxy's URL is unusable, continue without a proxy, as gRPC does. The variable may be meant for
-            // other programs, which support more kinds of proxies.
+            // If the proxy's URL is unusable, continue without a proxy, as gRPC does. The environment variable may be
+            // meant for other programs, which support more kinds of proxies.
             System.err.println("rollcall: ignoring the proxy in the environment (" + e.getMessage() + ")");
         }
-        // Unlike picocli's default writer, a writer that wraps System.out directly reports that stream's errors.
+        // Wrap System.out directly, so that checkError() detects a failed write. picocli's default writer would hide
+        // it.
         PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
         int exitCode = run(commandLine(args).setOut(out), args);
         NetworkThreads.stop();
@@ -97,8 +98,9 @@ public final class Main {
         line.setParameterExceptionHandler(errors).setExecutionExceptionHandler(errors);
         try {
             int exitCode = line.execute(args);
-            // A failed write to standard output fails the command, except for "run". Its output is only a log, and its
-            // exit code must stay intact, because it decides whether the service manager restarts it.
+            // A failed write to standard output fails the command, except for "rollcall run". The output of "run" is
+            // only a log, and its exit code must not be replaced, because the service manager uses that code to decide
+            // on a restart.
             return line.getOut().checkError() && !(args.length > 0 && args[0].equals("run"))
                     ? errors.fail(line, "cannot write to standard output", ExitCode.WRITE_FAILED)
                     : exitCode;

@@ -74,7 +74,7 @@ final class ManagedNamespaceFormat {
         return state + (ca.hasNonNull("retires_at") ? ", retires by " + time(ca, "retires_at") : "");
     }
 
-    /** Formats a rule as the argument of {@code --kubernetes}. */
+    /** Formats a namespace's Kubernetes rule in the syntax of the option {@code --kubernetes}. */
     static String rule(JsonNode rule) {
         return NamespaceOptions.RULE_KEYS.stream()
                         .map(key -> key + "=" + text(rule, NamespaceOptions.field(key)))

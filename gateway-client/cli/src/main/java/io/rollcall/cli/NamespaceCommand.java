@@ -182,8 +182,8 @@ final class NamespaceCommand {
         }
 
         /**
-         * Asks for confirmation if the new rule is for other pods. A namespace has only one rule, so a user who means
-         * to admit a second StatefulSet would lock out the first one.
+         * Prompts for confirmation if the new Kubernetes rule admits other pods than the current one. A namespace has
+         * only one rule, so a user who means to add a second StatefulSet would lock out the first one.
          */
         private void confirmReplacement(JsonNode current, Map<?, ?> next) {
             boolean hasOtherPods = Stream.of("namespace", "service_account", "stateful_set", "issuer")

@@ -71,8 +71,9 @@ record NamespaceFile(Path path, Map<String, JsonNode> sections) {
     }
 
     /**
-     * Resolves a file name relative to the YAML file's directory. Like the gateway, this method does not follow
-     * symbolic links in that path, because Kubernetes updates mounted files by changing the links' targets.
+     * Resolves a file name relative to the YAML file's directory. Like the gateway, this method does not resolve
+     * symbolic links in the YAML file's path. Kubernetes updates mounted files by pointing links at a new directory, so
+     * a resolved path would lead to the old files.
      */
     private Path resolve(String name) {
         return path.toAbsolutePath().normalize().resolveSibling(name);

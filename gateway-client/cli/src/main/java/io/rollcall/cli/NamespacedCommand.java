@@ -10,8 +10,8 @@ import picocli.CommandLine.Parameters;
 abstract class NamespacedCommand extends AdminCommand {
 
     /**
-     * The reason that is sent without {@code --reason}. The API requires one, but an operator who responds to an
-     * incident should not have to type it.
+     * The reason that is sent to the audit log if {@code --reason} is omitted. The API requires a reason, but an
+     * operator who responds to an incident should not have to type one.
      */
     static final String DEFAULT_REASON = "no reason given";
 
@@ -25,7 +25,10 @@ abstract class NamespacedCommand extends AdminCommand {
                 .collect(Collectors.joining("/", "/", ""));
     }
 
-    /** Refuses text that would change the meaning of the path. No valid name needs escaping. */
+    /**
+     * Returns the text for use as one segment of a URL's path. Text with characters such as a slash is refused instead
+     * of escaped, because no valid name or ID contains them.
+     */
     static String segment(String text) {
         if (!text.matches("[\\w-][\\w.-]*")) {
             throw new IllegalArgumentException("'" + text + "' is not a valid name or id");

@@ -17,9 +17,10 @@ final class NodeChange {
     Confirmation confirmation = new Confirmation();
 
     /**
-     * Obtains the consequences with a dry run, has them confirmed, and then changes the nodes.
+     * Changes the nodes in three steps: a dry run returns the consequences, the user confirms them, and the real
+     * request follows.
      *
-     * @param outcome a past participle, such as "revoked"
+     * @param outcome the word that is printed after each changed node, such as "revoked"
      */
     void send(AdminClient api, Output output, String path, List<String> nodes, String outcome) {
         JsonNode preview = api.preview(path, Map.of("nodes", nodes, "reason", reason, "dry_run", true));

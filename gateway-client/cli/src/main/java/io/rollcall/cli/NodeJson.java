@@ -11,13 +11,17 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 
-/** Converts the nodes of a view to the administration API's schema {@code Node}, without the administrators' fields. */
+/**
+ * Converts the nodes of a view to the administration API's schema {@code Node}. It omits the fields that only the
+ * administration API provides, such as a node's enrollment.
+ */
 final class NodeJson {
 
     private NodeJson() {}
 
     /**
-     * Returns the listed nodes and the missing members, with the reasons that only the gateway knows.
+     * Returns the nodes in the view, and the expected members that are missing from it. Each node that is not ready
+     * gets the reason from {@code summary}, because a view does not include reasons.
      *
      * @param summary the protocol's {@code ClusterSummary}
      */
@@ -61,8 +65,8 @@ final class NodeJson {
     }
 
     /**
-     * Returns whether a leader-eligible node counts as joining, whatever it has reported itself. That is the case while
-     * the bootstrap node is still creating the cluster (B3), and after the node's epoch has ended (B7).
+     * Returns whether to show a leader-eligible node as joining, even if it has reported ready. That is the case while
+     * the bootstrap node is still creating the cluster (B3), and if the node belongs to an epoch that has ended (B7).
      */
     static boolean awaitsBootstrap(ClusterView view, Node node) {
         boolean isBeingCreated = !view.bootstrapConfirmed()

@@ -30,7 +30,10 @@ final class NodeOptions {
     @Option(names = "--metadata", paramLabel = "KEY=VALUE", description = "Metadata entry of the node. Repeatable.")
     private Map<String, String> metadata = new LinkedHashMap<>();
 
-    /** Call this method first, so that a mistake is reported before the command waits or uses a join token. */
+    /**
+     * Validates the options. Call this method first, so that a mistake is reported before the command waits for the
+     * gateway or uses up a join token.
+     */
     void validate() {
         if (!address.matches("(\\[.*]|[^:]*):\\d+") || port() == 0) {
             throw new IllegalArgumentException("--address: '" + address
@@ -43,7 +46,7 @@ final class NodeOptions {
         }
     }
 
-    /** Returns the host of {@code --address}, or empty if the command has to find one. */
+    /** Returns the host of {@code --address}, or empty if the option has only a port, as in {@code :5000}. */
     Optional<String> host() {
         return Optional.of(address.substring(0, address.lastIndexOf(':'))).filter(host -> !host.isEmpty());
     }
@@ -54,8 +57,9 @@ final class NodeOptions {
     }
 
     /**
-     * Returns the node's description. If the detected host is a loopback address, this method only warns, because the
-     * whole cluster may run on the gateway's machine.
+     * Returns the node's description. If {@code --address} has no host and the detected one is a loopback address,
+     * other machines cannot reach the node. That causes only a warning, because the whole cluster may run on one
+     * machine.
      */
     NodeDescription describe(String host, Consumer<String> warnings) {
         if (host().isEmpty() && Host.isLoopback(host)) {

@@ -94,7 +94,7 @@ final class Output {
         }
     }
 
-    /** Prints a warning to standard error. Only JSON includes the details. */
+    /** Prints a warning to standard error. The details are printed only with {@code --json}. */
     void warn(String text, Map<String, ?> details) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("warning", text);

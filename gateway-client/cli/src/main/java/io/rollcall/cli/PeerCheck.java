@@ -23,8 +23,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Checks whether this machine reaches the listed nodes, by opening TCP connections and sending nothing. An unreachable
- * node is only a warning, because an operator's machine may have no route to the nodes, and a node may use UDP.
+ * Checks whether this machine reaches the other nodes of the namespace, by opening TCP connections and sending nothing.
+ * An unreachable node is only a warning, because an operator's machine may have no route to the nodes, and a node may
+ * use UDP.
  */
 final class PeerCheck {
     static final int MAX_PEERS = 32;

@@ -55,7 +55,12 @@ final class ResetCommand extends EitherPortCommand.OnCluster {
         reset(client.namespace(), epoch, stats.activeNodes(), force -> client.resetBootstrap(reason, force, epoch));
     }
 
-    /** @param request ends the given epoch, and receives whether to do so while nodes are running */
+    /**
+     * Has the user confirm the reset, and then performs it.
+     *
+     * @param request sends the reset to the gateway. Its argument is whether to force the reset while nodes are
+     *     running.
+     */
     private void reset(String namespace, long epoch, int running, Consumer<Boolean> request) {
         if (running > 0 && !isForced) {
             String problem =
@@ -64,8 +69,8 @@ final class ResetCommand extends EitherPortCommand.OnCluster {
                     ExitCode.REFUSED, "NODES_RUNNING", "nothing was changed: " + problem + ", or pass --force.");
         }
         confirmation.require(output, "Reset the cluster of " + namespace + "?", Consequences.ofReset(epoch, running));
-        // If the user was asked while no node was running, do not force the reset. The cluster may have started again
-        // since, and the user has not agreed to stop it.
+        // If the user confirmed the prompt while no node was running, ignore --force. Nodes may have started while the
+        // prompt was waiting, and the user has not agreed to stop them.
         request.accept(isForced && (running > 0 || !confirmation.isInteractive()));
         output.print(
                 Json.fields(Json.object().put("namespace", namespace).put("epoch", epoch + 1)),

@@ -191,8 +191,9 @@ final class RunCommand extends GatewayCommand {
     }
 
     /**
-     * Enrolls the node, or verifies its enrollment. If the verification fails, an enrolled node starts anyway, because
-     * the gateway may only be down or restored from a backup. The exception is a key that was revoked or replaced.
+     * Enrolls the node with the join token or, if it is enrolled, checks that the gateway still accepts its key. If
+     * that check fails, the node starts anyway, because the gateway may only be down or restored from a backup. The
+     * node does not start if its key was revoked or replaced.
      */
     private void enroll(Duration retryDelay) throws InterruptedException {
         String token = System.getenv().getOrDefault("ROLLCALL_JOIN_TOKEN", "");
@@ -221,7 +222,10 @@ final class RunCommand extends GatewayCommand {
         }
     }
 
-    /** Prints a message unless it repeats the previous one. The supervisor logs what it waits for at every attempt. */
+    /**
+     * Prints a message unless it equals the previous one. The supervisor logs what it is waiting for at every attempt,
+     * which would otherwise fill the log.
+     */
     private synchronized void log(String message) {
         if (!message.equals(lastMessage)) {
             lastMessage = message;

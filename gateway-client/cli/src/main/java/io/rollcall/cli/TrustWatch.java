@@ -12,20 +12,25 @@ import java.util.function.Consumer;
 import java.util.function.ToIntBiFunction;
 
 /**
- * Decides when {@code apply --watch} sends a namespace. Content is sent once two consecutive polls have read it, so
- * that a half-written file, or a mix of old and new files, is skipped. Not thread-safe.
+ * Decides when {@code rollcall namespace apply --watch} sends a namespace's changed definition to the gateway. The
+ * definition is sent only after two consecutive polls have read the same content, so that a half-written file, or a mix
+ * of old and new files, is skipped. Not thread-safe.
  */
 final class TrustWatch {
     static final Duration POLL_PERIOD = Duration.ofSeconds(1);
     private static final int POLLS_AFTER_OUTAGE = 5;
 
     /**
-     * The pause after the gateway has refused a namespace. It is long because a refusal is rarely temporary, and each
-     * attempt counts against the API token's rate limit.
+     * The number of polls to wait before a namespace that the gateway has refused is sent again. The wait is long
+     * because a refusal is rarely temporary, and each attempt counts against the API token's rate limit.
      */
     private static final int POLLS_AFTER_REFUSAL = 60;
 
-    /** @param duePoll the number of the poll that sends the content with this digest */
+    /**
+     * The content that was last read for one namespace.
+     *
+     * @param duePoll the number of the poll at which to send it, or {@link Long#MAX_VALUE} once it has been applied
+     */
     private record Version(UUID digest, long duePoll) {}
 
     private final ToIntBiFunction<String, Map<String, ?>> sender;

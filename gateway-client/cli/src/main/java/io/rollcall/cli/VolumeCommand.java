@@ -42,7 +42,8 @@ final class VolumeCommand {
     }
 
     private static Volume open(Path directory) throws IOException {
-        // Check the path first. If it is mistyped, "no such file" is more useful than Volume's advice to create it.
+        // Check that the directory exists before opening it as a Volume. Volume's error would advise the user to create
+        // the directory, which is misleading if the path is merely mistyped.
         directory.getFileSystem().provider().checkAccess(directory);
         return new Volume(directory);
     }

@@ -103,8 +103,9 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
     }
 
     /**
-     * Returns whether the node's line has changed. To save time in a large cluster, the line is formatted only if the
-     * node's entry has changed, or the bootstrap state on which the line depends.
+     * Returns whether the line that is printed for the node has changed. Formatting every line is slow in a large
+     * cluster, so it is skipped if neither the node's entry nor the result of {@link NodeJson#awaitsBootstrap} has
+     * changed.
      */
     private static boolean hasNewText(ClusterView before, ClusterView view, Node node) {
         Node old = before.allNodes().get(node.id());

@@ -44,8 +44,8 @@ final class XdsBootstrapCommand implements Callable<Integer> {
             server.putArray("channel_creds").add(credentials());
             server.putArray("server_features").add("xds_v3");
         }
-        // The ID is a placeholder, because the gateway identifies a client by its certificate.
-        // grpc-js requires the locality.
+        // The xDS node ID is a placeholder, because the gateway identifies a client by its certificate. The empty
+        // "locality" is there because grpc-js requires the field.
         bootstrap.putObject("node").put("id", "rollcall").putObject("locality");
         var out = command.commandLine().getOut();
         out.println(bootstrap.toPrettyString());
