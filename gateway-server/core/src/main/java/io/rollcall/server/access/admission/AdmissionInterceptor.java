@@ -52,9 +52,9 @@ public record AdmissionInterceptor(
         NamespaceRateLimiter limiter = kind == Traffic.TRAFFIC_HEARTBEAT ? null : consumption.rateLimiter(limits);
         Context context = Context.current();
         if (limiter != null && kind == Traffic.TRAFFIC_CHANGE) {
-            // If the node is over its own write rate limit, store the refusal in the gRPC context instead of throwing
-            // it. The write is refused later, unless the write turns out to change little or nothing (see
-            // DeferredRefusal).
+            // A node that has exceeded its own write rate limit may still make writes that change little or nothing,
+            // such as a repeated registration. Only the service can recognize those, so pass the refusal to the service
+            // in the gRPC context instead of throwing it here (see DeferredRefusal).
             context = limiter.admitWrite(caller)
                     .map(refusal -> Context.current().withValue(DeferredRefusal.KEY, refusal))
                     .orElse(context);

@@ -29,8 +29,9 @@ public interface CallMemory {
     /**
      * Returns the size in bytes to which a service that can split its output should limit its next message.
      *
-     * <p>Normally, the result is {@code wanted}. If the namespace's buffers are filling up, the result is small enough
-     * that the message does not count against any quota.
+     * <p>Normally, the result is {@code wanted}. If the namespace is running out of memory for replies that its clients
+     * have not read yet, a large message could be refused. The result is then about 1 KiB, because messages of that
+     * size do not count against any quota.
      */
     default int messageLimit(int wanted) {
         return wanted;

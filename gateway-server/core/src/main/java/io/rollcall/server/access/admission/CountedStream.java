@@ -5,10 +5,11 @@ import io.rollcall.server.access.limits.Quotas;
 import io.rollcall.server.base.error.RefusedException;
 
 /**
- * A streaming call that counts against its namespace's quotas. The stream reports that it is ready only while no
- * outbound message is queued. A service that checks readiness before sending therefore has at most one message in
- * flight. Heartbeat streams are an exception: they may queue several small replies, so that the replies can be flushed
- * together.
+ * A streaming call that counts against its namespace's quotas.
+ *
+ * <p>The stream reports that it is ready only while no outbound message is queued. A service that checks readiness
+ * before sending therefore has at most one message in flight. Heartbeat streams are an exception: they may queue
+ * several small replies, so that the replies can be flushed together.
  *
  * <pre>
  *   when a message is queued:   the stream is not ready, and a queue of over {@value #SMALL_BYTES} bytes
@@ -84,8 +85,9 @@ final class CountedStream<Q, R> extends CountedCall<Q, R> implements CallMemory 
     }
 
     /**
-     * Releases the buffer quota that the queued messages held, if the stream is still ready. Readiness is checked again
-     * because another message may have been queued after gRPC scheduled this callback.
+     * Releases the buffer quota that the queued messages held, once they have all been sent. gRPC calls this method
+     * when the queue has drained, but the service may have queued another message in the meantime, so the method checks
+     * {@code isReady()} again.
      */
     @Override
     synchronized void onTransportReady() {

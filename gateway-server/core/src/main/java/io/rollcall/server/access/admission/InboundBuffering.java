@@ -45,7 +45,7 @@ public final class InboundBuffering extends ServerStreamTracer.Factory {
      */
     static final int MEMORY_EXPANSION_FACTOR = 24;
 
-    /** Each fragment of a request has its own buffer, so it counts as at least this many bytes. */
+    /** Each fragment in which a request arrives needs its own buffer, so even a tiny one counts as this many bytes. */
     private static final int MIN_FRAGMENT_BYTES = 64;
 
     private static final Context.Key<RequestTracer> KEY = Context.key("rollcall-inbound-buffering");
@@ -94,7 +94,9 @@ public final class InboundBuffering extends ServerStreamTracer.Factory {
         public void inboundWireSize(long bytes) {
             receivedBytes += Math.max(bytes, MIN_FRAGMENT_BYTES);
             if (receivedBytes > SMALL_BYTES) {
-                reserve(receivedBytes, 2 * GatewayBudget.DIRECT_FACTOR); // The pool wastes up to a third on odd sizes.
+                // Charge the memory budget twice the usual amount, because Netty's buffer pool rounds sizes up and can
+                // waste a third of a buffer.
+                reserve(receivedBytes, 2 * GatewayBudget.DIRECT_FACTOR);
             }
         }
 
@@ -123,9 +125,9 @@ public final class InboundBuffering extends ServerStreamTracer.Factory {
             if (calls == null || limits == null || refuse == null) {
                 return;
             }
-            // Release this request's previous reservation before reserving its new total. The order matters for a
-            // request that is larger than the quota, which is accepted only if nothing else is buffered. A leftover
-            // reservation would count as other buffered data and cause the request to be refused.
+            // A request that is larger than the quota is accepted only if nothing else is buffered. So release what
+            // this request has reserved so far before reserving its new total. If the old reservation remained, it
+            // would look like another request's data, and this request would be refused.
             calls.releaseRequest(reservedBytes, reservedFactor);
             reservedBytes = 0;
             try {

@@ -20,11 +20,12 @@ final class NamespaceRateLimiter {
     static final int BURST_SECONDS = 5;
 
     /**
-     * The limit on how far the read bucket's balance can fall below zero, in seconds of the read rate.
+     * The limit on how far the read bucket's balance can fall below zero, expressed as the number of seconds that the
+     * bucket needs to refill to zero.
      *
-     * <p>The reply to a registration lists the nodes, and is charged as reads, but a registration is not refused for a
-     * lack of read tokens. Without this limit, a wave of registrations could build up a debt that blocks the
-     * namespace's reads for hours.
+     * <p>The reply to a registration contains the node list, so its size is charged to the read bucket. Registrations
+     * succeed even when that bucket is empty. Without this limit, a wave of registrations could build up a debt that
+     * blocks the namespace's reads for hours.
      */
     private static final long MAX_DEBT_SECONDS = 60;
 
@@ -53,11 +54,12 @@ final class NamespaceRateLimiter {
     /**
      * Counts a write against the rate limits of its node and of the namespace.
      *
-     * <p>A node that has exceeded its own limit is admitted only while the namespace's write and read buckets are both
-     * more than half full. It therefore cannot use up the rate that the other nodes need (I4). The read bucket matters
-     * because the reply to a registration lists the nodes, and is charged as reads.
+     * <p>If the node has exceeded its own limit, the write is admitted only while the namespace's write and read
+     * buckets are both more than half full. One node therefore cannot use up the rate that the other nodes need (I4).
+     * The read bucket is checked too, because the node list in the reply to a registration is charged to that bucket.
      *
-     * @return the refusal to defer if the node has exceeded its own rate (see {@code DeferredRefusal})
+     * @return empty if the node is within its own limit. If it is not, a refusal that the service must throw unless the
+     *     write changes little or nothing (see {@code DeferredRefusal}).
      * @throws RefusedException if the namespace has no capacity for this write
      */
     Optional<RefusedException> admitWrite(Caller caller) {

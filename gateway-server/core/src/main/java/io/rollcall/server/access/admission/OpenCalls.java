@@ -138,8 +138,8 @@ public final class OpenCalls {
 
     /**
      * Returns whether a reply would fit with room to spare: half of {@code Quotas.bufferedBytes} would remain free, and
-     * the memory budget has room for twice the reply. This method reserves nothing, so the margins allow for replies
-     * that other threads send in the meantime.
+     * the memory budget has room for twice the reply. The spare room is needed because this method reserves nothing,
+     * and other threads may send replies before the caller does.
      */
     boolean hasAmpleRoomForReply(long bytes, Quotas quotas) {
         return buffered.get() + bytes <= quotas.bufferedBytes() / 2

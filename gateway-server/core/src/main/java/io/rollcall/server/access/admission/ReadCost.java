@@ -44,7 +44,7 @@ public final class ReadCost {
         return KEY.get();
     }
 
-    /** Counts examined nodes against the read rate limit, whether or not those nodes matched the request. */
+    /** Charges the read rate limit for the nodes that a request has examined, including those that did not match it. */
     public void chargeNodes(int count) {
         charge(count, 0);
     }

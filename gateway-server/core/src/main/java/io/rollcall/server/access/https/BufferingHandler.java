@@ -70,8 +70,9 @@ final class BufferingHandler extends Handler.Wrapper {
         try {
             open = requests.open(exchange.caller());
         } catch (LimitExceededException e) {
-            // The client may never read this refusal, so the request must still count against some limit. The caller's
-            // own limit is exhausted, so track the request as an unauthenticated one.
+            // The caller has too many open requests, so this one is refused. It still holds memory until the client
+            // reads the refusal, which may never happen. Track it as an unauthenticated request, so that the limits and
+            // timeouts of ConnectionLimiter apply to it.
             track(exchange, Requester.ANONYMOUS).ifPresent(pending -> refuse(exchange, pending, e));
             return true;
         }
@@ -91,7 +92,10 @@ final class BufferingHandler extends Handler.Wrapper {
         });
     }
 
-    /** Registers the request with its connection. If that is already closed, fails the request and returns empty. */
+    /**
+     * Adds the request to the pending requests of its connection. If the connection has already closed, fails the
+     * request and returns empty.
+     */
     private Optional<PendingRequest> track(Exchange exchange, Requester caller) {
         PendingRequest pending = new PendingRequest(caller, ticker.read());
         Optional<ClientConnection> client = connections.begin(connectionOf(exchange.request()), pending);

@@ -3,7 +3,10 @@ package io.rollcall.server.access.https;
 import io.rollcall.server.access.https.limits.Requester;
 import org.eclipse.jetty.server.Request;
 
-/** Determines whose limits apply to a request. The result grants no access. */
+/**
+ * Determines which user and tenant a request counts against in the limits on requests, threads and memory. This is not
+ * authorization: the result grants no access.
+ */
 @FunctionalInterface
 public interface CallerIdentifier {
     /**
@@ -12,7 +15,10 @@ public interface CallerIdentifier {
      */
     Requester identify(Request request);
 
-    /** Returns the maximum size of the request's body in bytes, which is the server's usual limit by default. */
+    /**
+     * Returns the maximum size of this request's body in bytes. The default implementation returns {@code usual}, the
+     * limit that the server applies to ordinary requests.
+     */
     default int maxBodyBytes(Request request, Requester caller, int usual) {
         return usual;
     }

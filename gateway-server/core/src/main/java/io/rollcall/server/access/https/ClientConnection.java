@@ -36,7 +36,10 @@ final class ClientConnection {
         lastActivity = now;
     }
 
-    /** Exempts the connection from the connection limits. The permit is closed when the exemption ends. */
+    /**
+     * Marks the connection as trusted, which exempts it from the limits on unauthenticated connections. The permit
+     * counts the connection against its user's limit on trusted connections, until {@link #distrust} is called.
+     */
     void trust(Permit permit) {
         trust = permit;
     }
@@ -83,7 +86,10 @@ final class ClientConnection {
         return pending.size() > MANY_REQUESTS;
     }
 
-    /** Returns whether many of the pending requests are not counted against the limits of any user. */
+    /**
+     * Returns whether the connection has more pending requests without credentials than a browser needs to load a page.
+     * No user's limits apply to such requests, so the connection must not stay exempt from the connection limits.
+     */
     boolean hasManyUnauthenticatedRequests() {
         return pending.stream()
                         .filter(request -> !request.caller().isAuthenticated())
@@ -100,7 +106,11 @@ final class ClientConnection {
         return pending.stream().anyMatch(request -> request.isTimedOut(limits, now));
     }
 
-    /** Must be called without the lock, once the limiter has removed this connection and its requests cannot change. */
+    /**
+     * Notifies the pending requests that their connection has closed. Call this without holding the lock of
+     * {@link ConnectionLimiter}, and only after the limiter has removed this connection, so that the list of requests
+     * can no longer change.
+     */
     void abandonRequests() {
         pending.forEach(PendingRequest::abandon);
     }

@@ -33,7 +33,10 @@ public final class ClientNetwork {
                 : String.valueOf(address);
     }
 
-    /** Returns the party that is charged for the work of a client without credentials. */
+    /**
+     * Returns the {@link Requester} that a client without credentials counts as. All such clients in one network share
+     * the same limits.
+     */
     static Requester caller(SocketAddress address) {
         String network = of(address);
         return Requester.in(network, network);

@@ -28,13 +28,16 @@ import org.slf4j.LoggerFactory;
  *  every second              ──► connections that are too slow to send a request or read a response are closed
  * </pre>
  *
- * <p>A network is one IPv4 address or one IPv6 /64 prefix. New connections are never refused. Instead, the connection
- * that has been idle longest is evicted, so a client that completes its request promptly is served regardless of how
- * many others stall. Connections with many pending requests are evicted first, and no other connection is evicted while
- * its request is being processed.
+ * <p>A network is one IPv4 address or one IPv6 /64 prefix. When a limit is exceeded, the new connection is not refused.
+ * Instead, the connection that has been idle longest is evicted (closed), so a client that completes its request
+ * promptly is served regardless of how many others stall.
  *
- * <p>The number of trusted connections is limited per user and per tenant. {@link RequestLimiter} does not count
- * requests without credentials, so a connection stops being trusted while it has many of them pending. Thread-safe.
+ * <p>A connection is normally not evicted while the server is processing one of its requests. The exception is a
+ * connection with many pending requests, which is evicted before all others.
+ *
+ * <p>The number of trusted connections is limited per user and per tenant. A client could authenticate once, and then
+ * send many requests without credentials, which {@link RequestLimiter} does not count. A connection therefore stops
+ * being trusted when it has many such requests pending. Thread-safe.
  */
 final class ConnectionLimiter implements Connection.Listener {
     private static final Logger log = LoggerFactory.getLogger(ConnectionLimiter.class);
@@ -61,21 +64,23 @@ final class ConnectionLimiter implements Connection.Listener {
     }
 
     /**
-     * Makes the connector report its connections to this limiter. If a flood arrives faster than connections are
-     * evicted, the connector stops accepting until it has caught up. Sockets would otherwise accumulate without bound.
+     * Makes the connector report its connections to this limiter. Also gives the connector a hard limit, at which it
+     * stops accepting connections. Without that limit, sockets would accumulate if a flood opened them faster than this
+     * limiter evicts them.
      */
     void attachTo(ServerConnector connector) {
         connector.addBean(this);
         int maxTracked = limits.maxTotal() + limits.maxTrusted();
-        // The extra fifth is for connections that count against neither limit: those of administrators and metrics
-        // scrapers, and those whose request is being processed.
+        // Allow 20% more for the connections that neither maxTotal nor maxTrusted can bound: those of administrators
+        // and metrics scrapers, and those that cannot be evicted because their request is being processed.
         connector.addBean(new NetworkConnectionLimit(maxTracked + maxTracked / 5, connector));
     }
 
     /**
-     * Starts tracking a new connection. Jetty also reports the HTTP connections that it layers on top of each TLS
-     * connection; this method ignores those HTTP connections, so that each socket is counted once. A socket from a
-     * load balancer counts against the balancer's address until its PROXY header has arrived.
+     * Starts tracking a new connection. For each socket, Jetty reports a TLS connection and then the HTTP connections
+     * on top of it. This method ignores the HTTP connections, so that the socket is counted once.
+     *
+     * <p>A socket from a load balancer counts against the load balancer's address until its PROXY header has arrived.
      */
     @Override
     public void onOpened(Connection connection) {

@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * client that requests another name or none, such as a load balancer's health check, receives the gateway's own
  * certificate.
  *
- * <p>A client that lists the gateway's CA as trusted (RFC 8446 §4.2.4) always receives the gateway's own certificate.
- * The CLI sends that list, so {@code admin.json} keeps working whichever CA issues {@code console-certificate}.
+ * <p>A client that lists the gateway's CA as trusted in its handshake (RFC 8446 §4.2.4) always receives the gateway's
+ * own certificate. The {@code rollcall} command sends that list. It can therefore keep using the CA in its credentials
+ * file, {@code admin.json}, even if another CA has issued {@code console-certificate}.
  */
 final class ConsoleKeyManager extends AliasedX509ExtendedKeyManager {
     private static final String BROWSERS = "browsers";
@@ -42,8 +43,8 @@ final class ConsoleKeyManager extends AliasedX509ExtendedKeyManager {
         if (forBrowsers != null && !trustsGateway(issuers) && isRequested(forBrowsers, engine)) {
             return keyType.equals(forBrowsers.key().getAlgorithm()) ? BROWSERS : null;
         }
-        // Ignore the client's list of CAs. A client that does not trust the gateway's CA then still receives a
-        // certificate, and can report why the handshake fails.
+        // Present the gateway's own certificate even if the client's list of trusted CAs does not include its issuer.
+        // The client can then report an untrusted certificate, instead of a handshake that fails with no certificate.
         return super.chooseEngineServerAlias(keyType, null, engine);
     }
 

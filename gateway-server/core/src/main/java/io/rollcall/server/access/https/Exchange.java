@@ -40,7 +40,10 @@ record Exchange(Requester caller, Request request, Response response, Callback c
         }
     }
 
-    /** Refuses the request with a short text, because rendering an error page would need the exhausted resources. */
+    /**
+     * Refuses the request with a short text or JSON body. Rendering an HTML error page would need the threads or memory
+     * whose limit the caller has just exceeded.
+     */
     void refuse(LimitExceededException refusal) {
         boolean isJson = Problem.isJson(request.getHttpURI().getPath());
         String body = isJson ? Problem.toJson(refusal) : refusal.getMessage() + "\n";

@@ -22,12 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the clients' networks take turns at TLS handshakes, so that a flood from one network cannot keep out the others
- * (I4). A handshake costs more than most requests.
+ * Schedules the TLS handshakes of an HTTPS port so that the clients' networks are served in rotation. A handshake costs
+ * more than most requests, so a flood of connections from one network could otherwise keep out all other clients (I4).
  *
- * <p>Jetty answers the ClientHello in the connection object that negotiates the protocol (ALPN). This factory creates
- * those objects, and makes each step of their work wait in a {@link HandshakeBacklog}. A connection has at most one
- * waiting step. Mutable state is guarded by {@link #backlog}.
+ * <p>Jetty processes a handshake in the connection object that negotiates the protocol (ALPN), and this factory creates
+ * those objects. Whenever handshake data arrives, the object adds a step to a {@link HandshakeBacklog} instead of
+ * processing the data at once. A connection has at most one waiting step. Mutable state is guarded by {@link #backlog}.
  */
 final class FairHandshakes extends ALPNServerConnectionFactory {
     private static final Logger log = LoggerFactory.getLogger(FairHandshakes.class);
@@ -62,8 +62,9 @@ final class FairHandshakes extends ALPNServerConnectionFactory {
                     }
                 };
         new JDK9ServerALPNProcessor().configure(engine, connection);
-        // Without a common protocol, Jetty closes a TLS 1.3 connection and sends no alert, which looks like an outage.
-        // Complete the handshake instead, so that a gRPC client can recognize the wrong port.
+        // If the client offers no protocol that this port supports, Jetty closes a TLS 1.3 connection without an alert,
+        // which looks like an outage to the client. Complete the handshake without a protocol instead, so that a gRPC
+        // client can recognize that it has connected to the wrong port.
         var selector = engine.getHandshakeApplicationProtocolSelector();
         engine.setHandshakeApplicationProtocolSelector(
                 (tls, offered) -> Objects.requireNonNullElse(selector.apply(tls, offered), ""));

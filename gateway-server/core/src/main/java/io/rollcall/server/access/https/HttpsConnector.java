@@ -65,7 +65,12 @@ public final class HttpsConnector {
         return tls(identity, () -> null);
     }
 
-    /** @param forBrowsers supplies a second certificate for {@link ConsoleKeyManager}, at the start and after each reload */
+    /**
+     * Returns a TLS configuration that can present a second certificate to browsers (see {@link ConsoleKeyManager}).
+     *
+     * @param forBrowsers returns that certificate, or null if there is none. It is called when the server starts, and
+     *     after each {@link #reload}.
+     */
     static SslContextFactory.Server tls(KeyStore identity, Supplier<@Nullable ServerCertificate> forBrowsers) {
         SslContextFactory.Server tls = new SslContextFactory.Server() {
             @Override
@@ -100,7 +105,7 @@ public final class HttpsConnector {
         } catch (Exception e) {
             IOException failure = new IOException("cannot use the new certificate for HTTPS: " + e.getMessage(), e);
             try {
-                // A failed reload can leave Jetty with no certificate at all.
+                // A failed reload can leave Jetty with no certificate at all, so load the previous one again.
                 tls.reload(factory -> factory.setKeyStore(previous));
             } catch (Exception restoreFailure) {
                 failure.addSuppressed(restoreFailure);

@@ -60,7 +60,8 @@ public record HttpsServer(
             JavalinConfig config, int maxBodyBytes, CallerIdentifier callers, ClientLimits limits, Ticker ticker) {
         config.startup.showJavalinBanner = false;
         config.startup.showOldJavalinVersionWarning = false;
-        // Javalin passes only exceptions to the routes' handlers, so an Error needs its own handler.
+        // Javalin's exception handlers receive only Exceptions, so an Error such as OutOfMemoryError needs its own
+        // handler.
         config.router.javaLangErrorHandler((response, error) -> {
             OutOfMemory.exitOrRefuse(error);
             log.error("An HTTPS request failed with an internal error", error);

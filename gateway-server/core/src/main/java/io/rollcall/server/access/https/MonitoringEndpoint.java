@@ -15,8 +15,8 @@ public interface MonitoringEndpoint {
     Set<String> paths();
 
     /**
-     * Returns the party whose limits apply to a request for one of the paths, or empty if the request is to be charged
-     * like a request for a console page. Must not block.
+     * Determines which {@link Requester} a request for one of the {@link #paths} counts against in the port's limits.
+     * Returns empty if the request should count like a request for a console page. Must not block.
      *
      * @param authorization the request's {@code Authorization} header, or null if there is none
      */

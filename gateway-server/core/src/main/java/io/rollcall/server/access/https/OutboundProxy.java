@@ -43,7 +43,8 @@ final class OutboundProxy {
         try {
             return ProxyRule.read(environment, List.of("https_proxy", "HTTPS_PROXY"), List.of("no_proxy", "NO_PROXY"));
         } catch (IllegalArgumentException e) {
-            // Only warn, because the variable may be meant for other programs, which support more kinds of proxies.
+            // Ignore an unsupported value instead of failing. The variable may be meant for other programs on this
+            // machine, which support more kinds of proxies.
             log.warn("Ignoring https_proxy ({})", e.getMessage());
             return Optional.empty();
         }

@@ -12,22 +12,26 @@ import java.util.function.BooleanSupplier;
  * Limits the requests, threads and response memory of each user and each tenant (I4). The limits leave room for a
  * browser with 50 tabs, each of which has an event stream and a refresh request open. Thread-safe.
  *
- * <p>Health probes bypass these limits. They always find a thread, because the server has more threads than all other
- * requests together may use.
+ * <p>Health probes bypass these limits. A thread is always free for them, because the server's pool is larger than the
+ * number of threads that all other requests together may use.
  */
 final class RequestLimiter {
     private static final int THREADS_PER_TENANT = 6;
     private static final int TENANT_THREADS = 32;
 
     /**
-     * The threads for requests without credentials. Sign-ins block some of them while they wait for a password check or
-     * for the OIDC provider, so this number is larger than the number of sign-ins that may wait.
+     * The number of threads for requests without credentials. A sign-in blocks one of these threads while it waits for
+     * a password check or for the OIDC provider. There are more threads than sign-ins that may wait at once, so that
+     * waiting sign-ins cannot block all of them.
      */
     private static final int ANONYMOUS_THREADS = 68;
 
     private static final int THREADS_PER_NETWORK = ANONYMOUS_THREADS / 2;
 
-    /** The maximum number of threads that run handlers. Administrators and metrics scrapers each have a reserve. */
+    /**
+     * The maximum number of threads that run handlers. Besides the threads for tenants and for requests without
+     * credentials, it includes {@link #THREADS_PER_TENANT} each for administrators and for metrics scrapers.
+     */
     static final int MAX_THREADS = TENANT_THREADS + 2 * THREADS_PER_TENANT + ANONYMOUS_THREADS;
 
     private static final long MIB = 1 << 20;
@@ -35,7 +39,10 @@ final class RequestLimiter {
     private final FairPool requests = new FairPool("open requests", 150, 300, 1_500);
     private final FairPool buffers = new FairPool("unread responses", 8 * MIB, 16 * MIB, 64 * MIB);
 
-    /** Separate from {@link #buffers}, so that a user's pages keep working during a large download. */
+    /**
+     * The memory that streamed responses hold. It is limited separately from {@link #buffers}, so that a user's pages
+     * keep working during a large download.
+     */
     private final FairPool downloads = new FairPool("downloads", 16 * MIB, 32 * MIB, 128 * MIB);
 
     private final FairExecutor authenticatedThreads;
@@ -59,10 +66,11 @@ final class RequestLimiter {
     }
 
     /**
-     * Runs a task as soon as the caller may use another thread. Clients without credentials take turns by network. Each
-     * waiting task belongs to an open request, which bounds their number.
+     * Runs a task as soon as the caller is below its limit on threads. Clients without credentials are limited per
+     * network, and their networks are served in rotation. The queue needs no limit of its own, because each waiting
+     * task belongs to an open request, and open requests are limited.
      *
-     * @return removes the task from the queue, and returns false if the task has already started
+     * @return an action that removes the task from the queue. The action returns false if the task has already started.
      */
     BooleanSupplier execute(Exchange exchange, Runnable task) {
         Requester caller = exchange.caller();
@@ -93,7 +101,9 @@ final class RequestLimiter {
         buffers.requireCapacity(caller);
     }
 
-    /** Counts a buffered response until the permit is closed. */
+    /**
+     * Counts a buffered response against the caller's limit on unread responses, until the returned permit is closed.
+     */
     Permit buffer(Requester caller, long bytes) {
         return caller.isAuthenticated() ? buffers.charge(caller, bytes) : Permit.NONE;
     }

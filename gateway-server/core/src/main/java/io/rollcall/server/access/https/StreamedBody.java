@@ -35,8 +35,8 @@ public record StreamedBody(Iterator<String> pieces, long retainedBytes, boolean 
      * Responds to an authenticated request with the concatenation of {@code pieces}, in UTF-8.
      *
      * @param pieces a lazy stream over immutable data, which may be consumed after the handler has returned
-     * @param dataBytes the approximate size of that data. The size counts against the caller's limit on downloads,
-     *     because the response keeps the data in memory even after the gateway has replaced the data.
+     * @param dataBytes the approximate size of that data. It counts against the caller's limit on downloads, because a
+     *     slow download keeps its version of the data in memory after the gateway has moved on to a newer version.
      */
     public static void respond(Context ctx, Stream<String> pieces, long dataBytes) {
         if (dataBytes < OVERHEAD_BYTES) {
@@ -86,7 +86,7 @@ public record StreamedBody(Iterator<String> pieces, long retainedBytes, boolean 
                 abort(e);
             } catch (RuntimeException | Error e) {
                 abort(e);
-                throw e; // The thread pool logs the bug.
+                throw e; // This is a bug, so rethrow it for the thread pool to log.
             }
         }
 

@@ -64,8 +64,9 @@ final class UntrustedConnections {
         if (totalWeight <= limits.maxTotal()) {
             return Optional.empty();
         }
-        // If a flood is spread thinly over many networks, an ordinary client's network becomes the busiest just by
-        // sending a request. So evict from the busiest network only if it has a significant share.
+        // Evict from the busiest network only if it uses a significant part of the limit. If a flood is spread over
+        // many networks with one connection each, an ordinary client's network becomes the busiest just by sending a
+        // request, and must not be singled out for that.
         Group busiest = Collections.max(byNetwork.values(), Comparator.comparingInt(other -> other.weight));
         return busiest.weight > limits.maxTotal() / SMALL_SHARE_DIVISOR
                 ? busiest.evictionCandidate()

@@ -40,7 +40,10 @@ public final class GatewayBudget implements RegistryListener {
     private final SharedCapacity connections;
     private final Map<NamespaceName, NamespaceBudget> namespaces = new ConcurrentHashMap<>();
 
-    /** The budgets that were unused at the last {@link #dropUnused}, and that nobody has requested since. */
+    /**
+     * The budgets that held nothing at the last call of {@link #dropUnused}. The next call drops them, unless
+     * {@link #of(NamespaceName)} has returned them in the meantime.
+     */
     private final Map<NamespaceName, NamespaceBudget> unused = new ConcurrentHashMap<>();
 
     /** Creates a budget with its own {@link Tenants} map, in which no namespace belongs to a team yet. */
@@ -74,8 +77,11 @@ public final class GatewayBudget implements RegistryListener {
     }
 
     /**
-     * Drops the budgets that have been unused since the previous call, and returns their names. Leave several seconds
-     * between calls, because a thread that has just requested a budget may not have charged it yet.
+     * Forgets the budgets of namespaces that are no longer served and have held nothing since the previous call, and
+     * returns the names of those namespaces.
+     *
+     * <p>Leave several seconds between calls. A thread that has just looked up a budget may be about to charge it, and
+     * the charge would be lost if the budget were dropped first.
      */
     public List<NamespaceName> dropUnused() {
         List<NamespaceName> dropped = new ArrayList<>();
@@ -127,9 +133,11 @@ public final class GatewayBudget implements RegistryListener {
     }
 
     /**
-     * Returns whether the budget has room for another namespace of the team. When the budget is nearly exhausted, a new
-     * namespace's guaranteed share comes out of the reserve for small tenants (see {@link SharedCapacity}). Without
-     * this check, a team could use up that reserve by creating namespaces.
+     * Returns whether a team may create another namespace without taking too much of the budget.
+     *
+     * <p>Each namespace is guaranteed a minimum of memory and connections. When the budget is nearly exhausted, that
+     * minimum comes out of the reserve that is kept for small tenants (see {@link SharedCapacity}). Without this check,
+     * a team could use up the reserve by creating namespaces.
      */
     public boolean hasRoomForNamespace(Tenant team) {
         return memory.hasRoomForShare(team, NamespaceBudget.SHARE_BYTES)
@@ -141,7 +149,10 @@ public final class GatewayBudget implements RegistryListener {
         return memory;
     }
 
-    /** Returns why the budget does not suffice for this many further namespaces, or empty if it does. */
+    /**
+     * Checks whether the budget can guarantee the minimum of memory and connections to this many new namespaces.
+     * Returns an error message if it cannot, and empty if it can.
+     */
     public Optional<String> findShortage(int newNamespaces) {
         if (connections.claimed() + (long) newNamespaces * NamespaceBudget.SHARE_CONNECTIONS > connections.capacity()) {
             return Optional.of(

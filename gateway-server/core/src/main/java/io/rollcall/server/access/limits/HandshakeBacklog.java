@@ -15,37 +15,38 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sockets whose TLS handshakes have not begun. The clients' networks take turns (I4), normally in the order of
- * their arrival. Not thread-safe.
+ * A queue of sockets that wait for their TLS handshakes. It serves the clients' networks in rotation, one socket at a
+ * time, so that one network cannot keep out the others (I4). Normally, whichever has waited longest comes first. Not
+ * thread-safe.
  *
- * <p>Under overload, that order would reach each client just as it gives up, and no handshake would complete. So once
- * the oldest entry has waited for {@link #OVERLOAD_DELAY}, the newest one is served first ("adaptive LIFO"). This
- * applies both among the networks and among the sockets of one network.
+ * <p>Under overload, serving the oldest first would reach each client just as it gives up, and no handshake would
+ * complete. So once the oldest entry has waited for {@link #OVERLOAD_DELAY}, the newest one is served first ("adaptive
+ * LIFO"). This applies both among the networks and among the sockets of one network.
  *
- * <p>A network that floods the port would always be the newest. A network is therefore served ahead of its turn only
- * once per {@link #RETRY_INTERVAL}.
+ * <p>A network that floods the port would always be the newest, and would then get every handshake. Each network may
+ * therefore skip ahead of older ones only once per {@link #RETRY_INTERVAL}.
  *
  * @param <N> the type that identifies a network
  * @param <S> the type of the sockets
  */
 public final class HandshakeBacklog<N, S> {
     /**
-     * The waiting time at which the backlog counts as overloaded. In a managed namespace, a node by default tries
-     * another gateway after one heartbeat interval of 5 s, so this time is shorter.
+     * The waiting time at which the backlog counts as overloaded, and starts to serve the newest sockets first. This
+     * must happen before clients give up. By default, a node of a managed namespace tries another gateway after 5 s.
      */
     public static final Duration OVERLOAD_DELAY = Duration.ofSeconds(4);
 
     /**
-     * The approximate time after which a waiting client connects again. It is slightly less than the 10 s after which a
-     * plain grpc-java client gives up.
+     * The approximate time after which a client that is still waiting for its handshake gives up and connects again.
+     * The value is slightly less than the 10 s that a plain grpc-java client waits.
      */
     public static final Duration RETRY_INTERVAL = Duration.ofSeconds(8);
 
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
     /**
-     * How often a waiting socket is checked for a client that has disconnected. Each check takes a system call, so a
-     * socket is checked at its first sweep and then only at this interval.
+     * How often a waiting socket is checked for whether its client has disconnected. Each check takes a system call, so
+     * {@link #removeExpired} checks a socket when it first sees it, and afterward only at this interval.
      */
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(12);
 
@@ -56,12 +57,14 @@ public final class HandshakeBacklog<N, S> {
     private final Map<N, Deque<Waiting<S>>> sockets = new HashMap<>();
 
     /**
-     * The networks that have waiting sockets, in the order of their turns. There is one entry for each key of
-     * {@link #sockets}.
+     * The networks that have waiting sockets, starting with the one that has waited longest. A network that has been
+     * served moves to the end. There is one entry for each key of {@link #sockets}.
      */
     private final Deque<Turn<N, S>> turns = new ArrayDeque<>();
 
-    /** The time at which each network was last served ahead of its turn, during the current overload. */
+    /**
+     * For each network, when it last skipped ahead of networks that had waited longer. Cleared when the overload ends.
+     */
     private final Map<N, Long> favoredAt = new HashMap<>();
 
     private long sweptAt;
@@ -93,7 +96,10 @@ public final class HandshakeBacklog<N, S> {
         return find(turns.iterator(), mayBegin) != null;
     }
 
-    /** Removes and returns the socket whose turn it is, among the networks that may begin another handshake. */
+    /**
+     * Removes and returns the socket whose handshake should begin next. Skips the networks for which {@code mayBegin}
+     * is false.
+     */
     public Optional<S> next(Predicate<N> mayBegin) {
         Turn<N, S> oldest = find(turns.iterator(), mayBegin);
         if (oldest == null) {
@@ -132,7 +138,8 @@ public final class HandshakeBacklog<N, S> {
 
     /**
      * Removes and returns the sockets that have waited for the maximum delay, and those whose clients have
-     * disconnected. The caller must close them. This method may be called often, but sweeps at most once a second.
+     * disconnected. The caller must close them. This method may be called often, because it examines the sockets at
+     * most once a second.
      */
     public List<S> removeExpired(Predicate<S> isDisconnected) {
         long now = ticker.read();
@@ -162,7 +169,8 @@ public final class HandshakeBacklog<N, S> {
     }
 
     /**
-     * Makes a network the newest again if it has waited for {@link #RETRY_INTERVAL} and still receives new sockets.
+     * Treats a network as newly arrived if it has waited for {@link #RETRY_INTERVAL} and its clients are still opening
+     * new sockets.
      *
      * <p>Under overload, the newest network is served first. A single client becomes the newest whenever it gives up
      * and connects again. A network with many clients behind a NAT may always have a waiting socket, so without this

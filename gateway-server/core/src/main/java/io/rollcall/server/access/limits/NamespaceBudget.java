@@ -15,8 +15,8 @@ import java.util.function.Supplier;
  * One namespace's part of the {@link GatewayBudget}. Sizes are estimates in bytes. Thread-safe.
  *
  * <p>For each live node, the namespace is charged in advance for one connection and its streams, whether or not the
- * node is connected. Other tenants cannot borrow this prepaid memory, so it is still there when the node reconnects
- * (I4).
+ * node is connected. Other tenants therefore cannot take that memory while the node is disconnected, and it is still
+ * available when the node reconnects (I4).
  */
 public final class NamespaceBudget {
     /**
@@ -30,7 +30,10 @@ public final class NamespaceBudget {
     /** The memory of a namespace without nodes: its trust policy, watch history, charts and metrics. */
     private static final int EMPTY_BYTES = 96 << 10;
 
-    /** An idle connection needs 10 to 24 KiB of heap, depending on its chain, and up to 22 KiB in the TLS library. */
+    /**
+     * The memory that is charged for a connection. An idle connection needs 10 to 24 KiB of heap, depending on the
+     * client's certificate chain, and up to 22 KiB in the native TLS library.
+     */
     private static final int CONNECTION_BYTES = 40 << 10;
 
     /**
@@ -51,16 +54,21 @@ public final class NamespaceBudget {
     private static final int NODE_ID_BYTES = 256;
 
     /**
-     * The memory of one stored record: an identity, a join token or a blocked certificate. It includes the longest
-     * reason that a revocation can add to the record, so a revocation never needs more memory.
+     * The memory that is charged for one stored record: an enrolled identity, a join token or a blocked certificate. A
+     * revocation adds its reason to the record. This size already allows for the longest reason, so a revocation never
+     * needs more memory.
      */
     public static final long RECORD_BYTES = 4 << 10;
 
-    /** The memory for each character of certificates or keys, which are kept both as text and as parsed objects. */
+    /**
+     * The bytes of memory that are charged for each character of a stored certificate or key. The factor is high
+     * because the gateway keeps both the text and the parsed objects.
+     */
     public static final long PARSED_FACTOR = 16;
 
     /**
-     * The first records of a namespace, up to this size, are not charged, because {@link #EMPTY_BYTES} includes them.
+     * The memory for stored records, such as join tokens, that a namespace may use without further charge. The fixed
+     * charge for each namespace, {@link #EMPTY_BYTES}, already includes this amount.
      */
     private static final int INCLUDED_RECORD_BYTES = 48 << 10;
 
@@ -73,8 +81,8 @@ public final class NamespaceBudget {
     private final SharedCapacity.Account connections;
 
     /**
-     * The memory of stored records. It has its own account, so that a large CRL cannot use up the memory that the
-     * namespace's nodes are guaranteed or may borrow from the reserve.
+     * The memory of the namespace's stored records, such as its CAs, CRLs and join tokens. It is counted separately
+     * from {@link #memory}, so that a large CRL cannot use up the memory that the namespace's nodes need to connect.
      */
     private final SharedCapacity.Account records;
 
@@ -106,7 +114,10 @@ public final class NamespaceBudget {
         records.add(bytes, 0, 0);
     }
 
-    /** Like {@link #addRecords}, but returns false, and charges nothing, if there is no room. */
+    /**
+     * Charges the memory of records that are about to be stored. Returns false, and charges nothing, if the budget has
+     * no room for them.
+     */
     public boolean tryAddRecords(long bytes) {
         return records.tryAdd(bytes, 0, 0);
     }
@@ -133,8 +144,9 @@ public final class NamespaceBudget {
     }
 
     /**
-     * Charges the memory of the namespace's committed state. The state cannot be refused any more, so it is charged
-     * even if it exceeds the budget. That can happen if a gateway with a larger heap has accepted it.
+     * Charges the memory of the namespace's nodes after a commit. A commit cannot be undone, so the memory is charged
+     * even if it exceeds the budget. That can happen if another gateway, with a larger heap, has accepted the
+     * registrations.
      */
     synchronized void setState(NamespaceState state) {
         if (!isServed) {
@@ -149,8 +161,8 @@ public final class NamespaceBudget {
     }
 
     /**
-     * Returns the memory to charge in advance. Besides the connections of the live nodes, it covers the buffer for one
-     * list of all nodes, because every watch begins with that list.
+     * Returns the memory to set aside so that the namespace's live nodes can always reconnect. It covers their
+     * connections, and the buffer for one copy of the node list, which every new watch receives first.
      */
     private static long prepaidFor(long liveNodes, long detailBytes) {
         return PREPAID_BYTES * liveNodes + GatewayBudget.DIRECT_FACTOR * detailBytes;
@@ -163,7 +175,8 @@ public final class NamespaceBudget {
     }
 
     /**
-     * Reserves what a registration needs while it is queued, and what it adds to the state.
+     * Reserves memory for a registration that is about to be queued. The amount covers the queued request, and the
+     * growth of the node list if the registration succeeds.
      *
      * @return an action that releases the reservation, and must run when the registration has been committed or refused
      * @throws RefusedException if there is no room
@@ -191,7 +204,10 @@ public final class NamespaceBudget {
         return memory.tryAdd(0, 0, bytes);
     }
 
-    /** Returns whether {@link #tryOpen} would succeed now, without using the reserve for small tenants. */
+    /**
+     * Returns whether the budget has room for this much more memory for open calls. Unlike {@link #tryOpen}, this
+     * method reserves nothing, and does not count the capacity that is kept for small tenants.
+     */
     public boolean hasRoomToOpen(long bytes) {
         return memory.hasRoomToOpen(bytes);
     }

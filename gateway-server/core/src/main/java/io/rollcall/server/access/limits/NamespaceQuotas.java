@@ -41,7 +41,8 @@ public final class NamespaceQuotas {
 
     private void put(NamespaceName namespace, Settings quotas) {
         typed.put(namespace, Quotas.from(quotas));
-        effective.put(namespace, quotas); // Must come last, because isKnown() reads this map.
+        // isKnown() reads this map, so update it last. A known namespace must already have its typed quotas.
+        effective.put(namespace, quotas);
     }
 
     /** Forgets a deleted namespace, which must have no calls in flight. */
@@ -64,7 +65,7 @@ public final class NamespaceQuotas {
         return require(typed.get(namespace), namespace);
     }
 
-    /** Returns the namespace's settings, including the inherited quotas. */
+    /** Returns the namespace's settings, with the gateway-wide value for each quota that the namespace does not set. */
     public Settings effective(NamespaceName namespace) {
         return require(effective.get(namespace), namespace);
     }

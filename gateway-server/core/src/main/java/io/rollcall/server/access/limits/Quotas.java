@@ -17,8 +17,8 @@ public record Quotas(
         int readRate) {
 
     /**
-     * The limits on watches, calls and their memory are proportional to {@code quota-connections}. The following
-     * constants are their values for this number of connections.
+     * The limits on watches, calls and their memory are proportional to {@code quota-connections}. The other
+     * {@code BASE_} constants give those limits for a namespace whose {@code quota-connections} has this value.
      */
     private static final int BASE_CONNECTIONS = 10_000;
 

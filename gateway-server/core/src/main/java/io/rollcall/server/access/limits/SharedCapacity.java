@@ -7,28 +7,31 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * A resource that the namespaces share (I4). Each namespace draws on it through an account, which has a guaranteed
- * share and can borrow more while there is room. Thread-safe.
+ * A resource that the namespaces share: the gateway's memory or its connections. Each namespace uses it through an
+ * account. The account has a guaranteed minimum, called its share, and can borrow more while there is room. One
+ * namespace therefore cannot starve the others (I4). Thread-safe.
  *
- * <p>An account tracks three amounts: what its state occupies ({@code stored}), what its connections and calls use
- * ({@code open}), and what it has set aside for them in advance ({@code prepaid}). Its claim on the capacity is
- * {@code max(share, stored + max(prepaid, open))}, so using a prepaid amount never requires a loan. The capacity is
- * divided as follows:
+ * <p>An account tracks three amounts: what the namespace's data occupies ({@code stored}), what its connections and
+ * calls use ({@code open}), and what was set aside in advance for those connections and calls ({@code prepaid}). The
+ * capacity that the account occupies is called its claim, and is {@code max(share, stored + max(prepaid, open))}.
+ * Opening connections up to the prepaid amount therefore never requires a loan. The capacity is divided as follows:
  *
  * <pre>
  *   | shares | lent to any account: 3/4 | lent only to small accounts: 1/4 | for new shares |
  * </pre>
  *
- * The quarter that only small accounts can borrow is called the reserve. A small tenant releases capacity while its
- * nodes restart. Without the reserve, a large tenant could take that capacity, and the nodes could not return.
+ * <p>The quarter that only small accounts can borrow is called the reserve. An account is small if it has borrowed
+ * little. While a small tenant's nodes restart, they release their capacity. Without the reserve, a large tenant could
+ * take all of it, and the nodes could not register again.
  *
- * <p>All accounts of a team together may take no more from the reserve than one small account may. The team's other
- * loans do not count toward this limit, so its small namespaces can still restart even if it also has large ones.
+ * <p>A team could drain the reserve with many small namespaces, so all of its accounts together may take no more from
+ * the reserve than one small account may. What the team has borrowed outside the reserve does not count toward this
+ * limit, so its small namespaces can still restart even if it also has large ones.
  */
 public final class SharedCapacity {
     /**
-     * The divisor for the part of the capacity that is never lent. That part is kept for the shares of new namespaces,
-     * so that existing tenants cannot prevent their creation.
+     * One part in this many of the capacity is never lent. It is kept for the guaranteed shares of new namespaces, so
+     * that existing tenants cannot prevent their creation by borrowing everything.
      */
     private static final int RESERVED_PART = 32;
 
@@ -38,7 +41,9 @@ public final class SharedCapacity {
      */
     private static final int SMALL_PART = 64;
 
-    private static final int QUIET_POLLS = 60; // This outlasts the retry delay of refused clients.
+    // After a refusal, the resource is reported as exhausted for this many calls of pollExhausted(), which runs once a
+    // second. That is longer than refused clients wait to retry, so the alarm stays active between their retries.
+    private static final int QUIET_POLLS = 60;
 
     private final long capacity;
     private final AtomicLong shares = new AtomicLong();
@@ -67,7 +72,10 @@ public final class SharedCapacity {
         return capacity;
     }
 
-    /** Returns the sum of the claims, which exceeds the capacity if the gateway has loaded more than it can serve. */
+    /**
+     * Returns the capacity that all accounts together occupy. It can exceed {@link #capacity()}, because data that is
+     * already stored is charged even if there is no room for it.
+     */
     public long claimed() {
         return claimed.get();
     }
@@ -100,7 +108,11 @@ public final class SharedCapacity {
         return claimed.getAndUpdate(before -> before + amount <= limit ? before + amount : before) + amount <= limit;
     }
 
-    /** Returns whether another share would keep the team within its part of the reserve. */
+    /**
+     * Returns whether a team may get the guaranteed share of one more namespace. It may not if that share would come
+     * out of the reserve for small tenants, and the team would then hold more of the reserve than one small account
+     * may.
+     */
     synchronized boolean hasRoomForShare(Tenant team, long share) {
         return reserveLoanAfter(new Borrower(team, Purpose.NODES), share, claimed() + share) <= maxSmallLoan();
     }
@@ -115,9 +127,9 @@ public final class SharedCapacity {
     }
 
     /**
-     * Returns what the borrower would hold of the reserve after its claim has changed by {@code growth}. Capacity that
-     * the borrower releases repays its loan from the reserve first. The result never exceeds the part of the reserve
-     * that is in use.
+     * Returns how much the borrower would have borrowed from the reserve after its use of the resource has changed by
+     * {@code growth}. A negative growth repays the loan from the reserve before any other loan. The result never
+     * exceeds what all borrowers together use of the reserve.
      */
     private long reserveLoanAfter(Borrower borrower, long growth, long claimedAfter) {
         return Math.max(0, Math.min(reserveLoans.getOrDefault(borrower, 0L) + growth, claimedAfter - reserveStart()));
@@ -127,8 +139,8 @@ public final class SharedCapacity {
         if (claimed() <= reserveStart()) {
             reserveLoans.clear();
         } else if (borrower.tenant().isTeam()) {
-            // Only teams are tracked. Any other tenant has one account per purpose, whose loan tryBorrow() already
-            // limits.
+            // Only a team's loans need to be added up, because a team has many accounts. Any other tenant has one
+            // account per purpose, and tryBorrow() already limits the loan of a single account.
             reserveLoans.put(borrower, reserveLoanAfter(borrower, growth, claimed()));
         }
     }
@@ -153,7 +165,10 @@ public final class SharedCapacity {
             charge(claim(0, 0, 0) - before);
         }
 
-        /** Returns false, and changes nothing, if the account would have to borrow more than is left. */
+        /**
+         * Adds the amounts to the account if there is room. Returns false, and changes nothing, if the account would
+         * have to borrow more than is available to it.
+         */
         synchronized boolean tryAdd(long moreStored, long morePrepaid, long moreOpen) {
             long growth = claim(moreStored, morePrepaid, moreOpen) - claim(0, 0, 0);
             if (growth > 0 && !tryBorrow(growth, claim(0, 0, 0) + growth - share)) {
@@ -176,7 +191,7 @@ public final class SharedCapacity {
             return growth == 0 || claimed() + growth <= reserveStart();
         }
 
-        /** Adds amounts that cannot be refused, or releases negative ones. */
+        /** Adds the amounts to the account without checking for room. Negative amounts release capacity. */
         synchronized void add(long moreStored, long morePrepaid, long moreOpen) {
             apply(moreStored, morePrepaid, moreOpen, claim(moreStored, morePrepaid, moreOpen) - claim(0, 0, 0));
         }
@@ -186,8 +201,8 @@ public final class SharedCapacity {
             prepaid += morePrepaid;
             open += moreOpen;
             if (growth != 0) {
-                // Most calls fit within what the account has already claimed. Skipping them avoids contention on the
-                // counter that all accounts share.
+                // Most gRPC calls fit within the account's share or its prepaid amount, so the growth is zero. Skipping
+                // charge() for them avoids contention on the counter that all accounts share.
                 charge(growth);
             }
         }

@@ -23,7 +23,8 @@ import java.security.cert.X509Certificate;
  * </pre>
  *
  * <p>An untrusted certificate and an unknown namespace get the same alert, so that a client cannot find out which
- * namespaces exist. {@code certificate_revoked} stops a running node (I2), so it is reserved for explicit revocations.
+ * namespaces exist. A running node stops when it receives {@code certificate_revoked} (I2), so that alert is sent only
+ * if a certificate or key was explicitly revoked or blocked.
  */
 final class AlertingTrustManager extends ChainTrustManager {
     private final ChainTrustManager delegate;

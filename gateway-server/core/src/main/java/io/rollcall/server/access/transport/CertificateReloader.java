@@ -59,7 +59,10 @@ public final class CertificateReloader implements Reloadable {
         this.files = watchFiles(config, watch);
     }
 
-    /** Returns the paths of the certificate, its private key and, unless the gateway is the issuer, its CA. */
+    /**
+     * Returns the files to watch: the server certificate, its private key and {@code tls-ca}. {@code tls-ca} is omitted
+     * if the gateway issues the server certificate itself.
+     */
     public static List<Path> files(GatewayConfig config) {
         Stream<Path> ca = config.issuesServerCertificate() ? Stream.empty() : config.get(Setting.TLS_CA).stream();
         return Stream.concat(Stream.of(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY_FILE)), ca)
@@ -92,8 +95,8 @@ public final class CertificateReloader implements Reloadable {
     }
 
     /**
-     * Returns whether the gateway can already issue the certificate that the changed configuration names, without a
-     * restart. That requires that it started with {@code tls-ca-key-file} and with the same {@code data-dir}, because
+     * Returns whether this process can issue its own server certificate under the changed configuration, without a
+     * restart. It can only if it started with {@code tls-ca-key-file} set and {@code data-dir} is unchanged, because
      * neither setting can be reloaded.
      */
     private boolean isIssuedBeforeRestart(GatewayConfig changed) {

@@ -33,8 +33,8 @@ public final class DirectMemory {
     private static final int MAX_BUFFER_BYTES = 1 << 20;
 
     /**
-     * The maximum size of a "small" reply, in bytes. Most replies are small. For a small reply, the check for available
-     * direct memory is skipped as long as Netty uses less than half of its limit.
+     * The maximum size of a "small" reply, in bytes. Before most replies, the gateway checks that enough direct memory
+     * is available. To save time, it skips this check for a small reply while Netty uses less than half of its limit.
      */
     private static final int SMALL_REPLY_BYTES = 64 << 10;
 
@@ -50,7 +50,8 @@ public final class DirectMemory {
      * Limits Netty's direct memory, unless JVM options specify otherwise. Must be called before
      * any Netty class is used.
      *
-     * @param budget the limit in bytes. If {@code -XX:MaxDirectMemorySize} is set, three quarters of it apply instead
+     * @param budget the limit in bytes. It is ignored if {@code -XX:MaxDirectMemorySize} is set, in which case the
+     *     limit is three quarters of that option's value.
      */
     public static void limit(long budget) {
         System.getProperties().putIfAbsent(REFLECTION_PROPERTY, "true");

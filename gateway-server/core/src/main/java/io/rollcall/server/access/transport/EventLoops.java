@@ -53,9 +53,9 @@ public final class EventLoops implements AutoCloseable {
         acceptor = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(name + "-accept", true), io);
         workers = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory(name + "-net", true), io) {
             /**
-             * Delays the registration of an accepted socket until it is that socket's turn for a handshake. Netty calls
-             * this method for each accepted socket, and gRPC sets up TLS and HTTP/2 as soon as the socket is
-             * registered.
+             * Queues an accepted socket instead of registering it with an event loop at once. gRPC sets up TLS and
+             * HTTP/2 as soon as a socket is registered, so this delay lets the {@link HandshakeQueue} decide when each
+             * handshake begins.
              */
             @Override
             public ChannelFuture register(Channel socket) {
@@ -70,8 +70,9 @@ public final class EventLoops implements AutoCloseable {
     /**
      * Returns an executor that runs each task after the loop has next polled its sockets. Use it only on that loop.
      *
-     * <p>Netty 4.2 keeps running ordinary tasks, including newly added ones, for up to a second before it polls again.
-     * It fetches scheduled tasks only once after each poll, so the executor schedules each task with a delay of zero.
+     * <p>A task that is submitted with {@code execute} can run before the next poll, because Netty 4.2 keeps running
+     * such tasks, including newly added ones, for up to a second. Netty picks up scheduled tasks only once after each
+     * poll, so this executor schedules each task with a delay of zero.
      */
     private static Executor afterNextPoll(EventExecutor loop) {
         return task -> {
@@ -105,7 +106,7 @@ public final class EventLoops implements AutoCloseable {
                 loops.stream().map(worker -> whenCaughtUp(worker.loop())).toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Returns whether many TLS handshakes are waiting for their turn on some loop. */
+    /** Returns whether any event loop has many TLS handshakes waiting to be processed. */
     public boolean hasHandshakeBacklog() {
         return loops.stream().anyMatch(worker -> worker.handshakes().isCongested());
     }

@@ -102,7 +102,10 @@ final class HandshakeFailureReporter {
         report(failure, isHealthCheck);
     }
 
-    /** Reports a handshake that could not begin in time. The client has done nothing wrong, so this is not audited. */
+    /**
+     * Reports that the gateway has closed a connection because it was too busy to begin the handshake. The client has
+     * done nothing wrong, so this is logged but not written to the audit log.
+     */
     void shed(String address) {
         log.recordShed(prefix, address, shedHandshakes.incrementAndGet());
     }
@@ -178,7 +181,8 @@ final class HandshakeFailureReporter {
         String message = String.valueOf(throwable.getMessage());
         return message.contains("Connection closed while SSL/TLS handshake was in progress")
                 || message.contains("Connection reset")
-                // The epoll transport describes ECONNRESET in the language of the process's locale.
+                // The epoll transport translates its message into the process's locale, so also match the number of
+                // ECONNRESET.
                 || message.contains("error(-104)");
     }
 

@@ -20,18 +20,20 @@ import java.util.concurrent.atomic.AtomicInteger;
  * connections nor clients at other addresses (I4).
  *
  * <p>A handshake consists of a few steps: setting up the socket, and processing each message from the client. The queue
- * runs one step at a time, in short slices. Between two slices, the loop serves every established connection that has
- * input. Within a slice, the clients' networks take turns:
+ * runs steps for a short period, called a slice. Between two slices, the loop serves every established connection that
+ * has input. A slice is divided into turns, and the clients' networks, such as A and B below, get one turn each in
+ * rotation. A busy loop uses longer slices:
  *
  * <pre>
  *   | established | A | established | B | established | A | established, under load    | B | A | B | A |
  * </pre>
  *
- * <p>The handshakes that have begun come first, so that the work on them is not lost to a timeout. The other sockets wait
- * in a {@link HandshakeBacklog}, where they cost almost nothing, and are refused if they wait too long.
+ * <p>Handshakes that have begun take priority over new ones, so that they finish before their timeout. New sockets wait
+ * in a {@link HandshakeBacklog}, where they cost almost nothing, and are closed if they wait too long.
  *
- * <p>Each network may have {@value #MAX_OPEN} open handshakes, because each holds about 50 KiB. Its further sockets
- * wait. There is no limit across networks, because clients that send nothing could exhaust such a limit.
+ * <p>Each network may have {@value #MAX_OPEN} handshakes in progress, because each holds about 50 KiB. Further sockets
+ * from that network wait. There is no limit on the total across networks, because clients that connect and send nothing
+ * could fill it, and so block all other clients.
  *
  * <p>Except where noted, this class must be used only on its event loop.
  */
@@ -39,25 +41,32 @@ final class HandshakeQueue {
     /** How long one network's steps may run before the next network has its turn. A step is never interrupted. */
     static final long TURN_NANOS = Duration.ofMillis(1).toNanos();
 
-    /** The longest slice, which bounds the delay that handshakes add for established connections. */
+    /**
+     * The maximum time for which the event loop works on handshakes before it serves its established connections again.
+     * This bounds the delay that handshakes cause for those connections.
+     */
     static final long MAX_SLICE_NANOS = Duration.ofMillis(20).toNanos();
 
-    /** The maximum number of handshakes of one network that have started and have not been released. */
+    /**
+     * The maximum number of handshakes that one network may have in progress. A handshake counts until {@link #release}
+     * is called for it.
+     */
     static final int MAX_OPEN = 128;
 
-    /** The number of waiting steps above which the queue counts as congested. */
+    /** The queue counts as congested while more than this many new sockets and handshake steps are waiting. */
     static final int MAX_UNCONGESTED = 16;
 
     /**
-     * The maximum number of turns that handshakes in progress get before a new handshake begins. Without this limit,
-     * clients that send their messages in endless fragments could keep out other networks. A normal handshake needs
-     * fewer turns than this, so handshakes in progress do not accumulate.
+     * Handshakes in progress take priority, but after this many of their turns (of about 1 ms each), a new handshake
+     * begins. Without this limit, clients that send their messages in endless fragments could keep other networks from
+     * ever beginning one. A normal handshake needs fewer turns than this, so handshakes finish at least as fast as new
+     * ones begin.
      */
     static final int MAX_TURNS_BETWEEN_STARTS = 4;
 
     /**
-     * The time after which a waiting socket is refused. It matches the time for which Rollcall's clients wait. A
-     * shorter time would not help, because nodes that are all refused at once would also all return at once.
+     * How long a socket may wait for its handshake to begin before the gateway closes it. Rollcall's clients wait for
+     * the same time. Closing sockets earlier would not reduce the load, because the nodes would all reconnect at once.
      */
     private static final Duration MAX_DELAY = Duration.ofMinutes(2);
 
@@ -66,7 +75,10 @@ final class HandshakeQueue {
     private final HandshakeBacklog<Network, NewSocket> backlog;
     private final Multiset<Network> open = HashMultiset.create();
 
-    /** The waiting steps of the handshakes that have begun, in the order of the networks' turns. No queue is empty. */
+    /**
+     * For each network, the waiting steps of the handshakes that it has in progress. The network to serve next comes
+     * first. A network without waiting steps has no entry.
+     */
     private final Map<Network, Queue<Runnable>> steps = new LinkedHashMap<>();
 
     private final AtomicInteger size = new AtomicInteger();
@@ -80,7 +92,10 @@ final class HandshakeQueue {
 
         boolean isDisconnected();
 
-        /** Runs the first step. Afterward, {@link HandshakeQueue#release} must be called once. */
+        /**
+         * Begins the handshake by setting up the socket. The socket must later call {@link HandshakeQueue#release}
+         * once.
+         */
         void begin();
 
         /** Closes the socket without a handshake. */
@@ -109,13 +124,16 @@ final class HandshakeQueue {
         scheduleSlice();
     }
 
-    /** Stops counting a handshake as open, so that the network may start another. */
+    /**
+     * Stops counting a handshake against its network's limit of {@link #MAX_OPEN}, so that the network may begin
+     * another.
+     */
     void release(Network client) {
         open.remove(client);
         scheduleSlice();
     }
 
-    /** May be called from any thread. */
+    /** Returns whether many sockets or handshake steps are waiting. May be called from any thread. */
     boolean isCongested() {
         return size.get() > MAX_UNCONGESTED;
     }
@@ -137,9 +155,11 @@ final class HandshakeQueue {
     }
 
     /**
-     * Runs one slice of handshake work, which has at least one turn. The slice may last as long as the loop has just
-     * spent on other work, up to {@link #MAX_SLICE_NANOS}. With slices of a fixed, short length, a tenant that keeps
-     * the loop busy with calls would leave almost no time for the handshakes of other tenants.
+     * Works on handshakes for a short period (a slice), and then lets the event loop serve its established connections.
+     *
+     * <p>The slice may last as long as the loop has just spent on other work, up to {@link #MAX_SLICE_NANOS}. If slices
+     * had a fixed, short length, a tenant that keeps the loop busy with calls would leave almost no time for the
+     * handshakes of other tenants.
      */
     private void runSlice() {
         long start = ticker.read();
@@ -166,12 +186,12 @@ final class HandshakeQueue {
     }
 
     /**
-     * Begins one waiting handshake. While only a few networks have handshakes in progress, keeps beginning more until
-     * the turn ends.
+     * Begins the handshake of a waiting socket. If only a few networks have handshake steps waiting, keeps beginning
+     * further handshakes for up to {@code nanos}.
      *
-     * <p>This matters behind a load balancer, whose clients all share one network until their handshakes have begun and
-     * their PROXY headers have been read. If each turn began only one handshake, the steps of a single flooding client
-     * would hold back all others.
+     * <p>Beginning several at once matters behind a load balancer. The gateway learns a client's address from the PROXY
+     * header, which it reads only after the handshake has begun, so all waiting sockets appear to come from one
+     * network. If they began only one at a time, the sockets of a single flooding client would hold back all others.
      */
     private void runBacklogTurn(long nanos) {
         long start = ticker.read();

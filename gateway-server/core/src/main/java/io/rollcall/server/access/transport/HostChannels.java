@@ -41,7 +41,8 @@ public final class HostChannels {
 
     public static NettyChannelBuilder builder(HostPort address) {
         return address.host().contains(":") || Host.isIpAddress(address.host())
-                // gRPC's own resolver would apply the JVM's proxy settings, which are meant for other servers.
+                // Disable proxies, because gRPC would apply the JVM's proxy settings, which are meant for the gateway's
+                // HTTPS requests and not for connections within a gateway cluster.
                 ? NettyChannelBuilder.forAddress(address.host(), address.port()).proxyDetector(target -> null)
                 : NettyChannelBuilder.forTarget(SCHEME + ":///" + address);
     }

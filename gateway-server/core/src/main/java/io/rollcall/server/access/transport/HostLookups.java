@@ -18,8 +18,8 @@ public final class HostLookups {
     private static final int MAX_FAILING_HOSTS = 1_000;
 
     /**
-     * The hosts whose last lookup failed. The set is static, because it must outlast the channels whose connections
-     * fail.
+     * The hosts whose last lookup failed. The set is static, so that a failure is not logged again each time that a new
+     * gRPC channel is created for the same host.
      */
     private static final Set<String> FAILING = Collections.newSetFromMap(Caffeine.newBuilder()
             .maximumSize(MAX_FAILING_HOSTS)

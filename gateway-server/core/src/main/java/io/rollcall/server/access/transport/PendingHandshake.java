@@ -26,16 +26,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An accepted socket whose TLS handshake is not complete. This handler holds back the socket's setup, and then each
- * piece of its input, until the {@link HandshakeQueue} gives the client its turn. It removes itself from the pipeline
- * when the handshake succeeds.
+ * piece of its input, until the {@link HandshakeQueue} schedules that work. The handler removes itself from the
+ * pipeline when the handshake succeeds.
  *
  * <p>Incoming data passes through the {@link ProxyHeaderHandler}, if there is one, the {@link HandshakeObserver}, this
  * handler and the TLS handler, in that order.
  */
 final class PendingHandshake extends ChannelDuplexHandler implements HandshakeQueue.NewSocket {
     /**
-     * How long a handshake counts against its network's limit on open handshakes. Without this bound, stalled clients
-     * could block the other clients behind the same NAT for a whole handshake timeout.
+     * Each network may have only a limited number of handshakes in progress. A handshake stops counting against that
+     * limit after this time, even if it has not finished. Without this bound, stalled clients could block the other
+     * clients behind the same NAT for a whole handshake timeout.
      */
     private static final Duration MAX_COUNTED_TIME = Duration.ofSeconds(1);
 
@@ -50,7 +51,10 @@ final class PendingHandshake extends ChannelDuplexHandler implements HandshakeQu
     private final ChannelPromise registered;
     private final Queue<Object> input = new ArrayDeque<>(2);
 
-    /** The timer that stops counting this handshake as open. Null while the handshake is not counted. */
+    /**
+     * The timer that stops counting this handshake against its network's limit on handshakes in progress. Null while
+     * the handshake does not count against that limit.
+     */
     private @Nullable Future<?> countedUntil;
 
     /**
@@ -76,7 +80,10 @@ final class PendingHandshake extends ChannelDuplexHandler implements HandshakeQu
         return socket;
     }
 
-    /** Returns the client's network. Until its PROXY header has been read, a client counts as its load balancer. */
+    /**
+     * Returns the client's network. For a connection through a load balancer, this is the load balancer's network until
+     * the PROXY header has been read.
+     */
     @Override
     public Network client() {
         return Network.ofClient(clientAddress().getAddress());
@@ -91,7 +98,10 @@ final class PendingHandshake extends ChannelDuplexHandler implements HandshakeQu
         return (InetSocketAddress) ProxyHeaderHandler.clientAddress(socket, peer);
     }
 
-    /** Registers the socket with its event loop when the client has its turn. May be called from any thread. */
+    /**
+     * Adds the socket to the {@link HandshakeQueue}, which later registers it with its event loop and so begins the
+     * handshake. May be called from any thread.
+     */
     ChannelFuture registerInTurn() {
         worker.loop().execute(() -> worker.handshakes().start(this));
         return registered;
@@ -117,7 +127,9 @@ final class PendingHandshake extends ChannelDuplexHandler implements HandshakeQu
     public void begin() {
         countedUntil = worker.loop().schedule(this::stopCounting, MAX_COUNTED_TIME.toNanos(), TimeUnit.NANOSECONDS);
         if (socket.isOpen()) {
-            socket.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true); // See userEventTriggered().
+            // Keep the socket open when the client closes its side, so that userEventTriggered() can still process the
+            // client's last input.
+            socket.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
             worker.loop().register(registered);
         } else {
             stopCounting();
@@ -173,12 +185,17 @@ final class PendingHandshake extends ChannelDuplexHandler implements HandshakeQu
         input.add(data);
     }
 
-    /** Suppresses this event while input is held back, because the TLS handler would respond by reading more. */
+    /**
+     * Forwards this event only if no input is waiting in this handler. The TLS handler would react to the event by
+     * reading more from the socket, before the waiting input has been processed.
+     */
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         if (!clientAddress().equals(peer)) {
             pending.update(this);
-            stopCounting(); // One client's handshakes must not use up the limit of its load balancer.
+            // The PROXY header has revealed the real client. Stop counting the handshake against the load balancer's
+            // network, so that one client cannot use up the limit that all clients behind the load balancer share.
+            stopCounting();
         }
         if (input.isEmpty()) {
             context.fireChannelReadComplete();
@@ -224,8 +241,9 @@ final class PendingHandshake extends ChannelDuplexHandler implements HandshakeQu
     }
 
     /**
-     * Handles the input of a client that has disconnected. That input usually explains the failure, for example with a
-     * TLS alert. Under congestion it is discarded, so that a client cannot skip the queue by disconnecting.
+     * Processes the remaining input of a client that has disconnected. That input usually explains the failure, for
+     * example with a TLS alert. If many handshakes are waiting, the input is discarded instead, so that a client cannot
+     * get its work done ahead of the queue by disconnecting.
      */
     private void handleLastInput(ChannelHandlerContext context) {
         if (worker.handshakes().isCongested()) {

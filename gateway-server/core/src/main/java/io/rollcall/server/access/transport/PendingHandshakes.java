@@ -41,8 +41,9 @@ final class PendingHandshakes {
     }
 
     /**
-     * Removes and returns the oldest handshake of the network that has the most. Returns empty if that network would be
-     * left with fewer handshakes than the new client's.
+     * Selects a handshake to abort so that a new client can connect, and removes it from this set. The choice is the
+     * oldest handshake of the network that has the most. Returns empty if that network would then have fewer handshakes
+     * than the new client's network, counting the new one.
      */
     synchronized Optional<PendingHandshake> evictFor(Network newClient) {
         int withNew = byClient.get(newClient).size() + 1;

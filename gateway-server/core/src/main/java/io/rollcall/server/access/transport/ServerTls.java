@@ -68,8 +68,9 @@ public final class ServerTls {
                     .option(
                             OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES,
                             settings.get(Setting.MAX_CERTIFICATE_CHAIN_SIZE))
-                    // Validate certificates inline. With tasks, the TLS library would suspend and resume the handshake,
-                    // only to run the validation on the same event loop.
+                    // Validate client certificates directly within the handshake. With USE_TASKS, the TLS library would
+                    // suspend the handshake and hand the validation to a task, which would run on the same event loop
+                    // anyway.
                     .option(OpenSslContextOption.USE_TASKS, false)
                     .build();
         } catch (SSLException e) {

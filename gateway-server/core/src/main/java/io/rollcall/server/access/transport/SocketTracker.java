@@ -91,8 +91,9 @@ public final class SocketTracker implements AutoCloseable {
     }
 
     /**
-     * Creates the tracker of the peer port. That port has its own threads, so that a gateway that is busy with nodes
-     * does not appear hung to the other gateways. The parameters are those of {@link #forNodes}.
+     * Creates the tracker of the peer port, on which the gateways of a gateway cluster connect to each other. That port
+     * has its own threads, so that a gateway that is busy with nodes does not appear hung to the other gateways. See
+     * {@link #forNodes} for the parameters.
      */
     public static SocketTracker forPeers(IdentityListener listener, Ticker ticker) {
         HandshakeFailureReporter failures = new HandshakeFailureReporter("peer port: ", listener, ticker);
@@ -194,7 +195,9 @@ public final class SocketTracker implements AutoCloseable {
     /** Shuts down the event loops without waiting for them. The server that uses them must be stopped first. */
     @Override
     public void close() {
-        pending.removeAll().forEach(PendingHandshake::abort); // gRPC cannot close the sockets that it has not set up.
+        // gRPC does not know the sockets that are still waiting for their handshakes to begin, so close the pending
+        // sockets here.
+        pending.removeAll().forEach(PendingHandshake::abort);
         eventLoops.close();
     }
 

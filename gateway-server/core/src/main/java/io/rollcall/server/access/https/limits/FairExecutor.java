@@ -13,9 +13,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
- * Runs each caller's tasks on that caller's share of a thread pool. If a caller has used up its share, its tasks wait
- * in a queue. As threads become free, they go to each tenant in turn. Within a tenant, the namespaces take turns, and
- * within a namespace, the callers do.
+ * Runs tasks on a shared thread pool, and limits how many threads each caller may use. The tasks of a caller that is at
+ * its limit wait in a queue. As threads become free, they go to the waiting tenants in rotation. The same rotation
+ * applies among the namespaces of a tenant, and among the callers of a namespace.
  *
  * <p>The queues are unbounded, so the user of this class must limit the number of waiting tasks. Thread-safe.
  */
@@ -23,7 +23,7 @@ public final class FairExecutor {
     private final FairPool threads;
     private final Executor executor;
 
-    /** The waiting tasks of each caller. The caller whose turn is next comes first. */
+    /** The waiting tasks of each caller. The first caller that is below its limits gets the next free thread. */
     private final Map<Requester, Deque<Runnable>> waiting = new LinkedHashMap<>();
 
     /** @param threads limits the number of running tasks */
@@ -82,8 +82,9 @@ public final class FairExecutor {
     }
 
     /**
-     * Moves the callers whose payer has just had its turn to the end of the queue, in their current order. Callers with
-     * several payers stay in place, because another payer can be charged for them.
+     * Moves the callers of a namespace or tenant that has just received a thread to the end of the queue, in their
+     * current order. A caller with roles in several tenants stays in place, because its next task can be charged to one
+     * of its other tenants.
      */
     private void moveToEnd(Predicate<Payer> hadTurn) {
         for (Requester caller : List.copyOf(waiting.keySet())) {

@@ -18,17 +18,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *   <li>The tenant holds less than the limit per tenant, so more accounts or namespaces give it no more capacity.
  *   <li>The tenant holds less than the amount that is still free. As the pool fills, the largest consumers are
  *       therefore refused first, and the rest of the pool remains available to tenants that hold little.
- *   <li>If the tenant is a team, the {@link Payer} (usually one of its namespaces) holds less than three quarters of
- *       the amount that the team's other payers leave available. One namespace therefore cannot use up its team's
- *       share.
+ *   <li>If the tenant is a team, the caller's namespace (its {@link Payer}) holds less than three quarters of what
+ *       the team could hold in addition to its other namespaces. One namespace therefore cannot use up the team's
+ *       whole limit.
  * </ol>
  *
- * <p>A user may have roles in several tenants. Of those that still have capacity, the one that holds the least is
- * charged, so one busy tenant does not lock the user out of the others. {@linkplain Requester#isReserved Reserved}
- * callers do not count toward the total.
+ * <p>A user may have roles in several tenants. The user is then charged to the tenant that holds the least among those
+ * that are below their limits, so that one busy tenant does not lock the user out of the others.
  *
- * <p>The conditions ignore the requested amount, so the last acquisition can exceed a limit. Otherwise, a response that
- * is larger than the limit could never be sent. Thread-safe.
+ * <p>Some callers, such as the gateway's administrators, are {@linkplain Requester#isReserved reserved}. What they hold
+ * does not count toward the pool's total, and they can acquire the resource even when tenants have filled the pool.
+ *
+ * <p>The conditions look only at what is already held, and not at the requested amount, so one acquisition can exceed a
+ * limit. If the amount counted, a response that is larger than the limit could never be sent. Thread-safe.
  */
 public final class FairPool {
     private final String resource;
@@ -107,13 +109,16 @@ public final class FairPool {
         if (held >= free) {
             return Optional.of(Limit.TOTAL);
         }
-        // Compute how much more the tenant can acquire. It must stay below the free amount, and each unit that it
-        // acquires also reduces that amount, so it can get only half of the difference between the two.
+        // Compute how much more the tenant can acquire. The tenant must hold less than what is free. Each unit that it
+        // acquires both raises what it holds and lowers what is free, so it can acquire only half of the current gap.
         long room = Math.min(maxPerTenant - held, (free - held + 1) / 2);
         return isTeam && byPayer.getOrDefault(payer, 0L) >= 3 * room ? Optional.of(Limit.TEAM) : Optional.empty();
     }
 
-    /** Returns the payer of the caller's next acquisition. */
+    /**
+     * Returns the {@link Payer} to charge for the caller's next acquisition. If the caller has roles in several
+     * tenants, prefers a tenant that is below its limits, and then the one that holds the least.
+     */
     synchronized Payer payerOf(Requester caller) {
         return Collections.min(
                 caller.payers(),

@@ -8,10 +8,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The party that is charged for a request's use of a {@link FairPool}.
+ * The sender of a request, as the limits of a {@link FairPool} see it: a user, and the tenants that the user's requests
+ * count against.
  *
  * @param user the name of the user or API token
- * @param payers the parties that may be charged, one for each tenant; never empty
+ * @param payers one entry for each tenant in which the user has a role; never empty. Each use of a resource is charged
+ *     to one of them.
  * @param isReserved whether the caller uses reserved capacity, which tenants cannot exhaust
  */
 public record Requester(String user, Set<Payer> payers, boolean isReserved) {
@@ -25,17 +27,19 @@ public record Requester(String user, Set<Payer> payers, boolean isReserved) {
     public static final Requester METRICS = reserved("(metrics)");
 
     /**
-     * The account that is charged for a request: a tenant, and a namespace within that tenant.
+     * The tenant, and the namespace within that tenant, whose limits a request counts against.
      *
-     * @param namespace a namespace's name, or a placeholder in parentheses, which cannot be the name of a real
-     *     namespace
+     * @param namespace a namespace's name. For requests that belong to no single namespace, a placeholder in
+     *     parentheses such as {@code (team)}, which cannot be the name of a real namespace.
      */
     public record Payer(Tenant tenant, String namespace) {
         static Payer single(String namespace) {
             return new Payer(Tenant.single(namespace), namespace);
         }
 
-        /** Returns the payer for everything that is charged to a team, but to none of its namespaces. */
+        /**
+         * Returns the payer for requests that count against a team as a whole, and not against one of its namespaces.
+         */
         public static Payer common(Tenant team) {
             return new Payer(team, "(team)");
         }
@@ -44,8 +48,9 @@ public record Requester(String user, Set<Payer> payers, boolean isReserved) {
     /**
      * Returns a caller with roles in the given namespaces and teams.
      *
-     * <p>A caller with roles in several namespaces of one team is charged to that team's common payer. If the
-     * namespaces were charged instead, the caller could use up the share of each one in turn.
+     * <p>If the caller has roles in several namespaces of one team, its requests count against the team as a whole
+     * ({@link Payer#common}). If they counted against the individual namespaces, one user could exhaust the limit of
+     * each of them.
      */
     public static Requester of(
             String user, Collection<String> namespaces, Collection<String> teamIds, Tenants tenants) {
@@ -67,12 +72,18 @@ public record Requester(String user, Set<Payer> payers, boolean isReserved) {
         return new Requester(user, Set.of(Payer.single("(administrators)")), true);
     }
 
-    /** Returns a caller who belongs to a single namespace without a team, or to a placeholder. */
+    /**
+     * Returns a caller whose requests count against a single tenant that is not a team. {@code namespace} is the name
+     * of a namespace without a team, or a placeholder that gets its own limits, such as a client's network.
+     */
     public static Requester in(String namespace, String user) {
         return new Requester(user, Set.of(Payer.single(namespace)), false);
     }
 
-    /** Returns the caller's namespace, or an empty string if the caller has several or only a placeholder. */
+    /**
+     * Returns the one namespace that the caller's requests count against. Returns an empty string if there are several,
+     * or if the requests count against a placeholder such as {@code (administrators)}.
+     */
     public String soleNamespace() {
         String first = payers.iterator().next().namespace();
         return payers.size() == 1 && !first.startsWith("(") ? first : "";
