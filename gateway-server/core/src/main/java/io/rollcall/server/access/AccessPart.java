@@ -36,15 +36,17 @@ public record AccessPart(
         Authenticator authenticator,
         NodeCredentialMonitor nodeCredentials) {
     /**
-     * How often to check whether this gateway is behind, that is, may have missed a revocation. A revocation must close
-     * streams within 5 s (I2). Detecting that the gateway is behind takes most of that time, so this interval is short.
+     * How often to check whether this gateway is behind, which means that another gateway has a change that this one
+     * lacks. The change may be a revocation, which must close the revoked caller's streams within 5 s (I2). The gateway
+     * needs most of those 5 s to find out that it is behind, so this check must add little delay.
      */
     private static final Duration BEHIND_CHECK_INTERVAL = Duration.ofMillis(200);
 
     /**
-     * Starts to close the connections whose credentials expire or are revoked.
+     * Creates the components, and starts the periodic check that closes connections whose credentials have expired or
+     * been revoked.
      *
-     * @param listener receives new connections, accepted tokens and changed keys
+     * @param listener notified of new connections and accepted tokens
      * @param freshness reports whether this gateway may have missed a revocation
      */
     public static AccessPart start(

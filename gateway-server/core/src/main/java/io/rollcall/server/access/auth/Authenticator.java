@@ -92,7 +92,8 @@ public record Authenticator(
     }
 
     /**
-     * Refuses every call except a health check while this gateway lacks a change that another gateway has (R2, I2).
+     * Refuses a call if this gateway is behind, which means that it lacks a change that another gateway has (R2). The
+     * missing change may have revoked the caller's credentials (I2). Health checks are never refused.
      *
      * @param identified the result of {@link #identify}
      * @throws RefusedException if the gateway is behind
@@ -175,8 +176,8 @@ public record Authenticator(
     }
 
     /**
-     * Checks that a waiting call's credentials are still valid. Called before each retry of the call. A call waits if
-     * its namespace temporarily has no owner (the gateway that handles the namespace's writes).
+     * Checks that a call's credentials are still valid before the gateway retries the call. The gateway holds and
+     * retries a write while the namespace has no reachable owner, and the credentials may be revoked during that time.
      *
      * @param connection the call's connection, or null if the connection is unauthenticated
      * @throws RefusedException if the credentials are no longer valid, or if a different token has since been accepted

@@ -155,8 +155,8 @@ public final class Connection {
     }
 
     /**
-     * Returns whether the periodic check ({@link ConnectionSweeper}) should skip this connection. After
-     * {@link #refuse}, only the first invocation of this method returns true.
+     * Returns whether the periodic check ({@link ConnectionSweeper}) should leave this connection open for one more
+     * round, so that the client has time to receive the refusal from {@link #refuse}. Returns true only once.
      */
     boolean consumeSweepSkip() {
         boolean skip = skipNextSweep;

@@ -18,10 +18,10 @@ import org.slf4j.LoggerFactory;
  * Closes the connections and streams whose credentials are no longer valid (I2). One check of all connections of a
  * namespace is called a sweep.
  *
- * <p>A single thread sweeps all namespaces, and a tenant may have many connections that are expensive to check. The
- * work is therefore split into tasks of about 5 ms. Tenants take turns running a task, and so do the namespaces of a
- * team. A large tenant thus cannot delay the revocations of other tenants (I4), or make the thread appear hung to the
- * watchdog.
+ * <p>A single thread sweeps all namespaces, and one tenant may have many connections that are expensive to check. Each
+ * sweep is therefore split into tasks of about 5 ms. The thread runs one task for each tenant in rotation, and rotates
+ * in the same way among the namespaces of a team. A large tenant thus cannot delay the revocations of other tenants
+ * (I4), or make the thread appear hung to the watchdog.
  *
  * <p>A namespace's next sweep starts on schedule, even if other namespaces are still being swept.
  */

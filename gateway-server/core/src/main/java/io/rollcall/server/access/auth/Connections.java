@@ -33,10 +33,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tracks open connections and checks that their credentials are still valid. A connection is checked on each of its
- * calls. Because connections and streams may be idle for hours, all of them are also checked periodically; this check
- * is called a sweep (see {@link ConnectionSweeper}). A client certificate is validated again only if its namespace's
- * trust policy has a new generation (version number). For example, suppose that a connection was validated under
- * generation 7. The next check does the following:
+ * calls. Because connections and streams may be idle for hours, {@link ConnectionSweeper} also checks all of them
+ * periodically, which is called a sweep.
+ *
+ * <p>Validating a certificate is expensive, so a check repeats it only if the namespace's trust policy has changed.
+ * Each change gives the policy a new version number, its generation. For a connection that was last validated under
+ * generation 7, the next check does the following:
  *
  * <pre>
  *   current generation   client certificate    action
@@ -51,9 +53,9 @@ public final class Connections {
     private static final Logger log = LoggerFactory.getLogger(Connections.class);
 
     /**
-     * The retry delay suggested to a client whose namespace has too many connections. Refused connections count against
-     * the quota until the gateway closes them. The delay is long enough for the gateway to close those connections, and
-     * other clients may also disconnect in the meantime.
+     * The retry delay suggested to a client whose namespace has too many connections. A connection that exceeds the
+     * quota stays open briefly, so that its client can read the refusal, and counts against the quota during that time.
+     * The delay lets the gateway close these connections before their clients open new ones.
      */
     private static final Duration RETRY_WHEN_FULL = Duration.ofSeconds(10);
 
@@ -65,7 +67,10 @@ public final class Connections {
     private final Freshness freshness;
     private final Clock clock;
     private final Map<NamespaceName, Set<Connection>> open = new ConcurrentHashMap<>();
-    /** The connections that were charged to their namespace's budget, and must be released when they close. */
+    /**
+     * The connections that count against their namespace's budget. When one of them closes, its charge must be
+     * released. Connections that were refused for exceeding a limit are not in this set.
+     */
     private final Set<Connection> admitted = ConcurrentHashMap.newKeySet();
 
     /** The open connections of each caller, oldest first. Most callers have a single connection. */
@@ -258,8 +263,8 @@ public final class Connections {
     void requireNotBehind(Connection connection, RequiredCredentials required) {
         if (required != RequiredCredentials.CERTIFICATE && freshness.isBehind()) {
             if (required == RequiredCredentials.DISCOVERY) {
-                // An xDS client retries a refused call on the same connection. Close the connection, so that the client
-                // can reach another gateway.
+                // An xDS client would retry the refused call on the same connection, and so stay at this outdated
+                // gateway. Close the connection, so that the client can connect to another gateway.
                 connection.disconnect();
             }
             throw RefusedException.gatewayBehind();
@@ -307,8 +312,8 @@ public final class Connections {
             TrustPolicy policy = requireValid(connection, now);
             connection.streams().forEach(stream -> sweep(connection, policy, stream, now));
         } catch (RefusedException e) {
-            // Call close() even if it was called before, because the client may have opened another stream while the
-            // connection was closing.
+            // requireValid() may already have closed the connection. Close it again, because the client may have opened
+            // another stream while the connection was closing.
             connection.close(e);
         }
     }

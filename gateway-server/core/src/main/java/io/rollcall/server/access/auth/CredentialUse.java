@@ -8,7 +8,7 @@ import java.time.Instant;
  *
  * @param certificate the lifetime of the certificate or of a CA in its path, whichever expires first
  * @param presentedAt the time of the latest call in which the token was accepted
- * @param activeAt the later of {@code presentedAt} and the last time at which the connection was found to have an open
- *     stream that needs a token
+ * @param activeAt when the connection was last known to be in use: either {@code presentedAt}, or the last time at
+ *     which the periodic check found an open stream that needs a token, whichever is later
  */
 public record CredentialUse(Lifetime certificate, Lifetime token, Instant presentedAt, Instant activeAt) {}

@@ -20,8 +20,10 @@ public interface IdentityListener extends KeySetListener {
     void tokenAccepted(CallIdentity identity);
 
     /**
-     * Called when the token of a new call is refused. The expiry of an open stream's token does not count, because a
-     * stream keeps its first token even if the client has renewed that token or has crashed.
+     * Called when the token of a new call is refused.
+     *
+     * <p>This method is not called when the token of an open stream expires. A stream keeps the token with which it was
+     * opened, so that expiry does not indicate a problem with the client's current token.
      */
     default void tokenRefused(CallIdentity identity, RefusedException reason) {}
 

@@ -7,7 +7,8 @@ import io.rollcall.text.Printable;
 import java.time.Instant;
 
 /**
- * A refusal that keeps a node from working.
+ * The most recent reason for which the gateway refused a node or a join token, kept to explain to users why a node is
+ * not working.
  *
  * @param cause a {@link Refusal}, or the reason for a failed handshake or a refused enrollment
  * @param address the caller's address, or empty if the namespace's users may not see it
@@ -32,7 +33,10 @@ public record LastRefusal(
     public enum Evidence {
         /** The caller has proved that it has the node's key or the join token's secret. */
         VERIFIED,
-        /** A CA of the namespace has signed the certificate, but anyone who has a copy can present it. */
+        /**
+         * A CA of the namespace has signed the certificate, but the caller has not proved that it has the private key.
+         * Anyone with a copy of the certificate could be the caller.
+         */
         SIGNED,
         /** The certificate names the node, but anyone can create such a certificate. */
         CLAIMED
@@ -52,7 +56,10 @@ public record LastRefusal(
                 stageOf(cause), cause, specific.detail(), Evidence.VERIFIED, caller.address(), caller.serial(), at);
     }
 
-    /** Returns the stage at which the node port refuses a node for the given cause. */
+    /**
+     * Returns the stage that a cause of refusal belongs to. The cause must come from a handshake or a gRPC call, and
+     * not from an enrollment.
+     */
     public static Stage stageOf(Enum<?> cause) {
         if (!(cause instanceof Refusal refusal)) {
             return Stage.CERTIFICATE;

@@ -33,22 +33,23 @@ import org.jspecify.annotations.Nullable;
  * <p>A refusal is forgotten when the node passes the {@link Stage} at which it was refused, when the node is removed,
  * when the namespace is no longer served, or after {@link #MAX_AGE}.
  *
- * <p>Any client can claim to be a node, and so cause refusals in that node's name. Each namespace therefore has a
- * separate bounded table for each kind of {@link Evidence} of the client's identity. A refusal can neither replace nor
- * evict one that has stronger evidence or belongs to another tenant (I1).
+ * <p>An attacker can claim to be any node, and so cause false refusals in that node's name. These must not push out the
+ * real ones. Each namespace therefore has a separate table of limited size for each level of {@link Evidence} that the
+ * client really was the node. A refusal can neither replace nor evict one that has stronger evidence or belongs to
+ * another tenant (I1).
  *
  * <p>Thread-safe. No method waits for I/O.
  */
 public final class LastRefusals implements RegistryListener {
     /**
-     * How long a refusal is kept. A node that keeps retrying is refused again within this time, and older refusals
-     * remain in the audit log.
+     * How long a refusal is kept. If the problem persists and the node keeps retrying, a new refusal replaces the old
+     * one within this time. Older refusals remain in the audit log.
      */
     static final Duration MAX_AGE = Duration.ofMinutes(15);
 
     /**
-     * Each table holds this many refusals, plus one for each node that the namespace lists. The quotas limit the number
-     * of those nodes.
+     * The capacity of each table of refusals is this number plus the number of nodes in the namespace's node list. The
+     * namespace's quotas limit that list, so they also bound the table's memory.
      */
     static final int SPARE_CAPACITY = 256;
 
@@ -71,12 +72,13 @@ public final class LastRefusals implements RegistryListener {
     }
 
     /**
-     * Records that a node was refused because its clock is wrong. The record is kept until the result of the node's
-     * next renewal.
+     * Records that a node was refused because its clock is wrong. The record is removed when the node next renews its
+     * credentials, or fails to do so for another reason.
      *
-     * <p>A node with a wrong clock cannot renew its credentials. It keeps connecting successfully while they last, and
-     * is then refused because they have expired. Either event would erase an ordinary refusal, and with it the real
-     * cause, so this one is stored separately.
+     * <p>These refusals are stored separately, because later events would hide an ordinary one. A node with a wrong
+     * clock cannot renew its credentials, but keeps connecting with the old ones, and a successful connection clears an
+     * ordinary refusal. Later, the node is refused because those credentials have expired, which would replace the real
+     * cause.
      */
     public void putClockSkew(@Nullable NodeCaller node, LastRefusal refusal) {
         if (node != null) {
@@ -95,14 +97,20 @@ public final class LastRefusals implements RegistryListener {
                 .orElse(Set.of());
     }
 
-    /** Records that the caller has passed a stage, and forgets its refusals at that stage and at earlier ones. */
+    /**
+     * Records that a node has successfully passed a stage, such as the check of its token. Forgets the node's refusals
+     * at that stage and at earlier ones, because those problems are solved.
+     */
     public void passed(@Nullable Caller caller, Stage stage) {
         if (caller instanceof NodeCaller node) {
             tables(node.namespace()).ifPresent(tables -> tables.passed(node.node(), stage));
         }
     }
 
-    /** Returns the node's last refusal for each kind of evidence, strongest first. */
+    /**
+     * Returns the node's last refusal at each level of {@link Evidence}. The refusal in which the caller most certainly
+     * was the node comes first.
+     */
     public Stream<LastRefusal> of(NamespaceName namespace, NodeId node) {
         return find(namespace, node);
     }
@@ -165,14 +173,18 @@ public final class LastRefusals implements RegistryListener {
                             .isEmpty()) {
                 tables.passed(changed.node().id(), Stage.REGISTRATION);
             } else if (entry.change() instanceof Change.NodeRemoved removed) {
-                // The node may have recovered from a refusal, which only its later heartbeats show. Its removal erases
-                // those heartbeats, so the old refusal would appear current again.
+                // A refusal can stay in the table after the node has recovered, and only the node's more recent
+                // heartbeats show that it is outdated. Removing the node erases the record of those heartbeats, so
+                // forget the refusal too, or it would look like a current problem.
                 tables.passed(removed.node(), Stage.REGISTRATION);
             }
         }
     }
 
-    /** The refusals of one namespace, oldest first. A subject is a {@link NodeId} or the ID of a join token. */
+    /**
+     * The refusals of one namespace, oldest first. Each is keyed by its subject, which is the {@link NodeId} of the
+     * refused node or the ID of the refused join token.
+     */
     private static final class Tables {
         private final Map<Evidence, Map<Object, LastRefusal>> byEvidence = new EnumMap<>(Evidence.class);
         private final Map<NodeId, LastRefusal> clockSkews = new LinkedHashMap<>();
@@ -184,7 +196,9 @@ public final class LastRefusals implements RegistryListener {
 
         synchronized void put(Object subject, LastRefusal refusal) {
             if (refusal.stage() == Stage.ENROLLMENT && subject instanceof NodeId node) {
-                clockSkews.remove(node); // The clock is checked first, so it is correct now.
+                // Enrollment checks the node's clock first. This refusal has another cause, so the clock is now
+                // correct.
+                clockSkews.remove(node);
             }
             append(byEvidence.computeIfAbsent(refusal.evidence(), first -> new LinkedHashMap<>()), subject, refusal);
         }
@@ -203,7 +217,8 @@ public final class LastRefusals implements RegistryListener {
         }
 
         private <K> void append(Map<K, LastRefusal> table, K subject, LastRefusal refusal) {
-            table.remove(subject); // A replaced entry would keep its position.
+            // Remove the old entry first, because put() alone would not move it to the end of the eviction order.
+            table.remove(subject);
             table.put(subject, refusal);
             while (table.size() > SPARE_CAPACITY + state.nodes().size()) {
                 table.remove(table.keySet().iterator().next());

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class CandidatePaths {
     /**
-     * The maximum number of certificates that a client may send, including the leaf. Netty keeps only the first ten
-     * certificates of a chain, so the limit must be below ten. This ensures that a chain long enough to be truncated is
-     * refused during the handshake rather than afterward.
+     * The maximum number of certificates that a client may send, including the leaf. After the handshake, Netty keeps
+     * only the first ten certificates of a chain. With a higher limit, a chain could pass the handshake, and then fail
+     * when its truncated copy is validated again.
      */
     static final int MAX_CHAIN_LENGTH = 9;
 
@@ -84,7 +84,10 @@ final class CandidatePaths {
         return found;
     }
 
-    /** Describes a limit that may have excluded a valid path, or returns empty if no limit was reached. */
+    /**
+     * Returns a description of the limit that cut the search short, or empty if no limit was reached. If no candidate
+     * is valid, this text is added to the error, because the search may have missed a valid path.
+     */
     Optional<String> limitReached() {
         return Optional.ofNullable(limitReached);
     }

@@ -25,8 +25,8 @@ public final class CertificateLimits {
     private static final int MAX_DSA_BITS = 3072; // the largest sizes in FIPS 186-4 §4.2
     private static final int MAX_DSA_SUBGROUP_BITS = 256;
 
-    // The cost of validation grows with the following sizes, because it compares every name with every name constraint,
-    // and combines the policies of all certificates on a path.
+    // These limits bound the cost of path validation, which compares every name in a certificate with every name
+    // constraint, and combines the policies of all certificates on the path.
     private static final int MAX_NAMES = 100;
     private static final int MAX_NAME_CONSTRAINTS_BYTES = 1024;
     private static final int MAX_POLICIES_BYTES = 1024;
@@ -62,7 +62,8 @@ public final class CertificateLimits {
     }
 
     /**
-     * Like {@link #violation}, but checks the additional limit for certificates that are subject to name constraints.
+     * Returns a phrase that describes the problem if the certificate has too many subject alternative names. Call this
+     * only if a CA on the certificate's path has name constraints, because each name is compared with each constraint.
      */
     static Optional<String> violationUnderNameConstraints(X509Certificate certificate) {
         try {

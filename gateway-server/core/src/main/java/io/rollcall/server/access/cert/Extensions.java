@@ -61,7 +61,7 @@ final class Extensions {
             return value(certificate, SUBJECT_KEY_IDENTIFIER)
                     .map(der -> HexFormat.of().formatHex(content(der, OCTET_STRING)));
         } catch (IllegalArgumentException e) {
-            return Optional.empty(); // A key identifier is only a hint for finding the issuer.
+            return Optional.empty(); // The identifier only helps to find the issuer, so a malformed one can be ignored.
         }
     }
 
@@ -79,11 +79,11 @@ final class Extensions {
                             && 2 + fields[1] <= fields.length)
                     .map(fields -> HexFormat.of().formatHex(fields, 2, 2 + fields[1]));
         } catch (IllegalArgumentException e) {
-            return Optional.empty(); // A key identifier is only a hint for finding the issuer.
+            return Optional.empty(); // The identifier only helps to find the issuer, so a malformed one can be ignored.
         }
     }
 
-    /** Returns false only if both key identifiers are present and differ. */
+    /** Returns whether two key identifiers could refer to the same key: they are equal, or at least one is missing. */
     static boolean mayBeSameKey(Optional<String> left, Optional<String> right) {
         return left.isEmpty() || right.isEmpty() || left.equals(right);
     }

@@ -26,7 +26,8 @@ public final class GatewayCa {
     private static final Duration CERTIFICATE_LIFETIME = Duration.ofDays(90);
 
     /**
-     * How long before its issue a certificate becomes valid, so that a client whose clock is slow does not refuse it.
+     * How far a new certificate's validity period starts in the past, so that a client whose clock is behind does not
+     * refuse the certificate as not valid yet.
      */
     private static final Duration BACKDATE = CertificateAuthority.CA_BACKDATE;
 
@@ -107,7 +108,10 @@ public final class GatewayCa {
         return issued.certificatePem() + issued.keyPem();
     }
 
-    /** Returns whether a certificate is past half of its lifetime, or is not valid yet after a clock change. */
+    /**
+     * Returns whether the gateway should replace a certificate that it has issued. That is the case when half of the
+     * certificate's lifetime has passed, or when the clock was set back so far that the certificate is not valid yet.
+     */
     public static boolean isRenewalDue(Instant issuedAt, Instant now) {
         return now.isAfter(issuedAt.plus(CERTIFICATE_LIFETIME.dividedBy(2))) || now.isBefore(issuedAt.minus(BACKDATE));
     }

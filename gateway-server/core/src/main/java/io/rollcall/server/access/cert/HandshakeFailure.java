@@ -51,7 +51,10 @@ public record HandshakeFailure(
         KEY_REVOKED(true),
         /** The identity has enrolled a later key. */
         KEY_SUPERSEDED(true),
-        /** The identity was removed, or the key is unknown, as after a restore. */
+        /**
+         * The identity was removed, or the gateway has no record of the key, for example because it was restored from
+         * an older backup.
+         */
         KEY_NOT_ENROLLED(true),
         /** The certificate violates a CA's path length, name or key usage constraint (RFC 5280 §6.1). */
         CERTIFICATE_CONSTRAINT(true),

@@ -15,7 +15,7 @@ public record Lifetime(Instant start, Instant end) {
      * Kubernetes after 80% of a token's lifetime.
      */
     public boolean isRenewalOverdue(Instant time) {
-        // Duration.dividedBy is slow, and this method runs for every node.
+        // Calculate in milliseconds, because Duration.dividedBy is slow and this method runs for every node.
         long warningMillis = Math.min((end.toEpochMilli() - start.toEpochMilli()) / 10, MAX_WARNING_PERIOD.toMillis());
         return time.toEpochMilli() > end.toEpochMilli() - warningMillis;
     }

@@ -18,8 +18,9 @@ import javax.security.auth.x500.X500Principal;
  * The entries of one CRL, and the fields that determine whether another CRL supersedes it (RFC 5280 §5.2.3).
  *
  * @param signer the CA in the trust bundle that has signed the CRL, or empty if the CRL is unverified
- * @param isNamesake whether the CRL is unverified although a CA in the bundle has the same name as its issuer. The CRL
- *     then comes from a different CA of that name, whose serial numbers may overlap.
+ * @param isNamesake whether a CA in the bundle has the same name as the CRL's issuer, but has not signed the CRL. The
+ *     CRL then comes from a different CA of that name. The two CAs may use the same serial numbers, so the CRL must not
+ *     be applied to the certificates of the CA in the bundle.
  * @param keyId the authority key identifier
  * @param distributionPoint the issuing distribution point extension in hex, or empty if the CRL is not partitioned
  * @param serials the encoded serial numbers, which need a quarter of the memory of a {@code HashSet<BigInteger>}

@@ -15,7 +15,8 @@ import java.util.List;
 
 /** Reads PEM files. Every error message includes the file's purpose, its path and the expected content. */
 public final class PemFile {
-    // The size limits of files. One thread parses the files of all tenants, so a huge file would delay the others (I4).
+    // One thread parses the files of all tenants, so limit their size. A huge file from one tenant would delay the
+    // other tenants' updates (I4).
     private static final int MAX_BYTES = 1 << 20;
     static final int MAX_CRL_BYTES = 4 << 20; // about 80,000 entries in PEM
 
@@ -72,8 +73,9 @@ public final class PemFile {
      * Returns the unencrypted private key in the file. RSA, EC and Ed25519 keys are supported, in PKCS#8, PKCS#1 or
      * SEC1 format.
      *
-     * @throws IllegalArgumentException if the file contains no such key. The message never includes file content,
-     *     or the path of a missing file, which could be the key itself.
+     * @throws IllegalArgumentException if the file is missing or contains no such key. The message never includes the
+     *     file's content. For a missing file, it also omits the path, because a user may have pasted the key itself in
+     *     place of the path.
      */
     public static PrivateKey privateKey(String purpose, Path file) {
         if (!Files.exists(file)) {

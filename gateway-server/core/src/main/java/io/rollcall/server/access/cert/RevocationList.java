@@ -23,31 +23,35 @@ import javax.security.auth.x500.X500Principal;
  * The certificates that the CAs of one namespace have revoked, merged from all CRLs in the namespace's CRL file (RFC
  * 5280 §5). A certificate on hold counts as revoked. This class is immutable and thread-safe.
  *
- * <p>A CRL that is past its {@code nextUpdate} time is accepted, but an alarm is raised. Rejecting the overdue CRL
- * would only keep an even older CRL active. The rejection would also block the other changes in the same reload, such
- * as the revocation of a signing key.
+ * <p>A CRL that is past its {@code nextUpdate} time is accepted, but an alarm is raised. If the gateway rejected the
+ * overdue CRL, an even older one would stay active. The other changes in the same reload, such as the revocation of a
+ * signing key, would be blocked too.
  *
- * <p>When a CA is removed from the trust bundle, its CRL is often left in the file, where it can no longer be verified.
- * That CRL is also accepted with an alarm. Its entries stay in effect, because a removed intermediate CA may still be
- * trusted through its root.
+ * <p>When a CA is removed from the trust bundle, its CRL is often left in the file, and the gateway can no longer
+ * verify that CRL's signature. An unverified CRL is also accepted with an alarm, and its revocations stay in effect.
+ * They still matter if the removed CA is an intermediate CA whose root is still in the bundle.
  *
- * <p>A different CA in the bundle may have the same name as the removed one, and may reuse its serial numbers. The
- * leftover CRL is then called a namesake, and does not apply to the certificates of the CA in the bundle.
+ * <p>A CA in the bundle may have the same name as a removed CA, and may reuse its serial numbers. The removed CA's
+ * leftover CRL is then called a namesake. It does not apply to the certificates that the CA in the bundle has issued.
  *
  * @param source the purpose and path of the file, for error messages
- * @param lifetime the period from {@code thisUpdate} to {@code nextUpdate} of the verified CRL that is due first
+ * @param lifetime the period from {@code thisUpdate} to {@code nextUpdate} of the CRL with the earliest
+ *     {@code nextUpdate}. Only CRLs with a verified signature count.
  */
 public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifetime> lifetime) {
     static final RevocationList NONE = new RevocationList("the definition", List.of(), Optional.empty());
 
     private static final int LARGE_FILE_BYTES = 256 << 10;
     private static final int MAX_CRLS = TrustBundle.MAX_CAS;
-    private static final int MAX_ISSUER_BYTES = 2048; // A parsed name is far larger than the budget assumes for a CRL.
+    // Limit the issuer's name, because a parsed name takes far more memory per byte than the memory budget charges for
+    // a CRL file.
+    private static final int MAX_ISSUER_BYTES = 2048;
     private static final int CRL_SIGN = 6; // index of the cRLSign bit in KeyUsage (RFC 5280 §4.2.1.3)
 
     /**
-     * The most recently parsed large CRL file for each purpose. A file is loaded once to validate it and again after it
-     * has been stored, and parsing a large one takes seconds.
+     * The most recently parsed large CRL file of each namespace, and of the peer gateways. Parsing a large file takes
+     * seconds. Without this cache, each new file would be parsed twice: once to validate it, and again after it has
+     * been stored.
      */
     private static final Cache<String, Parsed> LATEST =
             Caffeine.newBuilder().softValues().build();
@@ -59,7 +63,8 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
     }
 
     /**
-     * Loads and validates the CRLs in a file. Only one large file is parsed at a time, because that can take 80 MiB.
+     * Loads and validates the CRLs in a file. Large files are parsed one at a time, because parsing one can take 80 MiB
+     * of heap.
      *
      * @param purpose a description of the file for error messages, such as "revocation list of alpha" for namespace
      *     alpha
@@ -140,8 +145,9 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
                 .map(TrustedCa::certificate)
                 .filter(ca -> isSignedBy(ca, crl))
                 .findFirst();
-        // The CRL names the key of a trusted CA, so it is not left over from a removed CA. Accepting it without a valid
-        // signature could undo the revocations of that trusted CA.
+        // A CRL with an unverifiable signature is normally accepted as a leftover from a removed CA. This CRL cannot be
+        // a leftover, because it names the key of a CA that is still trusted. Accepting it could let a damaged or
+        // forged CRL undo that CA's revocations.
         if (signer.isEmpty()
                 && keyId.isPresent()
                 && candidates.stream().anyMatch(ca -> ca.keyId().equals(keyId))) {
@@ -173,12 +179,12 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
     }
 
     /**
-     * Checks whether replacing an active CRL with these CRLs would undo any revocations (I3). Returns a description of
-     * the problem, or empty if the replacement is safe.
+     * Checks whether a certificate that the active CRL revokes would be accepted again if these new CRLs replaced that
+     * CRL (I3). Returns a description of the problem, or empty if the replacement is safe.
      *
-     * <p>A CA drops an entry when the certificate expires or its hold ends. A newer CRL of the same scope may therefore
-     * omit entries, but only if its signature is verified, because anyone can create an unverified CRL with a higher
-     * number. The entries of the active CRL are protected even if that CRL is itself unverified.
+     * <p>A CA legitimately drops an entry when the certificate expires or its hold ends. A newer CRL for the same
+     * certificates may therefore omit entries, but only if its signature is verified, because anyone can forge a CRL
+     * with a higher number. This rule applies even if the active CRL's own signature cannot be verified.
      *
      * @param bundle the trust bundle that these CRLs were loaded with
      */
@@ -213,15 +219,19 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
                 : Optional.empty();
     }
 
-    /** Returns whether a certificate that the active CRL revokes could be valid with the bundle and these CRLs. */
+    /**
+     * Returns whether a certificate that the active CRL revokes could be accepted again under the new trust bundle and
+     * these new CRLs.
+     */
     private boolean readmitsAnyOf(ParsedCrl active, TrustBundle bundle) {
         boolean concernsAnchor =
                 active.isSignerIn(bundle) || bundle.authorities().stream().anyMatch(active::lists);
         if (!concernsAnchor && !active.maySignerChainTo(bundle)) {
             return false;
         }
-        // A namesake is an unverified CRL whose issuer has the same name as a CA in the bundle. Its entries apply
-        // neither to a trust anchor nor to the certificates that a trust anchor has issued.
+        // Find the new CRLs that would keep the active CRL's certificates revoked. A namesake (an unverified CRL whose
+        // issuer has the same name as a CA in the bundle) is never applied to the CAs in the bundle, or to the
+        // certificates that they issue directly. So it cannot take over revocations of those.
         boolean acceptsNamesakes = active.isNamesake() || !concernsAnchor;
         List<ParsedCrl> enforced = crls.stream()
                 .filter(crl -> crl.issuer().equals(active.issuer()) && (acceptsNamesakes || !crl.isNamesake()))

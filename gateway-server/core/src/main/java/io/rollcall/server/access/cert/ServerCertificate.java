@@ -74,8 +74,8 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
     }
 
     /**
-     * Reports the problem that would make {@link #load} fail, if there is one. Loading stops at the first problem, so
-     * after a failure this method also checks the key file separately.
+     * Adds to {@code problems} whatever would make {@link #load} fail. {@code load} stops at its first error, so after
+     * a failure this method also checks the key file on its own, to report both files at once.
      */
     public static void check(Path certificate, Path privateKey, Setting<?> keySetting, Instant now, Problems problems) {
         if (!problems.check(() -> load(certificate, privateKey, keySetting, now))) {
@@ -84,8 +84,8 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
     }
 
     /**
-     * Checks that the first CA in {@code tls-ca}, if that is set, verifies the server certificate. A node that enrolls
-     * trusts only that CA, because the join token pins it (E3).
+     * Checks that the server certificate chains to the first CA in {@code tls-ca}. Does nothing if {@code tls-ca} is
+     * not set. Join tokens contain that CA's fingerprint, so a node that enrolls accepts no other CA (E3).
      *
      * @throws IllegalArgumentException if a file cannot be used, or the certificate is from another CA
      */
@@ -95,10 +95,13 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
                         requireIssuedBy(ca, config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY_FILE)));
     }
 
-    /** Like {@link #requireIssuedByTlsCa}, for the given files. Returns the CA. */
+    /**
+     * Checks that the server certificate in {@code file} chains to the first CA in {@code caFile}, and returns that CA.
+     */
     public static X509Certificate requireIssuedBy(Path caFile, Path file, Path key) {
         X509Certificate ca = PemFile.certificates(Setting.TLS_CA.name(), caFile).get(0);
-        // The CA comes first, so that it is preferred to a cross-signed version of itself in the file.
+        // The certificate file may contain a cross-signed version of the same CA. List the CA itself first, so that the
+        // chain is built with it and not with that version.
         List<X509Certificate> candidates = Stream.concat(
                         Stream.of(ca), PemFile.certificates(CERTIFICATE, file).stream())
                 .toList();

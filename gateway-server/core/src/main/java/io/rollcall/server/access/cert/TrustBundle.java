@@ -109,11 +109,12 @@ public final class TrustBundle {
     }
 
     /**
-     * Refuses to replace the active bundle with one in which all CAs are new and have expired, because that would
-     * disconnect every client.
+     * Checks that this bundle may replace the active one. It may not if every CA in it is both new and expired, because
+     * every client would be disconnected.
      *
-     * <p>The new bundle is accepted if it keeps an expired CA from the active one. Such a change may remove the other
-     * CAs on purpose, and refusing it would also block every other revocation in the same reload.
+     * <p>If all CAs have expired but one of them is also in the active bundle, the change is accepted. The
+     * administrator may be removing the other CAs on purpose, and refusing the change would also block every other
+     * revocation in the same reload.
      */
     void requireCanReplace(TrustBundle active, Instant now) {
         if (authorities.stream().allMatch(ca -> isExpired(ca, now) && !active.authorities.contains(ca))) {

@@ -15,9 +15,9 @@ import java.util.Optional;
 /**
  * The CAs and CRLs of a namespace, or of the peer gateways. Immutable.
  *
- * <p>Files that a reload has accepted must also be accepted after a restart (I3). Loading therefore depends only on the
- * files and the time, never on the material that is currently active. Only {@link #checkReplacement} compares the new
- * material with the active one, and it can refuse a reload but cannot change its result.
+ * <p>Files that a reload has accepted must also be accepted after a restart (I3), when there are no previous CAs and
+ * CRLs to compare them with. Loading therefore depends only on the files and the time. Only {@link #checkReplacement}
+ * compares the new CAs and CRLs with the active ones. It can refuse a reload, but never changes what is loaded.
  *
  * <p>The factory methods throw {@link IllegalArgumentException} if a file is invalid, and {@code StartRefusedException}
  * if the bundle contains a development CA outside development mode. The message names the file and suggests a fix.
@@ -29,7 +29,10 @@ public record TrustMaterial(TrustBundle bundle, RevocationList revocations) {
         return withCrls(bundle, "revocation list of " + namespace.name(), namespace.crl(), now);
     }
 
-    /** Returns the material of a managed namespace, which revokes by key instead of with CRLs. */
+    /**
+     * Returns the CAs of a managed namespace. There are no CRLs, because the gateway revokes the enrolled keys of a
+     * managed namespace directly.
+     */
     public static TrustMaterial ofManaged(NamespaceName namespace, List<X509Certificate> authorities) {
         return new TrustMaterial(TrustBundle.of("CAs of " + namespace, authorities), RevocationList.NONE);
     }
@@ -48,7 +51,8 @@ public record TrustMaterial(TrustBundle bundle, RevocationList revocations) {
     }
 
     /**
-     * Returns a message for each active CRL whose revocations this material would undo.
+     * Checks whether these CAs and CRLs may replace the active ones. Returns an error message for each active CRL that
+     * revokes a certificate that would be accepted again.
      *
      * @throws IllegalArgumentException if the change would install only expired CAs
      */

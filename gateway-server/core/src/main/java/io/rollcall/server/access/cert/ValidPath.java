@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A certification path that has been validated. Signatures and constraints never change, so after a trust update the
- * path can be checked again without verifying them. Without this shortcut, each update by a tenant would make the
- * shared threads verify the signatures of all its connections again (I4).
+ * A certification path that has been validated.
+ *
+ * <p>When a tenant changes its CAs or CRLs, all of its connections are checked again, on a thread that all tenants
+ * share (I4). A path's signatures and constraints cannot have changed, so {@link #isStillValid} skips those expensive
+ * checks, and tests only for expiry, revocation and the removal of the trust anchor.
  *
  * @param positions the indexes of the path's certificates in the chain that the client sent. Keeping the parsed
  *     certificates instead would cost about 5 kB per connection.
@@ -39,7 +41,12 @@ public record ValidPath(X509Certificate anchor, List<Integer> positions, long va
         return new Lifetime(Instant.ofEpochMilli(validFromMillis), Instant.ofEpochMilli(validUntilMillis));
     }
 
-    /** @param sent the chain in which this path was found */
+    /**
+     * Returns whether the path has not expired, its trust anchor is still in the bundle, and none of its certificates
+     * is revoked.
+     *
+     * @param sent the chain in which this path was found
+     */
     public boolean isStillValid(TrustMaterial trust, X509Certificate[] sent, Instant now) {
         List<X509Certificate> path = Stream.concat(
                         positions.stream().map(position -> sent[position]), Stream.of(anchor))

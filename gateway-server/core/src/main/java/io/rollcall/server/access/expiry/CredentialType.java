@@ -16,7 +16,9 @@ public enum CredentialType {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns the likely cause of a node that has stopped responding because this credential has expired. */
+    /**
+     * Returns the {@link LikelyCause} to report for a node whose heartbeats stopped because this credential expired.
+     */
     LikelyCause expired() {
         return new LikelyCause(this == TOKEN ? Refusal.TOKEN_EXPIRED : HandshakeFailure.Reason.CERTIFICATE_EXPIRED);
     }
@@ -26,9 +28,9 @@ public enum CredentialType {
     }
 
     /**
-     * Returns whether the node was still using this credential after it should have been renewed. The time of the last
-     * use is compared instead of the current time, because a node that has renewed presents its new credentials only
-     * with its next heartbeat.
+     * Returns whether the node was still using this credential after it should have renewed it. The check uses the time
+     * of the credential's last use, not the current time, because a node that has just renewed presents its new
+     * credentials only with its next heartbeat.
      *
      * <p>An open stream counts as a use of the certificate, because a node must reconnect to present a new certificate.
      * It does not count as a use of the token, because a stream keeps its first token even after the node has renewed

@@ -26,8 +26,8 @@ final class CredentialWarnings {
     private static final long SCAN_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
 
     /**
-     * The minimum time between two updates of the alarm. Its text lists the affected nodes, so it changes often, and
-     * each change is logged.
+     * The minimum time between two updates of the alarm. The alarm's text lists the affected nodes, so it changes
+     * often, and every change writes a line to the log.
      */
     private static final long ALARM_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -38,7 +38,7 @@ final class CredentialWarnings {
     private long nextScan;
     private long nextAlarm;
 
-    /** @param now the time on the monotonic clock, as in the other methods */
+    /** @param now the current time on the monotonic clock, in nanoseconds */
     CredentialWarnings(NamespaceName namespace, Alarms alarms, long now) {
         this.subject = Subject.of(AlarmType.NODE_CREDENTIALS, namespace);
         this.alarms = alarms;

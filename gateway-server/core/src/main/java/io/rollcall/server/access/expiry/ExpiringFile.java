@@ -36,13 +36,19 @@ public record ExpiringFile(
     public enum Kind {
         /** A certificate chain that the gateway presents. It is usable until its first certificate expires. */
         CERTIFICATE,
-        /** A CA bundle. It is usable until its last CA expires, because a rotation leaves the old CA to expire. */
+        /**
+         * A bundle of CAs. It is usable until its last CA expires. An earlier expiry is normal, because the old CA
+         * often stays in the bundle after a rotation.
+         */
         CA,
-        /** Revocation lists, which are current until the first one is due. */
+        /** A file of CRLs. It is up to date until the earliest {@code nextUpdate} time of its CRLs. */
         CRL
     }
 
-    /** Returns an empty stream if the chain is empty. */
+    /**
+     * Describes the file of a certificate chain by the certificate that expires first. Returns an empty stream if the
+     * chain is empty.
+     */
     public static Stream<ExpiringFile> ofChain(Setting<?> setting, List<CertificateInfo> chain) {
         return chain.stream()
                 .min(Comparator.comparing(CertificateInfo::notAfter))
@@ -51,7 +57,7 @@ public record ExpiringFile(
                 .stream();
     }
 
-    /** Returns an empty stream if there are no CAs. */
+    /** Describes a file of CAs by the CA that expires last. Returns an empty stream if there are no CAs. */
     static Stream<ExpiringFile> ofBundle(Optional<NamespaceName> namespace, String setting, List<CertificateInfo> cas) {
         List<CertificateInfo> latest = cas.stream()
                 .sorted(Comparator.comparing(CertificateInfo::notAfter).reversed())

@@ -29,16 +29,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Collects the active certificates, CAs and CRLs for the metrics, and raises alarms before they expire and when one of
- * the gateway's own certificates has expired. {@link io.rollcall.server.access.trust.TrustAlarms} reports the expired CAs
- * and CRLs of namespaces and peers. {@link #current} may be called from any thread.
+ * Tracks when the active certificates, CAs and CRLs expire, and provides those times for the metrics. Raises an alarm
+ * when one of them is about to expire, and another when one of the gateway's own certificates has expired.
+ *
+ * <p>The alarms about CAs and CRLs of namespaces and peer gateways that have already expired come from
+ * {@link io.rollcall.server.access.trust.TrustAlarms}. {@link #current} may be called from any thread.
  */
 public final class FileExpiry implements Reloadable {
     private static final Logger log = LoggerFactory.getLogger(FileExpiry.class);
 
     /**
-     * How often the CAs of managed namespaces are checked. They last ten years, so once an hour is enough. While any
-     * namespace has an expiry warning, they are included in every check, so that the warning ends promptly.
+     * How often the CAs of managed namespaces are checked for expiry. They last ten years, so once an hour is enough.
+     * While any namespace has an expiry alarm, they are checked every second like the other files, so that the alarm
+     * clears soon after the CA is rotated.
      */
     private static final Duration MANAGED_INTERVAL = Duration.ofHours(1);
 
@@ -83,8 +86,8 @@ public final class FileExpiry implements Reloadable {
     }
 
     /**
-     * Follows a change of {@code console-certificate}. The other paths that this class reads can change only with a
-     * restart.
+     * Switches to the new path if {@code console-certificate} has changed. The other paths that this class reads can
+     * change only with a restart.
      */
     @Override
     public void configure(GatewayConfig changed) {
@@ -99,7 +102,8 @@ public final class FileExpiry implements Reloadable {
                         ExpiringFile.ofChain(
                                 Setting.CONSOLE_CERTIFICATE, read(Setting.CONSOLE_CERTIFICATE, consoleCertificate)),
                         peerFiles.get().stream(),
-                        // Each new connection to etcd reads its files again, so the files on disk are the active ones.
+                        // The gateway reads etcd-certificate and etcd-ca again for each new connection to etcd, so the
+                        // files on disk are the ones in use.
                         ExpiringFile.ofChain(Setting.ETCD_CERTIFICATE, read(Setting.ETCD_CERTIFICATE)),
                         ExpiringFile.ofBundle(Optional.empty(), Setting.ETCD_CA.name(), read(Setting.ETCD_CA)),
                         ExpiringFile.ofBundle(Optional.empty(), Setting.OIDC_CA.name(), oidcAuthorities),
@@ -184,8 +188,8 @@ public final class FileExpiry implements Reloadable {
     }
 
     /**
-     * Returns whether a separate alarm is raised once the file has expired. The CAs that verify servers have no such
-     * alarm, so the {@code EXPIRES_SOON} alarm stays active for them after their expiry.
+     * Returns whether another alarm takes over from {@code EXPIRES_SOON} once the file has expired. The CA files that
+     * verify servers, such as {@code etcd-ca}, have no other alarm, so {@code EXPIRES_SOON} stays active for them.
      */
     private static boolean hasAlarmWhenExpired(ExpiringFile file) {
         return !Set.of("jwks-ca", Setting.TLS_CA.name(), Setting.ETCD_CA.name(), Setting.OIDC_CA.name())

@@ -15,20 +15,21 @@ import java.util.Optional;
  */
 public record LikelyCause(Enum<?> reason) {
     /**
-     * Determines whether a node's credentials explain why its heartbeats have stopped. They do if they were refused, or
-     * expired, at about the time of their last use.
+     * Determines whether a node's credentials explain why its heartbeats have stopped. That is the case if the
+     * credentials were refused, or expired, at about the time when the node last used them.
      *
-     * <p>Returns empty otherwise. For example, a node that stopped long before its token expired has probably crashed,
-     * and a node that kept sending heartbeats after a refusal had recovered from it.
+     * <p>Returns empty if the times do not match. For example, a node that stopped long before its token expired has
+     * probably crashed. A node that kept sending heartbeats after a refusal did not stop because of that refusal.
      *
      * @param refusal the last refusal of the node's credentials
-     * @param tolerance the longest normal time between two uses
+     * @param tolerance the longest time that normally passes between two heartbeats of the node
      */
     static Optional<LikelyCause> of(CredentialUse use, Optional<LastRefusal> refusal, Duration tolerance, Instant now) {
         if (refusal.isPresent() && !refusal.get().at().plus(tolerance).isBefore(use.activeAt())) {
             return Optional.of(new LikelyCause(refusal.get().cause()));
         }
-        // Credentials can expire without a refusal, because Rollcall's clients do not send expired credentials.
+        // The gateway may have refused nothing, because Rollcall's clients do not send credentials that have expired.
+        // So also check whether a credential expired at about the time of its last use.
         return Arrays.stream(CredentialType.values())
                 .filter(type -> type.lifetime(use).hasEnded(now))
                 .filter(type -> !type.lifetime(use).end().isAfter(use.activeAt().plus(tolerance)))

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Nodes of one namespace that were suspected, or have failed, for the same likely cause. */
+/**
+ * A group of nodes in one namespace that became suspected, or failed, probably because of the same problem with their
+ * credentials.
+ */
 public record Lockout(NamespaceName namespace, NodeStatus status, LikelyCause cause, List<NodeId> nodes) {
     private static final int MAX_LISTED_NODES = 10;
 

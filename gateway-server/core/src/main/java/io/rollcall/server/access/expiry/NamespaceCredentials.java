@@ -25,13 +25,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Tracks which credentials the nodes of one namespace use. Entries are kept only for nodes that the registry lists, so
- * the namespace's quotas bound the memory. Thread-safe.
+ * Tracks which credentials the nodes of one namespace use. Entries are kept only for the nodes in the namespace's node
+ * list, so the quotas on nodes bound the memory. Thread-safe.
  */
 final class NamespaceCredentials {
     /**
-     * The time that is added to a node's heartbeat interval to get the longest normal gap between two uses of its
-     * credentials. It allows for a late heartbeat, and for open streams being checked only periodically.
+     * A working node uses its credentials at least once per heartbeat interval plus this margin. The margin allows for
+     * a late heartbeat, and for the gateway noting the use of an open stream only once a second.
      */
     private static final Duration MARGIN = Duration.ofSeconds(2);
 
@@ -39,7 +39,7 @@ final class NamespaceCredentials {
     private final Connections connections;
     private final LastRefusals refusals;
 
-    /** The credentials of each node's most recently used connection that has closed. */
+    /** For each node, the credentials that it last used on a connection that has since closed. */
     private final Map<NodeId, CredentialUse> closed = new ConcurrentHashMap<>();
 
     private final Map<NodeId, LikelyCause> causes = new ConcurrentHashMap<>();
@@ -89,7 +89,10 @@ final class NamespaceCredentials {
         return Optional.ofNullable(latest);
     }
 
-    /** Applies a commit, and returns its suspicions and failures that have a likely cause. */
+    /**
+     * Processes a commit of the registry. Returns the nodes that the commit marks as suspected or failed, and whose
+     * credentials are the likely cause.
+     */
     List<Lockout> committed(NamespaceState after, List<LogEntry> entries, Instant now) {
         NamespaceState before = state;
         state = after;
@@ -106,7 +109,9 @@ final class NamespaceCredentials {
                 }
                 NodeStatus previous = before.node(node.id()).map(Node::status).orElse(null);
                 if (previous == node.status()) {
-                    continue; // A change such as a new timeout is not another lockout.
+                    // The status is unchanged, for example because only the node's timeout changed. Do not report the
+                    // node again.
+                    continue;
                 }
                 // Determine the cause only when the node stops being active. A credential that expires later did not
                 // make its heartbeats stop.

@@ -21,9 +21,11 @@ import java.util.function.Consumer;
 
 /**
  * Warns about nodes that have not renewed their credentials, and determines the {@link LikelyCause} when a node is
- * suspected or fails. The only input is what the gateway has verified on the node's own connections, so no caller can
- * affect the result for another node. In a gateway cluster, each gateway therefore covers the nodes that are connected
- * to it, whichever gateway owns their namespace. Thread-safe.
+ * suspected or fails. Thread-safe.
+ *
+ * <p>The monitor uses only the credentials that this gateway has verified on each node's own connections, so no caller
+ * can affect the result for another node. In a gateway cluster, each gateway therefore monitors the nodes that are
+ * connected to it, even if another gateway owns their namespace.
  */
 public final class NodeCredentialMonitor implements RegistryListener {
     private final Connections connections;
@@ -34,7 +36,7 @@ public final class NodeCredentialMonitor implements RegistryListener {
     private final Ticker ticker;
     private final Map<NamespaceName, Monitored> namespaces = new ConcurrentHashMap<>();
 
-    /** The namespaces that have had nodes since the start. The others need no periodic work. */
+    /** The namespaces that have had nodes since the gateway started. {@link #report} skips all other namespaces. */
     private final Set<NamespaceName> occupied = ConcurrentHashMap.newKeySet();
 
     private record Monitored(NamespaceCredentials credentials, CredentialWarnings warnings) {}
@@ -105,7 +107,10 @@ public final class NodeCredentialMonitor implements RegistryListener {
         }));
     }
 
-    /** Returns empty if the node is active, or if its credentials do not explain its missing heartbeats. */
+    /**
+     * Returns the problem with a node's credentials that probably stopped its heartbeats. Returns empty if the node is
+     * active, or if its credentials do not explain the missing heartbeats.
+     */
     public Optional<LikelyCause> likelyCause(NamespaceName namespace, NodeId node) {
         return find(namespace).flatMap(found -> found.credentials.likelyCause(node));
     }

@@ -7,11 +7,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The expiry of one type of credential among the nodes of a namespace that use this gateway.
+ * Summarizes when the certificates, or the tokens, of a namespace's nodes expire. Covers only the nodes that connect to
+ * this gateway.
  *
- * @param earliest empty if no node uses this gateway
- * @param overdue the nodes that have not renewed the credential in time, including the unresponsive nodes whose likely
- *     cause is its expiry
+ * @param earliest the earliest expiry time among those nodes, or empty if there are none
+ * @param overdue the nodes that have not renewed the credential in time. This includes suspected and failed nodes whose
+ *     heartbeats probably stopped because the credential expired.
  */
 public record NodeExpiry(
         NamespaceName namespace, CredentialType type, Optional<Instant> earliest, List<NodeId> overdue) {}

@@ -56,8 +56,8 @@ public final class ConnectionIdentifier extends ServerTransportFilter {
     }
 
     /**
-     * Checks that the credentials of a waiting call are still valid before the gateway retries that call. A call waits
-     * if its namespace temporarily has no owner (the gateway that handles the namespace's writes).
+     * Checks that a call's credentials are still valid before the gateway retries the call. The gateway holds and
+     * retries a write while the namespace has no reachable owner, and the credentials may be revoked during that time.
      *
      * @param connection the attributes of the call or of its connection
      * @throws io.rollcall.server.base.error.RefusedException if the credentials are no longer valid

@@ -62,7 +62,10 @@ public final class MethodPermissions {
             "grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo",
             Permission.PERMISSION_ANY_IDENTITY);
 
-    /** Aggregated xDS, whose clients may be unable to send a token. */
+    /**
+     * The method of xDS's Aggregated Discovery Service. It has a rule of its own, because some xDS clients cannot send
+     * a token, and a namespace can allow them to use only a certificate.
+     */
     private static final String XDS_METHOD =
             "envoy.service.discovery.v3.AggregatedDiscoveryService/StreamAggregatedResources";
 

@@ -29,7 +29,9 @@ public record KeySetReader(String defaultRsaAlgorithm) {
     private static final JsonMapper JSON = JsonMapper.builder()
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
-    private static final int MAX_FILE_BYTES = 1 << 20; // One thread parses the files of all tenants (I4).
+    // Limit the size, because one thread parses the files of all tenants, and a huge file would delay the other
+    // tenants' updates (I4).
+    private static final int MAX_FILE_BYTES = 1 << 20;
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     /** @throws IllegalArgumentException if the file cannot be read or is not a JWKS. The message names the file. */

@@ -156,9 +156,9 @@ public final class RemoteJwks implements KeySource {
     }
 
     /**
-     * Takes over the keys of the source that this one replaces, so that tokens can be verified until the first fetch
-     * succeeds. Keys that came from a URL keep the time of their last fetch, so the replacement does not extend their
-     * validity.
+     * Starts with the keys of the namespace's previous key source, so that tokens can be verified until this source's
+     * first fetch succeeds. If the previous keys came from a URL, they keep the time at which they were fetched, so
+     * they expire no later than they would have.
      */
     public void inherit(KeySource replaced) {
         lastGood = replaced instanceof RemoteJwks remote
@@ -295,8 +295,9 @@ public final class RemoteJwks implements KeySource {
     }
 
     /**
-     * Charges the memory of the fetched keys to the namespace's budget, in place of the previous keys. The first keys
-     * are charged even if there is no room, because the gateway may have been using them before it restarted.
+     * Charges the memory of newly fetched keys to the namespace's budget, and releases the charge for the previous
+     * keys. The first fetch is charged even if the budget has no room. The gateway may have just restarted, and must
+     * not refuse keys that it was using before.
      *
      * @throws IllegalArgumentException if later keys do not fit into the budget
      */

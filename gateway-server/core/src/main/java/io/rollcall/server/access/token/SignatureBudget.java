@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
  * Limits how many token signatures the clients of one namespace can make the gateway verify (I4). Verification runs on
  * the event loops before any quota applies, and a client can send a different or invalid token with every call.
  *
- * <p>Each connection may present one new token every 30 seconds for free, so neither mass reconnects nor another
- * client's behavior can prevent a node from authenticating. Further tokens count against a rate limit that the whole
- * namespace shares. Thread-safe.
+ * <p>Each connection may have one token verified every 30 seconds without counting against any limit. A node can
+ * therefore always authenticate, even if all nodes reconnect at once or another client misbehaves. Further tokens count
+ * against a rate limit that the whole namespace shares. Thread-safe.
  */
 final class SignatureBudget {
     static final int BURST = 250;
@@ -33,8 +33,8 @@ final class SignatureBudget {
 
     /** @throws RefusedException RATE_EXCEEDED if the token must not be verified now */
     synchronized void charge(TokenPresenter presenter, long nowMillis) {
-        // Use the absolute value, so that the connection still gets its free verification after the wall clock was set
-        // back.
+        // Once per interval, a connection's token is verified without charge. Compare the absolute difference, so that
+        // this still happens after the wall clock was set back.
         if (Math.abs(nowMillis - presenter.lastFreeVerificationMillis) >= FREE_INTERVAL_MILLIS) {
             presenter.lastFreeVerificationMillis = nowMillis;
             return;

@@ -58,7 +58,8 @@ public final class TokenCache {
      */
     private volatile long lastLookupMillis;
 
-    // Without expiry, the cache would fill up with the tokens that nodes have replaced, which looks like a memory leak.
+    // Entries expire together with their tokens. Without expiry, the cache would slowly fill up with tokens that nodes
+    // no longer use, which would look like a memory leak.
     private final Cache<CacheKey, VerifiedToken> cache = Caffeine.newBuilder()
             .maximumWeight(CACHE_CHARS)
             .weigher((CacheKey key, VerifiedToken token) -> key.header.length())

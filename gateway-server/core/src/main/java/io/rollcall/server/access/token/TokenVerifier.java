@@ -43,7 +43,10 @@ public final class TokenVerifier {
     static final Duration MAX_SKEW = CertificateLimits.MAX_CLOCK_SKEW;
     private static final int DIGEST_BYTES = 16;
 
-    /** The header parameters with which a token would choose its own key (RFC 8725 §3.10). */
+    /**
+     * The header parameters that carry a verification key or its URL. A token with one of them is refused, because a
+     * token must not choose the key that verifies it (RFC 8725 §3.10).
+     */
     private static final List<String> KEY_PARAMETERS = List.of("jku", "x5u", "jwk");
 
     private final Optional<String> issuer;
@@ -110,7 +113,8 @@ public final class TokenVerifier {
     }
 
     /**
-     * Verifies only the header and the signature, for a token whose claims follow other rules than those of this class.
+     * Verifies a token's header and signature, and returns its claims without checking them. Use this for tokens whose
+     * claims follow other rules, such as Kubernetes service account tokens.
      *
      * @throws RefusedException if none of the keys has signed the token, or the keys are unavailable
      */

@@ -13,7 +13,10 @@ public interface EnrolledKeys {
         /** The identity has enrolled a later key. */
         SUPERSEDED,
         REMOVED,
-        /** The key has no record, as after a restore. It may be newer than the identity's enrolled key. */
+        /**
+         * The gateway has no record of the key, for example because it was restored from an older backup. In that case,
+         * the key may be newer than the one that the gateway has stored for the identity.
+         */
         UNKNOWN
     }
 

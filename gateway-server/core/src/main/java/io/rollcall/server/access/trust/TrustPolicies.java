@@ -105,7 +105,10 @@ public final class TrustPolicies {
         return isBlocked.test(holder, serial);
     }
 
-    /** Returns whether the caller is revoked, is not enrolled, or belongs to a namespace with an external CA. */
+    /**
+     * Returns whether the gateway has no valid enrolled key for the caller. That is the case if the caller's identity
+     * was revoked or is not enrolled, and for every caller of a namespace that has its own CA.
+     */
     public boolean hasNoEnrolledKey(Caller caller) {
         return Optional.ofNullable(find(caller.namespace()))
                 .flatMap(TrustPolicy::enrolledKeys)
@@ -121,7 +124,10 @@ public final class TrustPolicies {
                 .isPresent();
     }
 
-    /** Returns whether an administrator has blocked, revoked or forgotten a caller that was authenticated earlier. */
+    /**
+     * Returns whether a caller that was authenticated earlier has since lost its access, because its certificate was
+     * blocked, or its enrolled identity was revoked or removed.
+     */
     public boolean isRevoked(CallIdentity identity) {
         Caller caller = identity.caller();
         return caller != null && (isBlocked(caller, identity.serial()) || lacksEnrollment(caller));
@@ -149,7 +155,10 @@ public final class TrustPolicies {
         return active.isEmpty();
     }
 
-    /** Returns the policies of the namespaces that have their own CA, without visiting the managed ones. */
+    /**
+     * Returns the policies of the namespaces that have their own CA. The cost does not depend on the number of managed
+     * namespaces.
+     */
     public Stream<TrustPolicy> external() {
         return external.stream().flatMap(name -> Stream.ofNullable(find(name)));
     }
@@ -181,7 +190,10 @@ public final class TrustPolicies {
                 .map(policy -> policy.tokens().keys().keysOrNull());
     }
 
-    /** Returns the generations of the active policies. No generation is ever used again, in any namespace. */
+    /**
+     * Returns the generation (version number) of each namespace's active policy. Generations are unique across all
+     * namespaces, so a cached result whose generation is not in this set is outdated.
+     */
     public Set<Long> activeGenerations() {
         return active.values().stream().map(TrustPolicy::generation).collect(Collectors.toSet());
     }

@@ -37,8 +37,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TrustPolicyLoader {
     /**
-     * The time against which stored CRLs are checked. The gateway that stored a CRL has already checked its date. With
-     * this value, a gateway whose clock is behind does not refuse that CRL as dated in the future.
+     * The time that stands in for "now" when stored CRLs are loaded. A CRL that is dated in the future is normally
+     * refused, but the gateway that stored the CRL has already checked its date. With this value, a gateway whose clock
+     * is behind accepts the CRL too.
      */
     private static final Instant END_OF_TIME = Instant.ofEpochMilli(Long.MAX_VALUE);
 
@@ -53,8 +54,8 @@ public final class TrustPolicyLoader {
     private final Map<NamespaceName, RemoteJwks> activeSources = new ConcurrentHashMap<>();
 
     /**
-     * The latest trial fetches of key set URLs. An import that does not wait for a fetch finds the result here when it
-     * retries.
+     * The running and finished trial fetches of JWKS URLs. A caller of {@link #probeKeys} that must not block starts a
+     * fetch and returns. Its next call finds the result here.
      */
     private final AsyncCache<RemoteJwks.Endpoint, Optional<String>> probes =
             Caffeine.newBuilder().expireAfterWrite(Duration.ofMinutes(1)).buildAsync();
@@ -90,13 +91,17 @@ public final class TrustPolicyLoader {
      * @throws StartRefusedException if the bundle contains a development CA outside development mode
      */
     public TrustMaterial validate(IdentityConfig config, ExternalTrust trust) {
-        // The bundle comes first, because a development CA must abort startup even if the keys are invalid.
+        // Load the trust bundle first. A development CA in it must abort startup, and an error in the signing keys
+        // would hide that problem.
         TrustMaterial material = TrustMaterial.ofNamespace(config.dev(), trust, clock.instant());
         keys(config, trust);
         return material;
     }
 
-    /** Like {@link #validate}, but also checks the signing keys if the trust bundle cannot be used. */
+    /**
+     * Checks the same files as {@link #validate}, but adds the errors to {@code problems} instead of throwing the first
+     * one.
+     */
     public void check(IdentityConfig config, ExternalTrust trust, Problems problems) {
         problems.check(() -> TrustMaterial.ofNamespace(config.dev(), trust, clock.instant()));
         problems.check(() -> keys(config, trust));
@@ -108,8 +113,8 @@ public final class TrustPolicyLoader {
     }
 
     /**
-     * Fetches the namespace's key set URL once as a trial, so that a wrong URL is refused before it is stored (I3).
-     * Does nothing if the keys come from a file, or if this gateway already uses the URL.
+     * Fetches the namespace's JWKS URL once as a trial, so that a wrong URL is refused before it is stored (I3). Does
+     * nothing if the keys come from a file, or if this gateway already uses the URL.
      *
      * @param mayWait whether to block until the fetch has ended
      * @return false if the fetch is still in progress, and the caller should retry soon
@@ -157,7 +162,8 @@ public final class TrustPolicyLoader {
             stop(activeSources.remove(name));
             alarms.clear(Subject.of(AlarmType.TOKEN_KEYS, name));
             if (keys instanceof RemoteJwks remote) {
-                remote.activate(budget.of(name)); // This comes first, so that the listener receives the first result.
+                // Activate the source before starting it, so that the listener receives the result of the first fetch.
+                remote.activate(budget.of(name));
                 activeSources.put(name, remote.start());
             }
         }
@@ -199,8 +205,9 @@ public final class TrustPolicyLoader {
         Set<NamespaceName> unserved = new TreeSet<>();
         if (policies.isEmpty()) {
             unserved.addAll(configured);
-            // Also list the stored namespaces that cannot be used, which their own alarms identify. On a new gateway
-            // without any namespace, the set stays empty and no alarm is raised.
+            // Also list the stored namespaces that are not served because their data or trust files are unusable. Each
+            // of them has an alarm of its own, so find them through those alarms. On a new gateway without any
+            // namespace, the set stays empty and no alarm is raised.
             alarms.all().stream()
                     .map(Alarm::subject)
                     .filter(alarm ->
