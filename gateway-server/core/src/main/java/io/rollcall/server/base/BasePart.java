@@ -17,8 +17,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The basic components from which the gateway's other parts are constructed. Only the code that constructs a part
- * receives this whole record. Other classes receive just the components that they use.
+ * The basic components, such as clocks, shared threads and alarms, that the rest of the gateway is built on. Only the
+ * code that assembles a subsystem, such as {@code AccessPart}, receives this whole record. Other classes receive just
+ * the components that they use.
  *
  * @param config the configuration at startup
  * @param onChange called when something that the console shows has changed outside the registry. The argument is the

@@ -37,7 +37,10 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          * The changed configuration file is unusable. Fix the errors that {@code rollcall-gateway check-config} lists.
          */
         CONFIGURATION,
-        /** The new server certificate is unusable, or would lock out nodes. Install a valid certificate and key. */
+        /**
+         * The new server certificate or key is unusable, or nodes would not trust the certificate, so the previous one
+         * stays in use. Install a valid certificate and key.
+         */
         CERTIFICATE,
         /** console-certificate or console-key-file is unusable, which does not affect nodes. Fix the files. */
         CONSOLE_CERTIFICATE,
@@ -52,15 +55,18 @@ public record Alarm(Subject subject, String problem, String consequence, String 
         METRICS_TOKEN,
         /** A gateway certificate, a CRL or the last valid CA in a file expires soon. Renew it, or rotate the CA. */
         EXPIRES_SOON,
-        /** An API token expires soon. Replace it. For admin.json, run {@code rollcall-gateway reset-admin-token}. */
+        /**
+         * An API token expires soon. Replace it. If it is the token in admin.json, run
+         * {@code rollcall-gateway reset-admin-token}.
+         */
         API_TOKENS,
         /** Nodes use certificates or tokens that expire soon or have expired. Repair the job that renews them. */
         NODE_CREDENTIALS,
         /** The changed peer-certificate, peer-key-file, peer-ca or peer-crl is unusable. Fix the file. */
         PEERS,
         /**
-         * A namespace's trust bundle, CRL or key set is unusable or exceeds the memory budget. If there is no earlier
-         * valid version, the namespace is not served. Fix the file, or add memory.
+         * A namespace's trust bundle, CRL or key set is unusable or exceeds the memory budget. The previous valid
+         * version stays in use, and without one, the namespace is not served. Fix the file, or add memory.
          */
         TRUST_POLICY,
         /**
@@ -80,8 +86,8 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         TOKEN_KEYS,
         /**
-         * The signing keys for a Kubernetes rule cannot be fetched. Once jwks-outage-tolerance has passed, pods cannot
-         * enroll or renew. Restore access to the keys before then.
+         * The gateway cannot fetch the keys with which it verifies the tokens of a namespace's Kubernetes pods. Once
+         * jwks-outage-tolerance has passed, pods cannot enroll or renew. Restore access to the keys before then.
          */
         KUBERNETES_KEYS,
         /**
@@ -114,13 +120,15 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         NAMESPACE_DAMAGED,
         /**
-         * A record of the whole gateway, such as an account, cannot be read. Backups fail, and no gateway can start.
-         * Keep the gateways running until you can run the release that wrote the record, or restore a backup.
+         * A stored record that belongs to no namespace, such as a console account, cannot be read. Backups fail, and a
+         * gateway that stops cannot start again. If a newer release wrote the record, upgrade to that release, and keep
+         * the gateways running until then. In any other case, restore a backup.
          */
         RECORD_DAMAGED,
         /**
-         * A client reported a revision or an epoch that the store does not have, so the store may have been restored.
-         * If it was, repeat the lost changes, especially revocations, and check whether a second cluster has formed.
+         * A client has seen a revision or an epoch that the store does not have, so the store may have been restored
+         * from an older copy. If it was, repeat the changes that were lost, especially revocations, and check whether a
+         * second cluster has formed.
          */
         ROLLED_BACK,
         /**
@@ -142,15 +150,16 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         REPLICA_LAG,
         /**
-         * etcd is full, so writes are refused and no gateway can join. Compact and defragment etcd, and disarm its
-         * alarm.
+         * etcd is full, so writes are refused and no gateway can join the gateway cluster. Compact and defragment etcd,
+         * and then disarm etcd's NOSPACE alarm.
          */
         ETCD_SPACE,
         /** A bug in this etcd version can cause unnecessary failovers. Upgrade to 3.4.31, 3.5.13 or later. */
         ETCD_VERSION,
         /**
-         * The gateways do not compact etcd, because it may contain other keys. Set etcd-compact to {@code on}, or to
-         * {@code off} after enabling etcd's auto-compaction.
+         * The gateways do not compact etcd's history, because other applications may store keys in the same etcd.
+         * Without compaction, etcd runs out of space. Either set etcd-compact to {@code on}, or enable etcd's
+         * auto-compaction and set etcd-compact to {@code off}.
          */
         ETCD_HISTORY,
         /**
@@ -164,22 +173,29 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         GATEWAY_MISSING,
         /**
-         * This gateway cannot forward writes and heartbeats to another. Check firewalls, advertised addresses and peer
-         * certificates.
+         * This gateway cannot forward writes and heartbeats to another gateway. Check firewalls, advertised addresses
+         * and peer certificates.
          */
         PEER_UNREACHABLE,
-        /** An advertised address leads to the wrong gateway. Correct advertise-host, advertise-ports, DNS or NAT. */
+        /**
+         * The address that one gateway advertises to the others leads to a different gateway. Correct advertise-host,
+         * advertise-ports, DNS or NAT.
+         */
         PEER_ADDRESS,
         /**
-         * This gateway cannot communicate with the other gateways, so it has given up its namespaces and is not ready.
-         * Check firewalls, advertised addresses and peer certificates.
+         * This gateway cannot communicate with the other gateways, so it has stopped being the owner of its namespaces
+         * and is not ready. Check firewalls, advertised addresses and peer certificates.
          */
         STEPPED_DOWN,
-        /** This gateway cannot read the others' storage format, so it serves no nodes. Upgrade it. */
+        /**
+         * The other gateways use a storage format that this gateway cannot read, so it serves no nodes. Upgrade this
+         * gateway.
+         */
         GATEWAY_OUTDATED,
         /**
-         * This gateway is not ready, because another gateway runs with a copy of its data directory. Stop the copy,
-         * keep its audit log, and restart it with an empty data directory.
+         * Another gateway runs with a copy of this gateway's data directory, so both have the same ID, and this one is
+         * not ready. Stop the gateway that uses the copy, keep its audit log, and restart it with an empty data
+         * directory.
          */
         DUPLICATE_GATEWAY_ID,
         /**
@@ -196,7 +212,10 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          * lower quota-connections.
          */
         CONNECTION_BUDGET,
-        /** Two processes keep replacing each other's session. Give each its own node ID and credentials. */
+        /**
+         * Two processes use the same node ID, and keep replacing each other's session. Give each process its own node
+         * ID and credentials.
+         */
         DUPLICATE_NODE,
         /**
          * Off-heap memory is exhausted, so some calls fail. Add memory, raise -XX:MaxDirectMemorySize if it is set, or

@@ -53,9 +53,9 @@ public final class OpenFilesAlarm {
 
     /**
      * Raises the alarm and returns true if {@code thrown} or one of its causes has a "Too many open files" message.
-     * Unlike {@link #raiseIfExhausted}, this method does not test whether descriptors are exhausted now. Use it for
-     * arbitrary logged exceptions: an exception that is logged during a descriptor shortage may have an unrelated
-     * cause.
+     *
+     * <p>Use this method for arbitrary exceptions from the log. {@link #raiseIfExhausted} also blames other I/O errors
+     * on a shortage of file descriptors that exists at that moment, and so could hide an unrelated error.
      */
     public static boolean raiseIfReportedBy(Alarms alarms, Throwable thrown) {
         boolean isReported = OpenFiles.isReportedBy(thrown);

@@ -72,7 +72,11 @@ public final class ConfigReader {
         return new GatewayConfig(settings, namespaces, ownSettings, explicitTimeouts);
     }
 
-    /** Points the settings of the certificates that the gateway issues to the files in the data directory. */
+    /**
+     * If the gateway issues its own server or peer certificate, sets {@code tls-certificate} or
+     * {@code peer-certificate}, and the matching key setting, to the file that the gateway writes in its data
+     * directory.
+     */
     private void useIssuedCertificates() {
         if (isPresent(Setting.TLS_CA_KEY_FILE) && isEmpty(Setting.TLS_CA)) {
             problems.add("tls-ca: missing (tls-ca-key-file is set, so name the file with that key's CA certificate)");
@@ -233,8 +237,9 @@ public final class ConfigReader {
                 problems.add(
                         "advertise-ports: has a peer port (allowed only if store is etcd, but store is " + store + ")");
             }
-            // Skip this check if the peer port is translated, because a proxy on this machine may then forward the
-            // connections to a loopback address.
+            // A gateway that listens only on a loopback address normally cannot be reached at another address. Skip
+            // that check if advertise-ports has a peer port, because a proxy on this machine may then forward the
+            // connections.
             if (ports.peer().isEmpty() && isOnEtcd()) {
                 checkIfParsed(Setting.HOST, Setting.ADVERTISE_HOST, (host, advertised) -> {
                     if (Host.isLoopback(host) && advertised.isPresent() && !Host.isLoopback(advertised.get())) {
@@ -268,7 +273,8 @@ public final class ConfigReader {
             }
             return found;
         }
-        // A gateway with a master key may have only managed namespaces.
+        // The section may be omitted if master-key-file is set, because all of the gateway's namespaces may then be
+        // managed ones, which are not declared in this file.
         if (!tree.isObject() && !(tree.isMissingNode() && isPresent(Setting.MASTER_KEY_FILE))) {
             problems.add("namespaces: missing (expected: a map of namespace names, each with trust-bundle, jwks and"
                     + " issuer; use {} for no namespaces)");

@@ -49,7 +49,10 @@ final class ConfigSection {
         return new ConfigSection(get(key), keyPrefix + key + ".", directory, problems);
     }
 
-    /** Returns an optional value. Reports an {@link IllegalArgumentException} of the parser, and then returns empty. */
+    /**
+     * Parses the value of an optional key. Returns empty if the key is absent. If the parser throws an
+     * {@link IllegalArgumentException}, reports it as a configuration error and returns empty.
+     */
     <T> Optional<T> parsed(String key, Function<String, T> parser) {
         try {
             return has(key) ? Optional.of(parser.apply(get(key).asText())) : Optional.empty();

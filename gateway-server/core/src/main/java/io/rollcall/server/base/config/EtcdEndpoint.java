@@ -24,7 +24,8 @@ public record EtcdEndpoint(String scheme, HostPort address) {
         checkArgument(
                 parts.matches(), "expected host:port, http://host:port or https://host:port, separated by commas");
         HostPort address = HostPort.parse(parts.group("address"), DEFAULT_PORT);
-        // Examples often use 0.0.0.0, which reaches an etcd on the same machine.
+        // A wildcard address is normally refused as a destination. Allow 0.0.0.0, because many etcd examples use it,
+        // and it reaches an etcd on the same machine.
         String host = address.host().equals("0.0.0.0") ? address.host() : Host.connectable(address.host());
         return new EtcdEndpoint(parts.group("scheme").toLowerCase(Locale.ROOT), new HostPort(host, address.port()));
     }

@@ -66,14 +66,17 @@ public record ExternalTrust(NamespaceName name, Map<String, String> options, Map
         return options.getOrDefault(RSA_ALGORITHM, DEFAULT_RSA_ALGORITHM);
     }
 
-    /** Returns the required {@code iss} claim. It can be empty only if token binding is not required. */
+    /**
+     * Returns the value that a token's {@code iss} claim must have, or empty if any issuer is accepted. A namespace may
+     * omit the issuer only if it sets {@code require-token-binding} to false.
+     */
     public Optional<String> issuer() {
         return Optional.ofNullable(options.get(ISSUER));
     }
 
     /**
-     * Compares this definition with the active one, and returns a message for each security check that would be turned
-     * off because this definition omits a key.
+     * Returns an error message for each security check that the active definition of the namespace enables, and that
+     * this new definition would turn off by omitting a key such as {@code issuer}.
      */
     public List<String> omittedChecks(ExternalTrust active) {
         List<String> omitted = new ArrayList<>();

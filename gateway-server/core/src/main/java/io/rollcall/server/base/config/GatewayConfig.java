@@ -16,7 +16,8 @@ import java.util.stream.Stream;
  *
  * @param settings the gateway-wide settings
  * @param ownSettings the quotas, bootstrap policy and lease timing of each namespace in the configuration file
- * @param explicitTimeouts the gateway's heartbeat interval and node timeout, each only if the operator has set it
+ * @param explicitTimeouts {@code heartbeat-interval} and {@code node-timeout}, but only those that the configuration
+ *     sets explicitly. New managed namespaces copy these instead of using their shorter defaults.
  */
 public record GatewayConfig(
         Settings settings,
@@ -98,10 +99,12 @@ public record GatewayConfig(
     }
 
     /**
-     * Returns the settings that must be the same on all gateways in a gateway cluster, as a map from each setting's
-     * name to a hash of its active value, which keeps the membership record small. Call this method on the
-     * configuration that the gateway started with, because that configuration supplies the settings that cannot be
-     * reloaded.
+     * Returns the settings that must be the same on all gateways in a gateway cluster, so that the gateways can compare
+     * them. The map has a hash of each setting's active value, by the setting's name. Hashes keep the record small that
+     * each gateway publishes in etcd.
+     *
+     * <p>Call this method on the configuration that the gateway started with, because its values remain active for the
+     * settings that cannot be reloaded.
      *
      * @param reloaded the most recently loaded configuration, which supplies the values of reloadable settings
      */
@@ -110,8 +113,8 @@ public record GatewayConfig(
         for (Setting<?> setting : Setting.all()) {
             if (setting.isClusterWide() || setting.isPerNamespace()) {
                 String value = String.valueOf((setting.isReloadable() ? reloaded : this).get(setting));
-                // A timeout that is explicitly set to its default value differs from one that is not set, because only
-                // an explicit value applies to new managed namespaces.
+                // Setting a timeout explicitly to its default value is not the same as omitting it: new managed
+                // namespaces copy only an explicit value. So hash the two cases differently.
                 String origin = explicitTimeouts.has(setting) ? " (explicit)" : "";
                 common.put(setting.name(), Integer.toHexString((value + origin).hashCode()));
             }

@@ -9,9 +9,10 @@ import java.util.function.Function;
  * The settings of heartbeats and leases. Thread-safe.
  *
  * @param defaults the gateway-wide timing
- * @param overrides returns the current timing of a namespace that has its own; must not block
- * @param suspectAfter the time without heartbeats after which a node with the default interval is suspected. For other
- *     nodes, it is scaled in proportion to their interval
+ * @param overrides returns a namespace's own heartbeat interval and node timeout, or empty if it uses the defaults;
+ *     must not block
+ * @param suspectAfter the time without heartbeats after which a node is suspected, if it uses the default heartbeat
+ *     interval. For a node with another interval, the time is scaled in proportion.
  * @param streamGrace the time after a broken heartbeat stream within which a node must reconnect to avoid suspicion
  * @param failedRetention how long a failed node stays in the node list
  */
@@ -22,16 +23,17 @@ public record LeaseSettings(
         Duration streamGrace,
         Duration failedRetention) {
     /**
-     * Returns the namespace's current timing. A session that began before the timing was changed may still have the
-     * earlier one.
+     * Returns the heartbeat interval and node timeout that now apply to the namespace. A session that began before they
+     * were changed may still use the earlier values.
      */
     public LeaseTiming timing(NamespaceName namespace) {
         return overrides.apply(namespace).orElse(defaults);
     }
 
     /**
-     * Returns the timing for the namespace's legacy clients. They cannot learn a namespace's heartbeat interval from
-     * the gateway, so their timing is never shorter than the gateway-wide one.
+     * Returns the heartbeat interval and node timeout for the namespace's legacy clients. These clients cannot learn
+     * the namespace's interval from the gateway, and would expire under a shorter timeout than they expect. Their
+     * values are therefore never shorter than the gateway-wide ones.
      */
     public LeaseTiming legacyTiming(NamespaceName namespace) {
         return timing(namespace).max(defaults);

@@ -26,8 +26,11 @@ public record LeaseTiming(long intervalMillis, long timeoutMillis) {
     }
 
     /**
-     * Validates the values of one namespace. The minimum interval limits the load that a tenant causes. The minimum
-     * timeout allows for a lost heartbeat, and for a gateway pause of two seconds, which may go undetected (T4).
+     * Checks that a namespace's own heartbeat interval and node timeout are within the allowed range.
+     *
+     * <p>The interval must be at least one second, to limit the load that a tenant causes. The timeout must be at least
+     * two intervals plus three seconds, so that a lease survives a lost heartbeat together with a two-second pause of
+     * the gateway. The gateway may not notice so short a pause, and then counts it against the lease (T4).
      *
      * @param gatewayInterval the gateway-wide interval, which is allowed even if it is below the minimum
      */

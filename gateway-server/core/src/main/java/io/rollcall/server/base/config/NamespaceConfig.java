@@ -28,12 +28,17 @@ public record NamespaceConfig(NamespaceName name, Map<String, String> options, M
         return List.copyOf(paths.values());
     }
 
-    /** Returns the trust with the files on this gateway's disk. */
+    /** Returns the namespace's token options and trust files, with each file to be read from this gateway's disk. */
     public ExternalTrust trustOnDisk() {
         return trust((key, path) -> InputFile.onDisk(path));
     }
 
-    /** @param lookup returns the file for a key of the section and its path */
+    /**
+     * Returns the namespace's token options and trust files.
+     *
+     * @param lookup returns the file for a configuration key, such as {@code trust-bundle}, and the path that the key
+     *     has as its value
+     */
     ExternalTrust trust(BiFunction<String, Path, InputFile> lookup) {
         return new ExternalTrust(name, options, new TreeMap<>(Maps.transformEntries(paths, lookup::apply)));
     }

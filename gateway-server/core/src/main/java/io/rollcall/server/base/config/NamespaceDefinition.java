@@ -11,11 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One section of {@code namespaces:}, with the files that it names. */
+/**
+ * The definition of one namespace, as given by its section under {@code namespaces:} in a YAML file, together with the
+ * files that the section names.
+ */
 public sealed interface NamespaceDefinition {
     /**
-     * The maximum length of a section in characters. The section is stored in a record, which must fit into one etcd
-     * request.
+     * The maximum length of a namespace's YAML section in characters. The gateway stores the section's values, and they
+     * must fit into one etcd request.
      */
     int MAX_SECTION_LENGTH = 16 * 1024;
 
@@ -45,12 +48,17 @@ public sealed interface NamespaceDefinition {
         public static final String LIFETIME = "credential-lifetime";
         public static final String KUBERNETES = "kubernetes";
 
-        /** @param value null if the section restores the defaults */
+        /**
+         * The value of {@code credential-lifetime}.
+         *
+         * @param value the lifetime, or null if the section sets the key to {@code default} to restore the default
+         *     lifetimes
+         */
         public record Lifetime(@Nullable Duration value) {}
 
         /**
-         * Returns a copy with only the values that determine who is admitted, as {@link ExternalTrust} does for a
-         * namespace with its own CA.
+         * Returns a copy with only the values that determine which callers are admitted: {@code discovery-credentials}
+         * and the Kubernetes rule. The quotas, the other settings and the credential lifetime are omitted.
          */
         public Managed trustOnly() {
             return new Managed(name, NamespaceSettings.NONE, Optional.empty(), certificateOnlyDiscovery, kubernetes);
@@ -58,9 +66,10 @@ public sealed interface NamespaceDefinition {
     }
 
     /**
-     * Parses a section that an administrator has sent. Never reads a file of this gateway.
+     * Parses a namespace's YAML section that an administrator has sent through the API. The files that the section
+     * names must be sent with it, because this method never reads the gateway's own disk.
      *
-     * @param files the content of each file, by its path as the section writes it
+     * @param files the content of each file, keyed by the path exactly as it appears in the section
      * @throws ConfigException if the section is invalid or names a file that was not sent
      */
     static NamespaceDefinition parse(String name, JsonNode section, Map<String, byte[]> files) {

@@ -30,8 +30,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Reads one namespace's section of the configuration file or of an applied file. Each instance is used once,
- * by a single thread.
+ * Reads one namespace's section of a YAML file, which is either the gateway's configuration file or a file for
+ * {@code rollcall namespace apply}. Each instance is used once, by a single thread.
  */
 final class NamespaceReader {
     static final String BOTH = "both";

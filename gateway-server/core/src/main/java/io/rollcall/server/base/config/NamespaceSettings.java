@@ -19,7 +19,10 @@ import java.util.Optional;
 public record NamespaceSettings(Map<String, String> values) {
     public static final NamespaceSettings NONE = new NamespaceSettings(Map.of());
 
-    /** In a set of changes, this value resets a setting to what a new namespace of the same kind would get. */
+    /**
+     * The value that requests a reset when this record describes changes. The setting then gets the value that a new
+     * namespace would have, which can differ between managed and other namespaces.
+     */
     public static final String DEFAULT = "default";
 
     private static final Duration MANAGED_TIMEOUT = Duration.ofSeconds(30);
@@ -40,9 +43,9 @@ public record NamespaceSettings(Map<String, String> values) {
      * Fills in {@code heartbeat-interval} and {@code node-timeout} for a new managed namespace, where they are absent
      * or {@link #DEFAULT}.
      *
-     * <p>A value that is set explicitly in the gateway's configuration is used first. The defaults are 5 s and 30 s. If
-     * only one of the two values is given, the other follows at a ratio of 1 to 6, but a derived interval is at most 5
-     * s and a derived timeout is at least 30 s.
+     * <p>A missing value is copied from the gateway's configuration if it is set there explicitly. If both values are
+     * still missing, they become 5 s and 30 s. If only the interval is missing, it becomes a sixth of the timeout,
+     * within 1 to 5 s. If only the timeout is missing, it becomes six intervals, but at least 30 s.
      *
      * @param explicit the {@link GatewayConfig#explicitTimeouts}
      */
@@ -58,7 +61,9 @@ public record NamespaceSettings(Map<String, String> values) {
         if (ownInterval.isEmpty()
                 && ownTimeout.isEmpty()
                 && timeout.compareTo(LeaseTiming.minNamespaceTimeout(interval)) < 0) {
-            return this; // Only a gateway may have such a short timeout, so the namespace follows the gateway.
+            // The gateway's timeout is shorter than a namespace may set for itself. Set no values, so that the
+            // namespace keeps following the gateway's configuration.
+            return this;
         }
         return with(Setting.HEARTBEAT_INTERVAL, Durations.format(interval))
                 .with(Setting.NODE_TIMEOUT, Durations.format(timeout));
@@ -96,9 +101,11 @@ public record NamespaceSettings(Map<String, String> values) {
     /**
      * Applies changes, and validates the result.
      *
-     * <p>The result always has its own bootstrap policy, because following a later change of the gateway-wide policy
-     * could destroy the namespace's cluster. It has either both {@code heartbeat-interval} and {@code node-timeout} or
-     * neither, because the bounds of one depend on the other.
+     * <p>The result always includes a bootstrap policy, copied from the gateway's if necessary. If the namespace kept
+     * following the gateway-wide policy, a later change of that policy could destroy its cluster.
+     *
+     * <p>The result has either both {@code heartbeat-interval} and {@code node-timeout} or neither, because the allowed
+     * range of the timeout depends on the interval.
      *
      * @param defaults the gateway-wide settings
      * @throws IllegalArgumentException if a timeout is out of bounds; the message starts with its name

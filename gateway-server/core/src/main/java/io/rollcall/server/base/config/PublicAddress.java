@@ -6,7 +6,7 @@ import java.util.OptionalInt;
 /**
  * An entry of {@code public-addresses} or {@code enroll-addresses}.
  *
- * @param port empty if clients use the port on which the gateway listens
+ * @param port the port to which clients connect, or empty if it is the same as the port on which the gateway listens
  */
 public record PublicAddress(String host, OptionalInt port) {
     /** @throws io.rollcall.net.BadAddressException if the text is not {@code HOST} or {@code HOST:PORT} */

@@ -296,7 +296,8 @@ public final class Setting<T> {
             "1s",
             "30d",
             "Time after which a client must reconnect. A random jitter of up to 10 percent is added or subtracted.");
-    // Netty ends a handshake after 10 s in any case; see findings/grpc-handshake-timeout-stops-at-ten-seconds.sh.
+    // The maximum is 10 s, because Netty ends a handshake after that time even if gRPC's timeout is longer. See
+    // findings/grpc-handshake-timeout-stops-at-ten-seconds.sh.
     public static final Setting<Duration> HANDSHAKE_TIMEOUT = duration(
             "handshake-timeout",
             "10s",
@@ -353,7 +354,7 @@ public final class Setting<T> {
             "console-admin-password-file",
             "File with the initial password of the first console user, admin. Applies only if there are no accounts"
                     + " yet. If not set, the gateway writes a one-time password to data-dir.");
-    /** The value is in lowercase. */
+    /** The hash is converted to lowercase. The value is empty if no token is to be imported. */
     public static final Setting<Optional<String>> ADMIN_TOKEN_SHA256 = optional(
                     "admin-token-sha256",
                     "HASH",
@@ -798,7 +799,9 @@ public final class Setting<T> {
         return name;
     }
 
-    /** Returns the settings that a namespace's section, its record, the API and the console's form accept. */
+    /**
+     * Returns the settings for which a namespace can have its own value, whether through YAML, the API or the console.
+     */
     public static List<Setting<?>> ofNamespaces() {
         return DECLARED.stream().filter(Setting::isPerNamespace).toList();
     }

@@ -4,8 +4,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The sections that group the settings in {@code --help} and in the documentation. {@link Setting} declares them in
- * the same order, so a section extends from its first setting to the start of the next section.
+ * The sections that group the settings in {@code --help} and in the documentation. Each constant names only the first
+ * setting of its section. The section continues through the settings that {@link Setting} declares after that one, up
+ * to the first setting of the next section.
  */
 @SuppressWarnings("ImmutableEnumChecker") // Settings do not change after initialization.
 public enum SettingGroup {

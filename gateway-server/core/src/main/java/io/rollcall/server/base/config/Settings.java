@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * An immutable set of {@link Setting} values. Features take typed records that are built from these values.
+ * An immutable set of {@link Setting} values. Most components do not read it directly, but receive a typed record that
+ * is built from it, such as {@link LeaseSettings}.
  *
  * @param values maps each setting to its value, which must be of that setting's value type
  */
@@ -89,7 +90,10 @@ public record Settings(Map<Setting<?>, Object> values) {
                 get(Setting.FAILED_RETENTION));
     }
 
-    /** Returns a copy that contains only the settings that a namespace inherits on a reload. */
+    /**
+     * Returns a copy with only the quotas and the bootstrap policy. These are the gateway-wide defaults for namespaces
+     * that can change without a restart.
+     */
     Settings perNamespace() {
         return new Settings(Maps.filterKeys(values, setting -> setting.isPerNamespace() && setting.isReloadable()));
     }

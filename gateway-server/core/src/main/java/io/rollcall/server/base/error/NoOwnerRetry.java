@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 
 /**
  * Retries a request inside the gateway while the request's namespace has no reachable owner
- * ({@link Refusal#NOT_OWNER}). The retries stop after a timeout. Refusing such requests immediately would make all
- * clients retry at the same time. Thread-safe.
+ * ({@link Refusal#NOT_OWNER}), for example during a failover. The retries stop after a timeout. If the gateway refused
+ * these requests immediately, all of their clients would retry at the same time. Thread-safe.
  */
 public final class NoOwnerRetry {
     /** A policy that never retries, for a standalone gateway, which owns all of its namespaces. */
@@ -22,8 +22,9 @@ public final class NoOwnerRetry {
     private static final Duration MIN_DELAY = Duration.ofMillis(50);
 
     /**
-     * The amount added to the retry delay for each request that is already waiting. This limits the total rate to
-     * 10,000 retries per second, so that the retries of one namespace cannot occupy all worker threads.
+     * The amount added to the retry delay for each request that is already waiting for a retry. The more requests wait,
+     * the less often each is retried, which limits the total to 10,000 retries per second. The retries of one namespace
+     * therefore cannot occupy all worker threads.
      */
     private static final Duration DELAY_PER_WAITER = Duration.ofNanos(100_000);
 

@@ -39,20 +39,35 @@ public enum Refusal {
     BAD_MESSAGE(Code.INVALID_ARGUMENT),
     /** The session has ended. Register with a new incarnation, unless another process has replaced the session. */
     SESSION_ENDED(Code.FAILED_PRECONDITION),
-    /** An exclusive registration found an active session of the same node. Retry until that session is suspected. */
+    /**
+     * The node registered with the option exclusive, but its ID still has an active session, for example from before a
+     * restart. Retry until that session has missed enough heartbeats to be suspected.
+     */
     NODE_ID_IN_USE(Code.FAILED_PRECONDITION),
-    /** An exclusive registration found that another process sends heartbeats as this node. Stop the copy. */
+    /**
+     * The node registered with the option exclusive, but another process is sending heartbeats with the same node ID.
+     * Stop one of the two processes.
+     */
     DUPLICATE_NODE(Code.FAILED_PRECONDITION),
-    /** A reset, a recovery or a removal was requested while nodes are running. Stop them first. */
+    /**
+     * A request to reset or recover a cluster, or to retire a node, was refused because the affected nodes are still
+     * running. Stop them first.
+     */
     NODES_RUNNING(Code.FAILED_PRECONDITION),
-    /** A reset or a recovery did not name the current epoch. Check whether it is still needed. */
+    /**
+     * A request to reset or recover a cluster was meant for an epoch that is not the current one. The cluster may
+     * already have been replaced, so check whether the request is still needed.
+     */
     EPOCH_MISMATCH(Code.FAILED_PRECONDITION),
     /**
-     * A recovery was requested by a node ID that the gateway has never recorded as a member. Recover with a member's ID,
-     * or stop all nodes, reset the cluster, and repeat the recovery.
+     * A node tried to recover the cluster from its data, but the gateway has no record that this node ID was ever a
+     * member. Recover with a member's ID, or stop all nodes, reset the cluster, and repeat the recovery.
      */
     NEVER_A_MEMBER(Code.FAILED_PRECONDITION),
-    /** An ephemeral node requested a recovery. Enroll a new volume with a join token for a member's ID. */
+    /**
+     * An ephemeral node tried to recover the cluster, which is not allowed. Enroll a new volume with a join token for a
+     * member's ID, and recover there.
+     */
     EPHEMERAL_NODE(Code.FAILED_PRECONDITION),
     /**
      * The cluster that the node belonged to has been replaced by a newer epoch. If the node has never been ready, it
@@ -60,15 +75,19 @@ public enum Refusal {
      */
     EPOCH_ENDED(Code.FAILED_PRECONDITION),
     /**
-     * The node's epoch is higher than the registry's. Keep the node's storage, because the gateway may have lost data.
+     * The node belongs to a later epoch than the gateway has stored. Keep the node's storage, because the gateway
+     * may have lost data.
      */
     EPOCH_UNKNOWN(Code.FAILED_PRECONDITION),
-    /** A node reported ready before the bootstrap node did. Wait for that node, and then join. */
+    /**
+     * A node reported ready before the bootstrap node had created the cluster. Wait until the bootstrap node is ready,
+     * and then join its cluster.
+     */
     BOOTSTRAP_PENDING(Code.FAILED_PRECONDITION),
     /**
-     * A node named a run although the bootstrap policy is once or the cluster has disks. Or another run is active, and
-     * the node cannot wait for it because it has a disk or lacks the ready step. Set the policy to when-empty, or use a
-     * separate namespace.
+     * Either the node named a run, which requires the bootstrap policy when-empty and a cluster without disks, or
+     * another run is active and the node cannot wait for it, because the node has a disk or does not use the ready
+     * step. Set the policy to when-empty, or use a separate namespace.
      */
     RUN_CONFLICT(Code.FAILED_PRECONDITION),
     /** The namespace has reached quota-nodes. */
@@ -81,17 +100,29 @@ public enum Refusal {
     TOO_MANY_CONNECTIONS(Code.RESOURCE_EXHAUSTED),
     /** The namespace has reached its limit of open calls, which quota-connections determines. */
     TOO_MANY_CALLS(Code.RESOURCE_EXHAUSTED),
-    /** The namespace uses all call memory that quota-connections allows. Close streams, or send smaller headers. */
+    /**
+     * The namespace's open calls have reached their memory limit, which quota-connections determines. Close streams, or
+     * send smaller headers.
+     */
     TOO_MUCH_CALL_MEMORY(Code.RESOURCE_EXHAUSTED),
-    /** The reply exceeds the buffer that quota-connections allows. Read pending replies, or request smaller pages. */
+    /**
+     * The replies that the namespace's clients have not read yet have reached their memory limit, which
+     * quota-connections determines. Read pending replies, or request smaller pages.
+     */
     RESPONSE_BUFFER_FULL(Code.RESOURCE_EXHAUSTED),
-    /** The request exceeds the buffer that quota-connections allows. Finish or cancel partly sent requests. */
+    /**
+     * The requests that the namespace's clients have only partly sent have reached their memory limit, which
+     * quota-connections determines. Finish or cancel those requests.
+     */
     REQUEST_BUFFER_FULL(Code.RESOURCE_EXHAUSTED),
     /** The namespace has reached its limit of open watches, which quota-connections determines. */
     TOO_MANY_WATCHERS(Code.RESOURCE_EXHAUSTED),
     /** The namespace or node has exceeded a rate limit, or too many writes are queued. */
     RATE_EXCEEDED(Code.RESOURCE_EXHAUSTED),
-    /** The namespace has used its share of the gateway's memory, and none is left to borrow. */
+    /**
+     * The namespace has used the part of the gateway's memory that it is guaranteed, and the gateway has no spare
+     * memory to give it.
+     */
     MEMORY_BUDGET_EXHAUSTED(Code.RESOURCE_EXHAUSTED),
     /** The gateway has no off-heap memory left. */
     OUT_OF_MEMORY(Code.RESOURCE_EXHAUSTED),
@@ -106,7 +137,7 @@ public enum Refusal {
      * retry.
      */
     NOT_READY(Code.UNAVAILABLE),
-    /** Another gateway owns the namespace, or this one has not reached the required revision. Retry. */
+    /** Another gateway owns the namespace, or this gateway has not yet received the owner's latest changes. Retry. */
     NOT_OWNER(Code.UNAVAILABLE),
     /**
      * The gateway lacks changes that the caller or another gateway has seen. Keep your last node list, and use another

@@ -22,8 +22,8 @@ import java.util.function.Function;
  * <p>For example, suppose that a tenant has used up its burst. Its next refusal is delayed by about 3 ms, the one after
  * that by 6 ms, and so on up to 10 s. Refusals for other tenants are still sent immediately.
  *
- * <p>If the caller's deadline is at least a second away, the refusal is sent before that deadline. Thread-safe. Delayed
- * refusals are sent on the scheduler's thread.
+ * <p>A delay should not turn a refusal into a timeout. If the caller's deadline is at least a second away, the refusal
+ * is therefore sent before that deadline. Thread-safe. Delayed refusals are sent on the scheduler's thread.
  */
 public final class RefusalThrottle {
     /**
@@ -77,7 +77,9 @@ public final class RefusalThrottle {
         });
     }
 
-    /** Returns a throttle that never delays a refusal, for use where refusals are already throttled elsewhere. */
+    /**
+     * Returns a throttle that never delays a refusal. Use it for calls whose refusals another throttle already delays.
+     */
     public static RefusalThrottle none() {
         return new RefusalThrottle(connection -> "", Ticker.systemTicker(), (task, after) -> task.run());
     }
@@ -118,11 +120,14 @@ public final class RefusalThrottle {
 
     /** Reserves a token for the tenant's next refusal, and returns the nanoseconds until that token is available. */
     private long reserve(Object tenantKey) {
-        // The extra token is for the first refusal after the burst, which is due immediately.
+        // The bucket holds one token more than BURST, because the first refusal after the burst is also sent without
+        // delay.
         Bucket bucket = buckets.computeIfAbsent(tenantKey, key -> TokenBuckets.of(BURST + 1, 1, INTERVAL, ticker));
         long wait = bucket.consumeIgnoringRateLimits(1);
         if (wait > MAX_DELAY_NANOS) {
-            bucket.addTokens(1); // Limit the debt, so that the delays stop soon after a flood does.
+            // The delay is already at its maximum, so return the token. If the bucket's debt kept growing, refusals
+            // would still be delayed long after a flood had ended.
+            bucket.addTokens(1);
             return MAX_DELAY_NANOS;
         }
         return wait;

@@ -23,7 +23,8 @@ public final class RefusedException extends RuntimeException {
      * The specific cause behind a general refusal, such as why a credential counts as revoked. It is written to the
      * audit log, but not sent to the caller.
      *
-     * @param cause the reason with which a new connection or token would be refused
+     * @param cause the specific reason, such as {@code CERTIFICATE_BLOCKED}. It is the reason that the gateway would
+     *     report if the caller presented the same certificate or token on a new connection.
      */
     public record Diagnosis(Enum<?> cause, String detail) {}
 
@@ -59,15 +60,19 @@ public final class RefusedException extends RuntimeException {
                 "this connection's certificate is no longer accepted; get a new certificate");
     }
 
-    /** Returns the refusal of a gateway that has lost etcd and lacks a change that another gateway has (R2). */
+    /**
+     * Returns the refusal that a gateway sends when it has lost contact with etcd, and knows that another gateway has a
+     * change that it lacks (R2).
+     */
     public static RefusedException gatewayBehind() {
         return Refusal.GATEWAY_BEHIND.because(
                 "this gateway has lost contact with etcd, and another gateway has newer state; use another gateway");
     }
 
     /**
-     * The cause for a namespace that is no longer served. It has the same name as the reason for a failed handshake in
-     * an unknown namespace, so the audit log shows one cause for both.
+     * The diagnosis for closing a connection whose namespace is no longer served. A new handshake for that namespace
+     * fails with {@code HandshakeFailure.Reason.NAMESPACE_UNKNOWN}. This constant has the same name, so that the audit
+     * log shows one cause for both events.
      */
     private enum Cause {
         NAMESPACE_UNKNOWN

@@ -9,9 +9,8 @@ import java.math.BigInteger;
  *
  * @param number a non-zero number chosen by the client, or by the gateway if the client sent none. The protocol defines
  *     it as an unsigned 64-bit value ({@code fixed64}), so use {@link #unsigned} to print it
- * @param implicit true if the client sent no incarnation number and the gateway chose one. In that case, later requests
- *     from the node that carry no incarnation number are treated as part of this session, as long as the node stays
- *     registered
+ * @param implicit true if the client sent no incarnation number, as legacy clients do, and the gateway chose one. While
+ *     the node stays registered, its later requests without a number count as part of this session.
  */
 public record Incarnation(long number, boolean implicit) {
 

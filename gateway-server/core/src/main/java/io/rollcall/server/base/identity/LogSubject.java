@@ -2,7 +2,9 @@ package io.rollcall.server.base.identity;
 
 import org.slf4j.spi.LoggingEventBuilder;
 
-/** Something that a log entry concerns, such as a caller, and that identifies itself in the entry's fields. */
+/**
+ * Something that a log entry can be about, such as a caller. It adds structured fields to the entry that identify it.
+ */
 public interface LogSubject {
     /** A subject that adds no fields. */
     LogSubject UNKNOWN = entry -> entry;

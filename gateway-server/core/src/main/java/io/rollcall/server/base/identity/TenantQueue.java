@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * A queue in which tenants take turns, so that one tenant's items cannot delay those of the others for long (I4). Not
- * thread-safe.
+ * A queue that serves tenants in rotation, so that one tenant's items cannot delay those of the others for long (I4).
+ * Not thread-safe.
  *
- * <p>The items of one tenant keep their order. If each namespace has at most one item in the queue, the namespaces of a
- * team therefore take turns as well.
+ * <p>The items of one tenant keep their order. So if each namespace adds its next item only after its previous one was
+ * taken, the namespaces of a team are served in rotation as well.
  */
 public final class TenantQueue<T> {
     /** The waiting items of each tenant that has any. The tenant whose turn is next comes first. */

@@ -41,7 +41,9 @@ public final class Tenants {
         }
     }
 
-    /** Like {@link #put}, for a namespace that has been deleted. */
+    /**
+     * Records that a namespace has been deleted, together with the ID of the team that it had, or null if it had none.
+     */
     public void putDeleted(String namespace, @Nullable String teamId) {
         Tenant tenant = teamId == null ? Tenant.single(namespace) : Tenant.team(teamId);
         memberships.put(namespace, new Membership(tenant, true));

@@ -36,7 +36,10 @@ public final class LogFormat {
         return (OutputStreamAppender<ILoggingEvent>) root.getAppender("stderr");
     }
 
-    /** Returns whether standard error is reserved for JSON, so that messages for the operator must be logged. */
+    /**
+     * Returns whether the log format is JSON. If it is, standard error must contain only JSON, so messages for the
+     * operator must be logged instead of printed.
+     */
     public static boolean isJson() {
         return isJson;
     }

@@ -14,10 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the log on a thread of its own, so that no serving thread waits when nothing reads standard error. Entries
- * that do not fit into the queue are dropped and counted. Audit records do not pass through the log.
+ * Writes the log to standard error on a separate thread. A write to standard error blocks if nothing reads it, and that
+ * must not stop the threads that serve requests. Entries that do not fit into the queue are dropped and counted. Audit
+ * records do not pass through this queue, so it never drops one.
  *
- * <p>Logback's {@code AsyncAppender} neither counts what it drops nor bounds its memory. Thread-safe.
+ * <p>Logback's {@code AsyncAppender} is not used, because it neither counts what it drops nor bounds its memory.
+ * Thread-safe.
  */
 public final class LogQueue extends OutputStream {
     private static final Logger log = LoggerFactory.getLogger(LogQueue.class);
@@ -101,8 +103,8 @@ public final class LogQueue extends OutputStream {
     }
 
     /**
-     * Empties the queue, so that the message of a fatal exit is neither dropped nor left behind other entries. Drops the
-     * entries that cannot be written within a second.
+     * Makes room for the last message before a fatal exit, so that this message is neither dropped nor stuck behind
+     * other entries. Waits for up to a second for the queued entries to be written, and drops the rest.
      */
     public void clearForFatalMessage() {
         if (!drain()) {

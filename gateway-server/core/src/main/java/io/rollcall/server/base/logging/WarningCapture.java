@@ -13,8 +13,9 @@ import java.util.Set;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the current thread's messages out of the log until it is closed, and collects the warnings among them. A tool
- * can thereby run the gateway's own code, and report the warnings that the gateway would log.
+ * Captures the current thread's log messages until {@link #close} is called. The messages are not logged, and the
+ * warnings and errors among them are collected. A command can thus run the gateway's own code, and show the warnings
+ * that a running gateway would log.
  */
 public final class WarningCapture extends Filter<ILoggingEvent> implements AutoCloseable {
     private final Thread thread = Thread.currentThread();

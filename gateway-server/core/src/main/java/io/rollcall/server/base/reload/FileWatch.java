@@ -68,7 +68,8 @@ public final class FileWatch {
                 .mapToObj(i -> check(files.get(i), seen.get(i)))
                 .toList();
         boolean hasChanged = !contents().equals(before);
-        // Delay the reload by at most one check, so that a file that changes constantly is still reloaded.
+        // Wait one check after a change, so that the writer can finish. Never wait twice in a row, or a file that
+        // changes constantly would never be reloaded.
         isChanging = hasChanged && !isChanging;
         return !isChanging && !contents().equals(loadedContents);
     }
@@ -125,7 +126,10 @@ public final class FileWatch {
         return new FileState(attributes(file), content(file), 1);
     }
 
-    /** Returns a text that changes when the file does, without reading the file. */
+    /**
+     * Returns the file's modification time, size and other attributes as one string, without reading its content.
+     * Compare two results to detect whether the file has changed.
+     */
     public static String attributes(Path file) {
         try {
             BasicFileAttributes stat = Files.readAttributes(file, BasicFileAttributes.class);

@@ -5,8 +5,9 @@ import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.system.Problems;
 
 /**
- * Refuses a changed configuration if the next start could not load the credential files that it names (I3). The peer,
- * etcd and OIDC settings take effect only at startup, so a mistake in them would otherwise go unnoticed until then.
+ * Refuses a changed configuration if it names credential files that the gateway could not load after a restart (I3).
+ * The peer, etcd and OIDC settings take effect only at startup. Without this check, a mistake in them would go
+ * unnoticed until the gateway failed to restart.
  *
  * @param startupConfig the configuration that the gateway started with
  */

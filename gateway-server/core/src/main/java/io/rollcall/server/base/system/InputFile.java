@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file on disk, in a request or in the store. It is read at most once, so the content that was validated is also the
- * content that is stored. Not thread-safe.
+ * A file whose content comes from the disk, from an API request or from the store. The content is read at most once, so
+ * it cannot change between being validated and being stored. Not thread-safe.
  */
 public final class InputFile {
     private final String name;

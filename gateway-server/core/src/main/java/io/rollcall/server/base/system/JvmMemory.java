@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param heap the maximum heap size ({@code -Xmx})
  */
 public record JvmMemory(long total, long heap) {
-    /** Returns the limits of this JVM. Like the JVM itself, this method lets {@code -XX:MaxRAM} replace the total. */
+    /**
+     * Returns the limits of this JVM. If {@code -XX:MaxRAM} is set, its value is used as the total memory, as the JVM
+     * itself does.
+     */
     public static JvmMemory current() {
         long usableHeap = Runtime.getRuntime().maxMemory();
         long detected =

@@ -80,7 +80,8 @@ public final class OwnerOnly {
             Files.setPosixFilePermissions(file, Sets.intersection(before, OWNER));
             log.info("{} is now accessible only to its owner (was {})", file, PosixFilePermissions.toString(before));
         } catch (IOException e) {
-            // The file belongs to another user, so this process may depend on the group's permissions.
+            // The permissions cannot be changed, because the file belongs to another user. This process may need the
+            // group's permissions to read it, so warn only if every user has access.
             permissionWarning(file).ifPresent(warning -> log.warn("{} as the file's owner", warning, e));
         }
     }
@@ -103,8 +104,9 @@ public final class OwnerOnly {
     }
 
     /**
-     * Recognizes a volume that Kubernetes has prepared for a pod's {@code fsGroup}. Its root directory usually has mode
-     * 2775, which the pod cannot change. That mode reveals only the names of the files.
+     * Returns whether a directory looks like a volume that Kubernetes has prepared for a pod's {@code fsGroup}. Such a
+     * directory usually has mode 2775. It causes no warning, because the pod cannot change the mode, and other users
+     * can see only the names of the files.
      */
     private static boolean isGroupVolume(Path file, Set<PosixFilePermission> permissions) throws IOException {
         return Files.isDirectory(file)

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Runs steps that load files, and collects their failures instead of stopping at the first. Equal messages are
- * collected once, so a check can load several files separately and then together. Not thread-safe.
+ * Runs steps that load files, and collects their failures instead of stopping at the first. Duplicate messages are
+ * dropped, so an error is reported once even if several steps load the same broken file. Not thread-safe.
  */
 public final class Problems {
     private final Set<String> messages = new LinkedHashSet<>();

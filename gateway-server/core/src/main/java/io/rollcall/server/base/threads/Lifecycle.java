@@ -64,7 +64,8 @@ public final class Lifecycle implements AutoCloseable {
      * added to {@code failure} as a suppressed exception.
      */
     public void closeAfter(Throwable failure) {
-        OutOfMemory.exitIfOutOfMemory(failure); // Closing needs memory, and might hang without it.
+        // Exit at once if the failure was a lack of memory, because closing also needs memory and might hang.
+        OutOfMemory.exitIfOutOfMemory(failure);
         try {
             close();
         } catch (IOException | RuntimeException | Error e) {

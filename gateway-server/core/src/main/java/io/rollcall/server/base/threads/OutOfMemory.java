@@ -82,8 +82,8 @@ public final class OutOfMemory {
     }
 
     /**
-     * Makes the exit message an entry of the JSON log. The entry has no time, because it is encoded in advance. Must be
-     * called after {@link #arm}.
+     * Formats the message that is printed before an out-of-memory exit as a JSON log entry. The entry has no timestamp,
+     * because it is encoded now, while memory is still available. Must be called after {@link #arm}.
      */
     public static void reportAsJson() {
         OutOfMemory handler = armed;

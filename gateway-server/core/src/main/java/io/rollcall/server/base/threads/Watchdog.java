@@ -25,8 +25,9 @@ import org.slf4j.LoggerFactory;
  *   33                       exit the process with code 1, so that a supervisor can restart it
  * </pre>
  *
- * The watchdog counts ticks rather than elapsed time, so a pause of the whole process (SIGSTOP, a suspended laptop)
- * counts as one tick. Once the listener has been notified, the exit cannot be canceled.
+ * <p>The watchdog counts ticks rather than elapsed time. A pause of the whole process (SIGSTOP, a suspended laptop)
+ * therefore counts as one tick, and is not mistaken for a hung thread. Once the listener has been notified, the exit
+ * cannot be canceled.
  *
  * <p>A dedicated thread runs the ticks. The listener is called on a second thread, because the listener may hang for
  * the same reason as the watched thread (for example, a deadlock). {@link #watch} and {@link #unwatch} may be
