@@ -16,9 +16,10 @@ import picocli.CommandLine.Mixin;
         description = {
             "Checks the configuration and the files that it names.",
             "",
-            "The rules and the warnings are those of 'serve'. The check opens no port or connection and changes nothing"
-                    + " in the data directory, so a gateway may be running. Run it as the gateway's user and with the"
-                    + " gateway's JAVA_OPTS, because file access and memory limits are those of this process."
+            "The check applies the same rules as 'serve', and prints the same warnings. It opens no port or connection"
+                    + " and changes nothing in the data directory, so you can run it while a gateway is running. It"
+                    + " uses its own file permissions and memory limits, so run it as the gateway's user and with the"
+                    + " gateway's JAVA_OPTS."
         },
         exitCodeList = {
             "0:the gateway can start and serve every namespace, although there may be warnings",
