@@ -2,7 +2,7 @@ package io.rollcall.server.base.config;
 
 import java.net.URI;
 
-/** Checks the host of a URL that the gateway fetches with the JDK's HTTPS client. */
+/** Checks the host of a URL that the gateway fetches over HTTPS, with the JDK's TLS. */
 public final class HttpsHosts {
     private HttpsHosts() {}
 
