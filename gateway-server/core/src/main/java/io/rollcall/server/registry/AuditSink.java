@@ -14,14 +14,16 @@ public interface AuditSink {
      * Logs the changes that are about to be committed. When this method returns, the audit records are either on disk
      * or will be saved by the store as part of the commit.
      *
-     * @param outcomes the outcomes of the commands to commit; an outcome without entries is an erasure
+     * @param outcomes the outcomes of the commands to commit; an outcome without log entries stands for the erasure of
+     *     a deleted namespace's data
      * @throws IOException if the records cannot be made durable, in which case nothing is committed
      */
     void recordIntent(List<CommandOutcome> outcomes) throws IOException;
 
     /**
-     * Records that the commit of the changes most recently passed to {@link #recordIntent} failed. Writes nothing if
-     * their records were part of that commit. Does not throw.
+     * Logs that the most recent commit has failed, after {@link #recordIntent} has logged its changes. If the audit
+     * records were to be saved by that same commit, they were never stored, so this method writes nothing. Does not
+     * throw.
      */
     void retract();
 

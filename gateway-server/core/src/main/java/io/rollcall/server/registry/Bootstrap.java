@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * The bootstrap state of a cluster. In each epoch, one node receives the bootstrap grant, which is the permission to
  * create the cluster. {@link BootstrapDecision} decides which node that is.
  *
- * <p>The state is open (no node has the grant), granted, or confirmed. The transitions are:
+ * <p>The state is open (no node has the grant), granted, or confirmed. The <em>holder</em> is the node that has the
+ * grant. A <em>joining</em> holder is one that uses the ready step and has not reported ready yet. The transitions are:
  *
  * <pre>
  *   open      → granted:    the first leader-eligible node registers and receives the grant
@@ -76,7 +77,10 @@ public record Bootstrap(
         return new Bootstrap(epoch, bootstrapNode, true, hasDisks, run);
     }
 
-    /** Returns the state after a node has become a member. */
+    /**
+     * Returns the state after a node has become a member. If the member has a disk, the state records that permanently
+     * for this epoch.
+     */
     Bootstrap withMember(boolean hasDisk) {
         return new Bootstrap(epoch, bootstrapNode, confirmed, hasDisks || hasDisk, run);
     }

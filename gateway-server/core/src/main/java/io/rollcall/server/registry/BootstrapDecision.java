@@ -12,9 +12,10 @@ import java.util.Optional;
  */
 record BootstrapDecision(Outcome outcome, Bootstrap after) {
     /**
-     * The highest epoch that a namespace adopts from a node's {@code member_of_epoch}. JSON numbers are exact only up
-     * to 2^53, so this leaves room for later epochs. Those may exceed the limit, and a member of the current epoch can
-     * always register.
+     * A registry that does not know a cluster yet takes over the epoch that a registering member presents in
+     * {@code member_of_epoch}. This constant is the highest epoch that it accepts in that way. JSON numbers are exact
+     * only up to 2^53, and the limit leaves room for the epochs that follow. A namespace's own epoch may grow beyond
+     * the limit, and its members can then still register.
      */
     private static final long MAX_ADOPTED_EPOCH = 1L << 52;
 
@@ -23,11 +24,14 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
         JOIN,
         /** The node must create the cluster. */
         GRANT,
-        /** The registry has no confirmed bootstrap, and adopts the cluster that the node belongs to. */
+        /**
+         * The node is a member of an existing cluster, but the registry has no confirmed bootstrap. The registry
+         * therefore records the node's cluster as the current one.
+         */
         ADOPT
     }
 
-    /** Returns the decision for a session that is new in this epoch. Call {@link #checkEpoch} first. */
+    /** Returns the decision for a session's first registration in the current epoch. Call {@link #checkEpoch} first. */
     static BootstrapDecision of(RegisterNode request, Session session, NamespaceState state) {
         if (request.details().run() != null && request.memberOfEpoch() == 0) {
             requireRepeatable(request.policy(), state.bootstrap());
@@ -57,15 +61,17 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
     }
 
     /**
-     * Checks a node whose run is not that of the current epoch. Only a new, joining node without a disk can wait for
-     * the next epoch. Any other node is refused, because it would enter the other run's cluster.
+     * Checks a node that names a different run than the one that is using the current epoch. The node has to wait for
+     * the next epoch, which only a new, joining node without a disk can do. Any other node is refused, because it would
+     * otherwise enter the cluster of the wrong run.
      */
     private static void requireAbleToWait(RegisterNode request, Bootstrap current) {
         String situation = "run: epoch " + current.epoch() + " belongs to " + current.describeRun();
         if (request.memberOfEpoch() != 0) {
-            // The node is a member, so its epoch has the same number as that of another run. This can happen after the
-            // registry has lost its data. While the other run's grant is unconfirmed, the node is accepted, because a
-            // returning member can still void that grant (B7).
+            // The node is already a member of a cluster, but the registry has given that cluster's epoch number to a
+            // different run. This can happen after the registry has lost its data. If the other run has confirmed its
+            // bootstrap, the node is refused. Otherwise it is accepted, because a returning member takes precedence
+            // over an unconfirmed grant (B7).
             if (current.confirmed()) {
                 throw Refusal.EPOCH_ENDED.because(
                         situation + "; leave the old cluster, and then register as a new node");
@@ -76,7 +82,10 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
         }
     }
 
-    /** Only the policy when-empty grants the bootstrap again, and only if the confirmed cluster is gone (B4). */
+    /**
+     * Decides a registration in an epoch whose bootstrap is already confirmed. The node normally joins. It receives a
+     * new grant only if the policy is when-empty and the confirmed cluster is gone (B4).
+     */
     private static BootstrapDecision afterConfirmation(RegisterNode request, Session session, NamespaceState state) {
         boolean mayBootstrapAgain = request.policy() == BootstrapPolicy.WHEN_EMPTY
                 && request.role() == NodeRole.JOINING
@@ -86,8 +95,9 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
     }
 
     /**
-     * Returns whether the cluster would be gone once this session is registered. The registration is tried on a draft,
-     * because the new session may itself replace the last live or expired member.
+     * Returns whether no member of the current cluster would be left after this registration. The new session may
+     * replace the last member, if that member has the same node ID. This method therefore applies the registration to a
+     * temporary copy of the state, and examines the result.
      */
     private static boolean isClusterGoneAfter(RegisterNode request, Session session, NamespaceState state) {
         Draft trial = new Draft(state);
@@ -102,7 +112,8 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
         boolean replacesHolder =
                 holder.filter(node -> node.id().equals(session.node())).isPresent();
         boolean isHolderJoining = state.joiningBootstrapNode().isPresent();
-        // When the session of a joining holder ends, its epoch ends with it (B3).
+        // This registration may replace the session that holds the grant. If that session has not reported ready yet,
+        // its bootstrap has failed, and the next epoch begins (B3).
         Bootstrap remaining = replacesHolder && isHolderJoining ? current.next() : current;
         requireNotEnded(request.memberOfEpoch(), remaining);
         if (!request.role().isLeaderEligible()) {
@@ -130,7 +141,10 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
                 Outcome.GRANT, bootstrap.grantedTo(session, request.details().run()));
     }
 
-    /** Refuses a member of any cluster other than the confirmed one, and a member of an epoch that has ended (B7). */
+    /**
+     * Checks the epoch that a registering member presents (B7). Refuses the member if its epoch has ended, or if its
+     * epoch is higher than that of the cluster that the registry has confirmed.
+     */
     static void checkEpoch(long memberOfEpoch, Bootstrap current) {
         checkRange(memberOfEpoch, current);
         requireNotEnded(memberOfEpoch, current);

@@ -46,8 +46,9 @@ public record Branches(List<Branch> oldestFirst, long current) {
     }
 
     /**
-     * Returns the branches updated for a newly created {@code revision}. If that revision is the first on the current
-     * branch, the current branch is added to the list, and branches older than the retained change history are dropped.
+     * Returns a copy that accounts for a newly created {@code revision}. If that revision is the first one on the
+     * current branch, the branch is added to the list. At the same time, old branches are dropped if the namespace no
+     * longer retains any of their changes.
      */
     Branches with(long revision) {
         int last = oldestFirst.size() - 1;

@@ -4,7 +4,10 @@ import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.identity.Session;
 import java.util.Map;
 
-/** Changes the {@link Node#timing} of the given sessions. The reply is the number of sessions that were still live. */
+/**
+ * Changes the heartbeat interval and node timeout ({@link Node#timing}) of the given sessions. Sessions that have ended
+ * are skipped. The reply is the number of sessions that were changed.
+ */
 public record ChangeLeaseTimings(Map<Session, LeaseTiming> timings) implements Command<Integer> {
 
     @Override

@@ -6,7 +6,8 @@ import io.rollcall.server.registry.leader.LeaderRegister;
  * Clears a leader conflict in a cluster without terms, after one of the two nodes has stopped reporting itself as the
  * leader (L5).
  *
- * @param expected the leader state in which the conflict was found to be over. If it has changed, nothing happens.
+ * @param expected the leader state that the caller saw when it found that the conflict was over. If the leader state
+ *     has changed since then, the command does nothing.
  */
 public record ClearConflict(LeaderRegister expected) implements Command<Boolean> {
 

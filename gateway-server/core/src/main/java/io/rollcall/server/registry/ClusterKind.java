@@ -2,7 +2,8 @@ package io.rollcall.server.registry;
 
 /**
  * How a cluster keeps its state and recovers. The kind selects the rules for the cluster's health, and the advice for
- * its operators. {@link Software#of} derives it. The names of the constants are stored.
+ * its operators. {@link Software#of} derives the kind from a node's registration. The names of the constants are
+ * stored, and must not change.
  */
 public enum ClusterKind {
     /**
@@ -11,9 +12,12 @@ public enum ClusterKind {
     SUPERVISED,
     /** Servers under {@code rollcall run} that restart from the member with the most recent data, such as Galera. */
     SELF_RECOVERING,
-    /** Programs that embed a consensus library with a disk, such as Ratis. They stay ready without a majority. */
+    /**
+     * Programs that embed a consensus library, such as Ratis, and keep its state on disk. Their nodes still report that
+     * they are ready after the cluster has lost its majority.
+     */
     EMBEDDED_RAFT,
-    /** A torchrun job, which has no leader while its agents gather or finish. */
+    /** A torchrun job. It normally has no leader while its agents are gathering for a round or are finishing. */
     TORCHRUN,
     /** Any other nodes without disks, such as a gossip cluster or a set of services. */
     IN_MEMORY;

@@ -64,7 +64,10 @@ record Decision(
                         command.isAggregated(reply)));
     }
 
-    /** Returns whether there is anything to commit. An {@linkplain EraseNamespace erasure} has no entries. */
+    /**
+     * Returns whether there is anything to commit. This compares the revisions, because the {@linkplain EraseNamespace
+     * erasure} of a namespace changes the state without adding a log entry.
+     */
     boolean hasChanges() {
         return after.revision() > before.revision();
     }

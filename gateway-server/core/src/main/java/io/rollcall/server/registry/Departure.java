@@ -30,7 +30,10 @@ public record Departure(
         String failure,
         int crashes) {
 
-    /** A node has run stably once its session has lasted this long. An earlier crash continues the previous fault. */
+    /**
+     * A node counts as stable once its session has lasted this long. If a restarted node crashes again sooner, both
+     * crashes count as one continuing fault.
+     */
     private static final Duration MIN_STABLE_RUN = Duration.ofMinutes(10);
 
     /** After this many crashes in a row, a node keeps its cluster degraded even while it is ready. */
@@ -38,7 +41,7 @@ public record Departure(
 
     private static final int OVERHEAD_BYTES = 200;
 
-    /** The names of the constants are stored. */
+    /** How the session ended. The names of the constants are stored, and must not change. */
     public enum Kind {
         /** The node deregistered, or was evicted. */
         STOPPED,
@@ -73,9 +76,10 @@ public record Departure(
                         .isPresent();
         boolean hasDisk = kind != Kind.RETIRED && (isStillMissing || (mayHaveDisk && bootstrap.hasDisks()));
         if (!hasDisk && (kind == Kind.STOPPED || kind == Kind.RETIRED)) {
-            // A node without a disk normally needs no record when it leaves. The exception is a member that was serving
-            // while other nodes were suspected or failed. Its record shows that the cluster has finished, and was not
-            // stopped by those failures.
+            // When a node without a disk leaves, the cluster stops expecting it, so it normally needs no record. The
+            // exception is a serving member that leaves while other nodes are suspected or failed, as in a job that
+            // completes with fewer workers. Without a record of the orderly exit, the health check would see only the
+            // failed nodes, and would report the finished cluster as down.
             boolean hasOutlivedOthers = isMember && isServing && state.failed() + state.suspected() > 0;
             return hasOutlivedOthers
                     ? new Departure(Kind.RETIRED, bootstrap.epoch(), now, now, false, "", Software.UNKNOWN, "", 0)
@@ -88,8 +92,9 @@ public record Departure(
         if (isStillMissing || isRepeatedCrash) {
             since = previous.orElseThrow().since;
         }
-        // A node that crashes while it is still joining already degrades its cluster. If those crashes were
-        // counted, the cluster would stay degraded for a restart loop after the node had been repaired.
+        // Count only the crashes of a node that had become ready. A node that crashes while joining already makes its
+        // cluster degraded. If those crashes counted toward a restart loop, the cluster would stay degraded for some
+        // time after the node had been repaired.
         boolean wasReady = !node.role().isJoining();
         int crashes = (isRepeatedCrash ? previous.orElseThrow().crashes : 0) + (kind.isCrash() && wasReady ? 1 : 0);
         return new Departure(
@@ -97,7 +102,8 @@ public record Departure(
     }
 
     /**
-     * Returns the record for a session that ends because its node registers again or must do so, or null if that does
+     * Returns the record for a session that is followed by another session of the same node. Either the node has
+     * registered again, or the gateway ends the session to make it do so. Returns null if the end of the session does
      * not affect the cluster's health.
      */
     static @Nullable Departure ofInterruption(NamespaceState state, Node node, SessionEnd.Reason reason, Instant now) {
@@ -119,7 +125,10 @@ public record Departure(
                 .orElse(null);
     }
 
-    /** Returns the record for a session that a recovery ends now (S4). */
+    /**
+     * Returns the record for a member whose session ends now because another node is recovering the cluster in
+     * {@code newEpoch} (S4).
+     */
     static Departure ofRecovery(NamespaceState state, Node node, long newEpoch, Instant now) {
         Instant since = isServing(node) ? now : node.statusSince();
         NodeDetails details = node.details();
@@ -132,17 +141,19 @@ public record Departure(
     }
 
     /**
-     * Returns whether the node is a missing member, which the cluster expects until it returns or is retired. That
-     * applies to a member of the current epoch that has a disk. It also applies to a member that a reset has stopped,
-     * until another cluster begins to form, because the reset may have been a mistake.
+     * Returns whether the node is a missing member, which means that the cluster expects it until it returns or is
+     * retired. There are two cases. The first is a member of the current epoch that has a disk. The second is a member
+     * that has stopped because of a reset. The reset may have been a mistake, so that member is expected until a new
+     * cluster begins to form.
      */
     public boolean isMissingFrom(Bootstrap bootstrap) {
         return (hasDisk || (kind == Kind.RESET && bootstrap.isOpen())) && epoch == bootstrap.epoch();
     }
 
     /**
-     * Returns whether this record describes a crash, and the given session is the restart after it. A session that
-     * begins much later is treated as an unrelated use of the same node ID.
+     * Returns whether this record describes a crash, and the current session of {@code node} is the restart after that
+     * crash. A session that begins ten minutes or more after the crash is treated as an unrelated use of the same node
+     * ID.
      */
     public boolean isFailureBefore(Node node) {
         return kind.isCrash()
@@ -151,9 +162,11 @@ public record Departure(
     }
 
     /**
-     * Returns the time at which the node's restart loop is over if it keeps running, or empty if it is in no loop. The
-     * node must run for twice the average time between its crashes, up to {@link #MIN_STABLE_RUN}. A quick
-     * series of crashes is therefore soon forgotten.
+     * Returns the time at which the node will no longer count as being in a restart loop, provided that it keeps
+     * running. Returns empty if the node is not in a restart loop.
+     *
+     * <p>The node must run for twice the average time between its crashes, but at most for {@link #MIN_STABLE_RUN}. For
+     * example, a node that crashed every 10 seconds has recovered after running for 20 seconds.
      */
     public Optional<Instant> restartLoopEnd(Node node) {
         if (crashes < CRASHES_PER_RESTART_LOOP || !isFailureBefore(node)) {

@@ -64,7 +64,7 @@ public final class Draft {
         }
     }
 
-    /** Lists a node. If the node has another live session, that session is replaced. */
+    /** Adds a node to the node list. If its ID has another live session, that session ends as replaced. */
     void register(Node node, Instant now) {
         Optional<Node> replaced =
                 state.live(node.id()).filter(live -> !live.session().equals(node.session()));
@@ -78,8 +78,9 @@ public final class Draft {
     }
 
     /**
-     * Removes and retires a live node whose access was revoked. Its process may still be running, so a member is
-     * recorded like an expired one, and must be probed before its epoch can end (B4).
+     * Removes a live node whose access was revoked, so that its cluster no longer expects it. The node's process may
+     * still be running. A member is therefore recorded as an {@link ExpiredMember}, and waiting nodes must find it
+     * unreachable before they can start a new cluster (B4).
      */
     void lockOut(Node node, Instant now) {
         drop(node, end(node, SessionEnd.Reason.REVOKED, true, null), now);
@@ -108,7 +109,10 @@ public final class Draft {
         endSession(node, () -> put(node.with(NodeStatus.FAILED, now), ended), now);
     }
 
-    /** Drops a node that holds no lease, so that its cluster no longer waits for it (H1). */
+    /**
+     * Removes a node that holds no lease from the node list and from the cluster's missing members, so that the
+     * cluster's health no longer depends on it (H1).
+     */
     void retire(NodeId id) {
         if (state.endedSessions()
                 .departureOf(id)
@@ -121,9 +125,11 @@ public final class Draft {
     }
 
     /**
-     * Records a member as missing from the epoch that a recovery opens, so that the cluster keeps expecting it (H1). If
-     * the member still has a session, that session ends now. If it ended later, it would belong to a past epoch, and
-     * would not be recorded as missing.
+     * Records that the cluster expects a member to return in {@code epoch}, the new epoch that a recovery is opening
+     * (H1).
+     *
+     * <p>If the member still has a session, that session is ended now. Left alone, the session would end later as part
+     * of an outdated epoch, and the member would then not be recorded as missing.
      */
     void expectIn(long epoch, NodeId member, Instant now) {
         Node node = state.live(member).orElse(null);
@@ -146,9 +152,11 @@ public final class Draft {
     }
 
     /**
-     * Ends a session. If the node is a joining holder of the grant, also opens the next epoch for waiting nodes (B3).
+     * Ends a node's session. If the node holds the bootstrap grant and has not reported ready yet, this method also
+     * opens the next epoch, so that a waiting node can receive a new grant (B3).
      *
-     * @param nodeChange adds the node's own entry, which must follow those of {@link #removeLegacyNodes}
+     * @param nodeChange adds the log entry that removes the node or marks it as failed. It is a callback because it
+     *     must run after {@link #removeLegacyNodes}
      */
     private void endSession(Node node, Runnable nodeChange, Instant now) {
         boolean endsEpoch = state.joiningBootstrapNode().filter(node::equals).isPresent();
@@ -171,9 +179,9 @@ public final class Draft {
      * Ends the sessions of the leader-eligible legacy clients, because the epoch is about to change. Other clients
      * notice the higher epoch and register again (B5), but a legacy client does so only after its session has ended.
      *
-     * <p>Call this method before the command's other changes. A large command is split into several commits, each of
-     * which starts at a node change. If these removals came later, they could separate the new epoch from the node
-     * change that causes it.
+     * <p>Call this method before the command's other changes. A large command is split into several commits, and a
+     * split can occur before any node change. If these removals came between the node change that ends the epoch and
+     * the change of the epoch itself, those two changes could land in different commits.
      */
     void removeLegacyNodes(Instant now) {
         List<Node> legacyNodes = state.liveNodes()
@@ -188,7 +196,7 @@ public final class Draft {
         vacateLeaderOf(node, now);
     }
 
-    /** Ends a session whose node continues with another one. */
+    /** Returns the record for the end of a session whose node has registered again, or is expected to do so. */
     private Optional<SessionEnd> interrupt(Node node, SessionEnd.Reason reason, Instant now) {
         return end(node, reason, false, Departure.ofInterruption(state, node, reason, now));
     }
@@ -202,7 +210,7 @@ public final class Draft {
                 node.session().incarnation(), reason, expired, departure, state.hasEverBeenMember(node.id())));
     }
 
-    /** Records that there is no leader if the node's session is the leader's (L3). */
+    /** Clears the recorded leader if it is this node's current session (L3). */
     void vacateLeaderOf(Node node, Instant now) {
         if (node.session().equals(state.leader().leader())) {
             set(state.leader().vacated(now));

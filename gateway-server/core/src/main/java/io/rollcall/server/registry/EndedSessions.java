@@ -26,7 +26,10 @@ public record EndedSessions(HashPMap<NodeId, PStack<SessionEnd>> byNode, long de
         return new EndedSessions(HashTreePMap.empty(), 0);
     }
 
-    /** Adds a record, or replaces the latest one if both describe the same session. */
+    /**
+     * Returns a copy with one more ended session. If the node's latest record already describes the same session, the
+     * new record replaces it.
+     */
     EndedSessions plus(NodeId node, SessionEnd end) {
         PStack<SessionEnd> earlier = byNode.getOrDefault(node, ConsPStack.empty());
         if (!earlier.isEmpty() && earlier.get(0).incarnation().equals(end.incarnation())) {
@@ -63,7 +66,10 @@ public record EndedSessions(HashPMap<NodeId, PStack<SessionEnd>> byNode, long de
                 : Optional.ofNullable(newestFirst.get(0).departure());
     }
 
-    /** Returns how the node's last session ended, if that matters for the health. The node may have returned since. */
+    /**
+     * Returns how the node's last session ended, or empty if that end does not affect the cluster's health. The node
+     * may have registered again since then.
+     */
     public Optional<Departure> departureOf(NodeId node) {
         return latestDeparture(of(node));
     }

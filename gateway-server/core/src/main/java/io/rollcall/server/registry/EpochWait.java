@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reason why a joining node must wait before it can start the next epoch (B3, B4).
+ * The reason why a joining node must keep waiting instead of starting a new cluster in the next epoch (B3, B4).
  *
  * @param waitingFor completes the sentence "The node is waiting for"
  * @param leaseHolder the node whose lease must end first, or null unless the kind is {@code LEASE}
@@ -26,17 +26,27 @@ public record EpochWait(
     static final int MAX_PROBED = 1_024;
 
     public enum Kind {
-        /** The bootstrap node or a member holds a lease. */
+        /** The bootstrap node or a member still holds a lease, so the current cluster may be running. */
         LEASE,
-        /** The waiting node must stay connected for a node timeout, and then find no expired member running. */
+        /**
+         * No member holds a lease, but members may be running without the gateway. The waiting node must stay connected
+         * for a node timeout, so that they have time to return. It must then try to connect to each expired member, and
+         * reach none.
+         */
         PROBE,
         /** A waiting node cannot end the epoch, however long it waits. An operator can reset the cluster. */
         RESET,
-        /** Like {@code RESET}, but no member is expected to return, so there is nothing to recover. */
+        /**
+         * As with {@code RESET}, the epoch ends only when an operator resets the cluster. In addition, all members have
+         * left permanently, so none is expected to return with the cluster's data.
+         */
         RETIRED
     }
 
-    /** Returns the wait, or empty if the epoch may end immediately. Scans the namespace's nodes. */
+    /**
+     * Returns what a joining node must wait for, or empty if the next epoch may start immediately. Scans the
+     * namespace's nodes.
+     */
     public static Optional<EpochWait> in(NamespaceState state, BootstrapPolicy policy) {
         Bootstrap bootstrap = state.bootstrap();
         if (!bootstrap.confirmed()) {
@@ -70,8 +80,9 @@ public record EpochWait(
     private static boolean haveAllMembersRetired(NamespaceState state) {
         Bootstrap bootstrap = state.bootstrap();
         Session creator = bootstrap.bootstrapNode();
-        // A registry that has just adopted the cluster (B7) or opened a recovery (S4) may not know the members yet. It
-        // must not conclude that they have all left.
+        // The registry may not know the members yet, if it has just learned of the cluster from a returning node (B7),
+        // or if a recovery has just begun (S4). An empty list of members proves nothing in those cases, so first
+        // require that the node that created the cluster is known to have been a member.
         if (!state.isClusterGone() || creator == null || !state.hasEverBeenMember(creator.node())) {
             return false;
         }
@@ -84,14 +95,15 @@ public record EpochWait(
 
     private static Optional<EpochWait> forExpired(NamespaceState state) {
         List<ExpiredMember> expired = expiredMembers(state);
-        // Without expired members, there is normally nothing to wait for. The exception is an adopted cluster (B7),
-        // which has no bootstrap node. It may have members that this registry has never seen.
+        // Without expired members, there is normally nothing to wait for. The exception is a cluster that the registry
+        // learned of from a returning member (B7), and for which it therefore has no bootstrap node. That cluster may
+        // have other members that the registry has never seen.
         if (expired.isEmpty() && state.bootstrap().bootstrapNode() != null) {
             return Optional.empty();
         }
-        // An expired member cannot be running at an address that an active, joining node now has, so that address is
-        // not probed. A suspected node does not count here: it may have stopped, and the member may have received its
-        // address afterward.
+        // Do not probe an address that now belongs to an active, joining node, because the expired member cannot be
+        // running there too. If the joining node is suspected, the address is still probed: that node may have stopped,
+        // and the expired member may have taken over its address.
         Set<String> takenOver = state.liveNodes()
                 .filter(node -> node.role().isJoining() && node.status() == NodeStatus.ACTIVE)
                 .map(node -> node.details().probeAddress())
@@ -102,8 +114,8 @@ public record EpochWait(
         if (toProbe.size() > MAX_PROBED) {
             return Optional.of(forReset("one of " + toProbe.size() + " expired members, which are too many to probe"));
         }
-        // The text names a process instead of a node, because a node that has restarted at another address may be
-        // waiting for the expired session of its own ID.
+        // The text says "the process that last served as node 3" instead of "node 3". A node that has restarted at
+        // another address may be waiting for its own previous process, and would otherwise appear to wait for itself.
         String member = toProbe.isEmpty()
                 ? "a member"
                 : "the process that last served as node "

@@ -37,9 +37,11 @@ record EraseNamespace(long expectedRevision, boolean isDamaged, Instant now) imp
     }
 
     /**
-     * Returns the revision of the empty state. A damaged namespace's last revision is unknown here, but other gateways
-     * may remember it, and would report a lower one as a rollback. The current time in milliseconds is certain to be
-     * higher, because no namespace has made one change per millisecond since 1970.
+     * Returns the revision that the namespace gets after the erasure, which is normally the next one.
+     *
+     * <p>If the namespace is damaged, this gateway does not know its last revision. Other gateways may remember that
+     * revision, and would mistake a lower one for a rollback of the store. The current time in milliseconds is used
+     * instead. It is certain to be higher, because no namespace has made one change per millisecond since 1970.
      */
     private long revision() {
         return Math.max(expectedRevision + 1, isDamaged ? now.toEpochMilli() : 0);

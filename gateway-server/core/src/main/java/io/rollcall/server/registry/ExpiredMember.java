@@ -6,8 +6,9 @@ import io.rollcall.server.base.identity.Session;
 import java.util.Optional;
 
 /**
- * A member whose lease has expired, or whose access was revoked. It may still be running without the gateway. Its epoch
- * must therefore not end until a waiting node has probed its address, by trying to open a TCP connection (B4).
+ * A member whose lease has expired, or whose access was revoked. Its process may still be running without the gateway.
+ * Before a waiting node may start a new cluster, it must therefore probe the member by trying to open a TCP connection
+ * to its address (B4).
  *
  * <p>The record is stored in the node's latest {@link SessionEnd}, so it remains after the node has left the node list.
  * There is at most one record per node ID, so {@code quota-node-ids} bounds their number.
@@ -22,9 +23,11 @@ public record ExpiredMember(Session session, long epoch, String host, int port) 
     }
 
     /**
-     * Returns the expired member of the current epoch that has this node ID, unless a live session has replaced it. A
-     * session replaces it by becoming a member, or by registering at the same address. A session that is still joining
-     * at another address does not, because the old process may still be running.
+     * Returns the expired member of the current epoch that has this node ID.
+     *
+     * <p>Returns empty if a new session of the same ID has taken the member's place, either by becoming a member or by
+     * registering at the same address. A new session that is still joining at another address does not count, because
+     * the old process may still be running.
      */
     static Optional<ExpiredMember> find(NamespaceState state, NodeId id) {
         return state.endedSessions().of(id).stream()

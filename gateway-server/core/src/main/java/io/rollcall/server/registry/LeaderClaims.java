@@ -46,9 +46,9 @@ public final class LeaderClaims implements RegistryListener {
         }
 
         /**
-         * Returns whether this report is merely outdated: the node reported itself without a term, and is now neither
-         * the leader nor part of a conflict. Such a node just stops reporting when it steps down, and never reports its
-         * successor, so its last report does not mean that it disagrees (L5).
+         * Returns whether this report is merely outdated, and should not be shown as a disagreement (L5). In a cluster
+         * without terms, a leader that steps down simply stops reporting itself, and never reports its successor. Its
+         * last report then still names itself, although the node is no longer the leader and is not part of a conflict.
          */
         public boolean isSupersededIn(NamespaceState state) {
             LeaderRegister register = state.leader();

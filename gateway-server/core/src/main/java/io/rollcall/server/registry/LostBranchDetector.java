@@ -57,7 +57,10 @@ public final class LostBranchDetector {
         return false;
     }
 
-    /** Raises the alarm because a node is a member of a higher epoch than the registry's confirmed one (B7). */
+    /**
+     * Raises the rollback alarm because a node has presented an epoch that is higher than the registry's confirmed
+     * epoch (B7). The store has probably been lost or restored since that node joined its cluster.
+     */
     public void reportUnknownEpoch(NamespaceName namespace, long memberOfEpoch, Caller caller) {
         if (recordDetection(namespace)) {
             alarms.raise(
@@ -83,7 +86,10 @@ public final class LostBranchDetector {
         });
     }
 
-    /** Extends the namespace's alarm, and returns whether it still has to be raised. */
+    /**
+     * Records the time of a detection, which keeps the namespace's alarm active for another hour. Returns true if the
+     * alarm is not active yet, so that the caller must raise it.
+     */
     private boolean recordDetection(NamespaceName namespace) {
         lastDetectedNanos.put(namespace, ticker.read());
         return !alarms.isActive(subject(namespace));

@@ -13,6 +13,11 @@ public record Machine(boolean isEnrolled, boolean isEphemeral, Optional<Pod> pod
     /** A machine with credentials from an external CA. */
     public static final Machine UNKNOWN = new Machine(false, false, Optional.empty());
 
-    /** @param namespace the Kubernetes namespace, or an empty string if the rule that admitted the pod is gone */
+    /**
+     * The Kubernetes pod in which a node runs.
+     *
+     * <p>The {@code namespace} is the pod's Kubernetes namespace. It comes from the Rollcall namespace's Kubernetes
+     * rule, and is an empty string if that rule has been removed.
+     */
     public record Pod(String namespace, String name) {}
 }

@@ -51,7 +51,10 @@ public final class NamespaceRegistry {
     /** This gateway's ownership of the namespace, or null if this gateway is not the owner. */
     private volatile @Nullable Ownership ownership;
 
-    /** Whether the namespace is damaged or is being deleted. The writer then accepts only an erasure. */
+    /**
+     * Whether the namespace is damaged or is being deleted. The writer then refuses every command except
+     * {@link EraseNamespace}.
+     */
     private volatile boolean isSuspended;
 
     private volatile NamespaceState state;
@@ -119,7 +122,10 @@ public final class NamespaceRegistry {
         return state;
     }
 
-    /** Returns the barrier that delays or refuses reads while this gateway is behind (R1). */
+    /**
+     * Returns the barrier through which clients read this namespace. It delays or refuses a read while this gateway
+     * lacks a change that the read must include (R1).
+     */
     public ReadBarrier barrier() {
         return barrier;
     }

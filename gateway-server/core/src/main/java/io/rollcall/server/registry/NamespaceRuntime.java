@@ -5,11 +5,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * What the gateway's features keep in memory about one namespace, such as rate limiters, counters and cached replies.
- * The deletion of the namespace drops this object, so that a later namespace of the same name inherits nothing (I1),
- * even from a call that is still in progress.
+ * The in-memory data that the gateway's features keep for one namespace, such as rate limiters, counters and cached
+ * replies. Deleting the namespace discards this object. A later namespace of the same name gets a new object and
+ * inherits nothing (I1), even if a call that is still in progress writes to the old one.
  *
- * <p>A feature keeps its state here in a class of its own, instead of in a map by namespace name. Thread-safe.
+ * <p>A feature should define a class for its data and obtain the instance from {@link #get}, instead of keeping its own
+ * map by namespace name. Thread-safe.
  */
 public final class NamespaceRuntime {
     private final Map<Class<?>, Object> states = new ConcurrentHashMap<>();

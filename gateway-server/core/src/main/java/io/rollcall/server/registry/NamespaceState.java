@@ -163,7 +163,10 @@ public record NamespaceState(
         return totals.detailBytes;
     }
 
-    /** Like {@link #detailBytes}, but with the overhead of each string. */
+    /**
+     * Returns the approximate memory that the hosts, capabilities and metadata of all nodes use, in bytes. Unlike
+     * {@link #detailBytes}, this includes the JVM's overhead for each string.
+     */
     public long detailMemory() {
         return totals.detailMemory;
     }
@@ -183,9 +186,9 @@ public record NamespaceState(
     }
 
     /**
-     * Returns whether a live node may receive traffic. A leader-eligible node must wait until the bootstrap node is
-     * ready (B3). It also stops being ready when its epoch ends, because it may still be serving the previous cluster
-     * (B7).
+     * Returns whether a live node may receive traffic. The node must have reported ready, unless it does not use the
+     * ready step. A leader-eligible node must also wait until the bootstrap node is ready (B3). It stops being ready
+     * when its epoch ends, because it may still be serving the previous cluster (B7).
      */
     public boolean isReady(Node node) {
         return node.role() == NodeRole.INELIGIBLE
@@ -215,9 +218,9 @@ public record NamespaceState(
     }
 
     /**
-     * Returns whether any session of this ID has been a member in any epoch, which allows the ID to recover the cluster
-     * (S4). A reset, a revocation or a removal does not change the result, because each can be a mistake. Sessions of
-     * legacy clients do not count.
+     * Returns whether any session of this node ID has ever been a member, in any epoch. Only such an ID may recover a
+     * confirmed cluster (S4). The result stays true after a reset, a revocation or a removal, because an operator may
+     * have done any of those by mistake. Sessions of legacy clients do not count.
      */
     boolean hasEverBeenMember(NodeId id) {
         return live(id).filter(node -> node.role().isMember() && !node.isLegacy())

@@ -13,8 +13,8 @@ import java.time.Instant;
  * @param epoch the bootstrap epoch in which the node last registered
  * @param joinedAt the wall-clock time at which this session began; for display only
  * @param revision the revision at which this entry last changed
- * @param timing the timing by which the session is suspected and expires. It is stored so that the next owner honors
- *     every acknowledged lease, whatever its own settings are (T1)
+ * @param timing the heartbeat interval and node timeout of the session. They are stored so that a gateway that takes
+ *     over the namespace honors the lease that the node was promised, even if its own settings differ (T1)
  */
 public record Node(
         Session session,
@@ -56,7 +56,10 @@ public record Node(
         return new Node(session, details, status, statusSince, epoch, joinedAt, revision, role, newTiming);
     }
 
-    /** Returns whether nothing but the lease timing has changed, which happens without a call from the node. */
+    /**
+     * Returns whether this entry differs from the earlier one only in its heartbeat interval or node timeout. The
+     * gateway makes such a change by itself, so it is no sign of activity by the node.
+     */
     public boolean differsOnlyInTiming(Node earlier) {
         return equals(earlier.with(timing).at(revision));
     }

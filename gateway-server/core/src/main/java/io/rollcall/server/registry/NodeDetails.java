@@ -130,7 +130,10 @@ public record NodeDetails(
         return SupervisorStatus.of(metadata).message();
     }
 
-    /** Returns the public key with which a new supervised node requests its cluster's CA, if it is doing so (S5). */
+    /**
+     * Returns the public key in the node's request for its cluster's CA, or empty if the node has no such request. A
+     * new supervised node publishes this request in its metadata, to obtain the CA from the existing members (S5).
+     */
     Optional<String> caRequest() {
         return Optional.ofNullable(metadata.get(SupervisorStatus.CA_REQUEST_KEY));
     }
@@ -165,8 +168,8 @@ public record NodeDetails(
 
     /** Returns the approximate size in memory, which is the text plus the overhead of each string. */
     public int estimatedBytes() {
-        // Every version counts with the maximum length. A longer version would otherwise need more memory, and a
-        // namespace that has used up its memory could not upgrade its clients.
+        // Charge the client version at its maximum length. If the actual length counted, an upgrade to a longer version
+        // string would need more memory, and would be refused in a namespace that has used up its budget.
         int version = clientVersion == null ? 0 : STRING_OVERHEAD_BYTES + MAX_VERSION_LENGTH;
         int runBytes = run == null ? 0 : STRING_OVERHEAD_BYTES + run.length();
         return bytes() + version + runBytes + STRING_OVERHEAD_BYTES * (1 + capabilities.size() + 2 * metadata.size());

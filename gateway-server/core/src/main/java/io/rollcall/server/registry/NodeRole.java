@@ -1,6 +1,6 @@
 package io.rollcall.server.registry;
 
-/** The part that a session plays in its cluster. The names of the constants are stored. */
+/** The part that a session plays in its cluster. The names of the constants are stored, and must not change. */
 public enum NodeRole {
     /** A leader-eligible node that has reported ready, or that does not use the ready step. */
     MEMBER,
@@ -10,9 +10,9 @@ public enum NodeRole {
     INELIGIBLE,
     /** A node that is not leader-eligible and has not reported ready yet. */
     JOINING_INELIGIBLE,
-    /** A leader-eligible member that has taken back its ready report (B9). */
+    /** A leader-eligible member that has reported that it temporarily cannot serve (B9). */
     UNREADY,
-    /** A node that is not leader-eligible and has taken back its ready report. */
+    /** A node that is not leader-eligible, and has reported that it temporarily cannot serve. */
     UNREADY_INELIGIBLE;
 
     public static NodeRole of(boolean isJoining, boolean isLeaderEligible) {

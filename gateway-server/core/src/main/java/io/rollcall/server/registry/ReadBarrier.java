@@ -14,13 +14,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * Keeps the reads of one namespace from going back in time while this gateway's copy lags behind a shared store (R1). A
- * read must include two revisions:
+ * Keeps the reads of one namespace from returning a state that is older than what a client has already seen, while this
+ * gateway's copy lags behind a shared store (R1). A read waits until the copy has reached two revisions:
  *
  * <ul>
  * <li>The revision of every write that this gateway has answered. See {@link #beforeAnswering}.
- * <li>The revision that the caller claims to have seen. That revision may be made up, or lost in a restore, so it
- *     delays only the caller's own read, and only until the store has been {@linkplain #verifyPositions checked}.
+ * <li>The revision that the caller claims to have seen. The caller may have invented that revision, or a restore may
+ *     have lost it. It therefore delays only the caller's own read, and only until the gateway has
+ *     {@linkplain #verifyPositions checked} whether the store has it.
  * </ul>
  *
  * <p>Thread-safe. The returned futures may complete on the registry's writer thread, or on a timer thread.
@@ -30,12 +31,18 @@ public final class ReadBarrier {
 
     private final NamespaceRegistry namespace;
     private final Timeout timeout;
-    /** Sorted by revision, so that waiters for a higher revision cost the shared writer thread nothing (I4). */
+    /**
+     * The reads that are waiting for a revision. They are sorted by revision, so that the writer thread, which all
+     * tenants share, never has to visit the reads that must keep waiting (I4).
+     */
     private final Set<Waiter> waiters = new ConcurrentSkipListSet<>(
             Comparator.comparingLong(Waiter::revision).thenComparingLong(Waiter::number));
 
     private final AtomicLong waiterCount = new AtomicLong();
-    /** The highest revision of a write that this gateway answered before it had received the write from the store. */
+    /**
+     * The highest revision for which this gateway has relayed the owner's reply to a forwarded write. The write itself
+     * may not have arrived from the store yet, so reads must wait for this revision.
+     */
     private final AtomicLong answeredRevision = new AtomicLong();
     /** The latest revision that the registry listeners, and therefore new watches, have received. */
     private volatile long appliedRevision;
@@ -81,7 +88,7 @@ public final class ReadBarrier {
                 : await(required, seenRevision > answered, () -> refusal(Refusal.GATEWAY_BEHIND, required));
     }
 
-    /** Returns whether the state includes every write that this gateway has answered. */
+    /** Returns whether this gateway's copy of the state includes every write to which this gateway has sent a reply. */
     public boolean hasAnsweredWrites() {
         return hasReached(answeredRevision.get());
     }
@@ -125,12 +132,15 @@ public final class ReadBarrier {
     }
 
     /**
-     * Releases the reads whose callers claim a revision that the store does not have. Such a revision was made up or
-     * was lost in a restore, and will not arrive. These reads then wait only for the store's latest revision. Blocks
-     * while it reads the store, which it does at most once, however many reads are waiting.
+     * Ends the wait of reads whose callers claim to have seen a revision that the store does not have. Such a revision
+     * was invented or was lost in a restore, so it will never arrive. These reads wait for the store's latest revision
+     * instead.
+     *
+     * <p>This method blocks while it reads the store. It does so at most once, however many reads are waiting.
      */
     public void verifyPositions(StoredRevision store) throws IOException {
-        // Collect the waiters first. A caller that arrives during the read may refer to a later commit.
+        // Collect the waiting reads before querying the store. A read that arrives during the query may name a valid
+        // revision that is newer than the query's result.
         List<Waiter> unverified = waiters.stream().filter(Waiter::isUnverified).toList();
         if (!unverified.isEmpty()) {
             long latest = Math.max(store.read(), answeredRevision.get());

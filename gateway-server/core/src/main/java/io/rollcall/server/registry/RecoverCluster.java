@@ -14,9 +14,9 @@ import java.util.stream.Stream;
  * Starts a new epoch for a node that forms the cluster again from its own data (S4). The epoch is confirmed from the
  * start, so no empty node can receive a bootstrap grant in it.
  *
- * <p>If the current epoch is confirmed, a recovery stops all of its servers. The caller's ID must therefore have been a
- * member. If the epoch is unconfirmed, there is no cluster to protect, and any ID is accepted. This allows an operator
- * to adopt a stopped cluster that the gateway does not know yet.
+ * <p>If the current epoch has a confirmed cluster, a recovery stops all servers of that cluster. Only a node ID that
+ * has been a member may therefore request it. If the epoch is unconfirmed, there is no cluster to protect, and any ID
+ * is accepted. An operator can then recover a stopped cluster that the gateway does not know yet.
  *
  * @param attempt identifies the request, so that a retry opens no further epoch
  * @param memberOfEpoch the epoch of the node's data, or 0. It exceeds the current epoch if the registry was restored
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 public record RecoverCluster(NodeId id, long attempt, long memberOfEpoch, long endedEpoch, Instant now)
         implements Command<NamespaceState> {
 
-    /** The first advice for a node that may not recover the cluster. */
+    /** The advice for a node that is not allowed to recover the cluster: repeat the recovery under a member's ID. */
     public static final String USE_A_MEMBERS_ID =
             "Recover on a member's volume, or delete this volume's credentials and"
                     + " enroll it as the member that it replaces ('rollcall join-token create NAMESPACE --node-id ID')";
@@ -61,8 +61,8 @@ public record RecoverCluster(NodeId id, long attempt, long memberOfEpoch, long e
             throw Refusal.EPOCH_MISMATCH.because(
                     "epoch " + current.epoch() + " has a cluster that this data is not known to belong to");
         }
-        // This refusal advises another recovery or a reset, which would harm a cluster that is running or has already
-        // been recovered. The checks for those cases therefore come first.
+        // Keep this check last. Its error message advises a recovery on another volume or a reset, and either would
+        // harm a cluster that is running or has already been recovered. The checks above rule out those two cases.
         if (current.confirmed() && !isKnownTo(before)) {
             throw Refusal.NEVER_A_MEMBER.because("the gateway has no record that node " + id
                     + " has been a member, so this node may not end the cluster of epoch " + current.epoch() + ". "
@@ -70,17 +70,18 @@ public record RecoverCluster(NodeId id, long attempt, long memberOfEpoch, long e
         }
         long epoch = Math.max(current.epoch(), memberOfEpoch) + 1;
         draft.removeLegacyNodes(now);
-        // The other members stay expected until they have rejoined, or have been replaced or retired (H1). With many
-        // members, this command is split into several commits, of which only the first ones may succeed. The epoch
-        // therefore changes last, so that a retry does not mistake a partial recovery for a complete one.
+        // Record the other members as missing, so that the cluster expects them until they rejoin or are replaced or
+        // retired (H1). The epoch must change last. With many members, this command is split into several commits, and
+        // the later ones may fail. A retry that already found the new epoch would mistake the partial recovery for a
+        // complete one.
         endedMembers(draft.state()).forEach(member -> draft.expectIn(epoch, member, now));
         draft.set(new Bootstrap(epoch, bootstrapNode, true, true, null), now);
         return draft.state();
     }
 
     /**
-     * Returns whether the caller has been a member, or has opened the current epoch. The second case lets a node repeat
-     * a recovery that failed before the node could register.
+     * Returns whether the caller's ID has ever been a member, or is the one that started the current epoch. The second
+     * case lets a node repeat its own recovery, if the first attempt failed before the node could register.
      */
     private boolean isKnownTo(NamespaceState state) {
         Session creator = state.bootstrap().bootstrapNode();
@@ -108,9 +109,9 @@ public record RecoverCluster(NodeId id, long attempt, long memberOfEpoch, long e
     }
 
     /**
-     * Returns the oldest epoch whose members the recovered cluster expects. That is the current epoch, or the previous
-     * one if the current epoch has no cluster, as after a reset. If the caller's data is from an even older epoch, the
-     * result is that epoch.
+     * Returns the oldest epoch whose members the recovered cluster still expects. This is normally the epoch of the
+     * last cluster: the current epoch, or the previous one if no cluster has formed in the current epoch, as after a
+     * reset. If the caller's data comes from an even older epoch, that older epoch is returned.
      */
     private long firstAffectedEpoch(Bootstrap current) {
         long lastCluster = current.confirmed() ? current.epoch() : current.epoch() - 1;

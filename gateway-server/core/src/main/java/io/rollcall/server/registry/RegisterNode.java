@@ -79,8 +79,9 @@ public record RegisterNode(
     }
 
     /**
-     * Adds facts that the audit log cannot derive from the changes: whether the session already existed, and the node's
-     * explanation and CA request, which are in its metadata.
+     * Adds facts that the audit log cannot derive from the registry's changes. These are whether the session already
+     * existed, and two values from the node's metadata: its explanation of why it is not ready, and its request for the
+     * cluster's CA.
      */
     @Override
     public Map<String, Object> parametersIn(NamespaceState before) {
@@ -126,8 +127,10 @@ public record RegisterNode(
         if (isExclusive && repeated.isEmpty()) {
             existing.ifPresent(other -> checkReplaceable(other, before));
         }
-        // If the epoch has changed since a session registered, a repeated registration is its first one in the new
-        // epoch (B5). Otherwise the client would take the new epoch from the reply, and never register in it.
+        // A registration of an existing session is only a retry if the epoch is still the same. After the epoch has
+        // changed, it must be handled like a first registration, which moves the session into the new epoch (B5). If it
+        // were treated as a retry, the client would see the new epoch in the reply, and would wrongly conclude that it
+        // had registered in it.
         if (repeated.isPresent() && repeated.get().epoch() == before.bootstrap().epoch()) {
             return handleRetry(draft, repeated.get());
         }
@@ -150,9 +153,10 @@ public record RegisterNode(
         draft.register(node, now);
         draft.set(decision.after().withMember(hasDisk && memberOfEpoch != 0 && role.isLeaderEligible()), now);
         if (decision.outcome() == Outcome.ADOPT) {
-            // Another node may hold the grant that this adoption voids, and may already have created a second cluster.
-            // The epoch's number may stay the same, so that node finds out only if its session ends. This change comes
-            // last, so that it is never committed without the adoption.
+            // The registry has just learned of an existing cluster, which voids any unconfirmed grant. The node that
+            // holds that grant may already have created a second cluster. It cannot tell from the epoch, whose number
+            // may stay the same, so end its session to notify it. This change comes last, so that it is never committed
+            // without the new bootstrap state.
             Optional.ofNullable(before.bootstrapNode())
                     .flatMap(draft.state()::live)
                     .filter(holder -> !holder.id().equals(id))
@@ -200,8 +204,9 @@ public record RegisterNode(
     }
 
     /**
-     * Refuses an exclusive registration if the node has an active session. A session of an earlier epoch may be
-     * replaced, because its own process must register again after the epoch has changed (B5).
+     * Refuses an exclusive registration (one that must not replace a running process) if the node ID has an active
+     * session. An active session of an earlier epoch may still be replaced, because a running process must register
+     * again after the epoch has changed (B5).
      */
     private void checkReplaceable(Node other, NamespaceState state) {
         if (other.status() == NodeStatus.ACTIVE

@@ -43,18 +43,24 @@ public final class Registry implements AutoCloseable {
      * are guarded by {@code this}.
      */
     private final Map<NamespaceName, NamespaceRegistry> known = new ConcurrentHashMap<>();
-    /** The namespaces to serve, unless they are damaged or are being deleted. Guarded by {@code this}. */
+    /**
+     * The namespaces for which {@link #serve} was called. One of them is not actually served while it is damaged or is
+     * being deleted. Guarded by {@code this}.
+     */
     private final Set<NamespaceName> requested = new HashSet<>();
 
     /** The namespaces that are being deleted. Guarded by {@code this}. */
     private final Set<NamespaceName> deleting = new HashSet<>();
 
-    /** The problem of each namespace whose stored data cannot be read. Updates are guarded by {@code this}. */
+    /**
+     * The namespaces whose stored registry data cannot be read, each with a description of the problem. Updates are
+     * guarded by {@code this}.
+     */
     private final Map<NamespaceName, String> damaged = new ConcurrentHashMap<>();
 
     /**
-     * The problem of each namespace that has a damaged record outside the registry, such as a revocation. Guarded by
-     * {@code this}.
+     * The namespaces that have a damaged record outside the registry, such as a revocation, each with a description of
+     * the problem. Guarded by {@code this}.
      */
     private final Map<NamespaceName, String> withDamagedRecords = new ConcurrentHashMap<>();
 
@@ -118,8 +124,8 @@ public final class Registry implements AutoCloseable {
     }
 
     /**
-     * Makes the writer take turns among tenants, so that all namespaces of a team share one turn (I4). Until this call,
-     * each namespace has its own turn.
+     * Makes the writer divide its time equally among tenants, so that a team with many namespaces gets no more of it
+     * than a single namespace (I4). Until this call, each namespace counts as a tenant of its own.
      */
     void shareAmong(Tenants tenants) {
         writer.shareAmong(tenants);
@@ -359,7 +365,10 @@ public final class Registry implements AutoCloseable {
                 });
     }
 
-    /** Drops the {@link NamespaceRuntime}, and then allows the name to be served again. */
+    /**
+     * Ends the deletion of a namespace at this gateway. Discards its in-memory data ({@link NamespaceRuntime}), and
+     * then allows a new namespace of the same name to be served.
+     */
     public synchronized void endDeletion(NamespaceName name) {
         getOrCreate(name).dropRuntime();
         deleting.remove(name);
@@ -372,8 +381,9 @@ public final class Registry implements AutoCloseable {
      * decides a command. A concurrent registration is therefore either refused, or is committed before the revocation
      * removes the node.
      *
-     * <p>A node that has just enrolled at another gateway can also be refused, because its record may not have arrived
-     * here yet. A standby therefore retries a forwarded call that gets this refusal.
+     * <p>A node that has just enrolled at another gateway can also be refused, because the record of its enrollment may
+     * not have arrived here yet. A gateway that forwards a call to this one therefore retries the call after this
+     * refusal.
      *
      * @param isRevoked must neither block nor throw
      */
@@ -382,9 +392,9 @@ public final class Registry implements AutoCloseable {
     }
 
     /**
-     * Makes the writer refuse registrations in the namespaces that are about to be deleted (E7). Once {@code isClosing}
-     * is true for a namespace, a command that is submitted later sees all of its accepted registrations, and no further
-     * one can follow.
+     * Makes the writer refuse registrations in a throwaway namespace that is about to be deleted as idle (E7). This
+     * lets the deletion make a reliable last check: a command that is submitted after {@code isClosing} has become true
+     * sees every accepted registration, and no further registration can follow it.
      *
      * @param isClosing must neither block nor throw
      */

@@ -17,7 +17,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.ToIntFunction;
 
-/** The registry, with the leases, watches and detectors that follow its changes. */
+/**
+ * The registry, together with the components that follow its changes: the leases, the watch streams, and the detectors
+ * of split clusters and duplicate nodes.
+ */
 public record RegistryPart(
         Registry registry,
         Leases leases,
@@ -28,10 +31,11 @@ public record RegistryPart(
         SplitDetector splits,
         DuplicateNodeDetector duplicates) {
     /**
-     * Loads the registry and starts its writer. The sweeper is not started, because it depends on the node port.
+     * Loads the registry and starts its writer thread. The {@link LeaseSweeper} is created but not started, because
+     * leases must not expire before the node port is open.
      *
      * @param served the namespaces to serve from the start
-     * @param otherListeners the listeners of higher parts, which are notified last
+     * @param otherListeners the listeners from other parts of the gateway, which are notified after the registry's own
      * @throws IOException if the store cannot be read
      */
     public static RegistryPart open(

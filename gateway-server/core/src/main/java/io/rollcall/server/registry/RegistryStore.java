@@ -150,8 +150,8 @@ public interface RegistryStore extends AutoCloseable {
         void reloaded(Map<NamespaceName, StoredNamespace> namespaces);
 
         /**
-         * Called when a namespace's data cannot be read. The namespace's commits are not reported until it has been
-         * reloaded.
+         * Called when a namespace's stored data cannot be read. Commits to that namespace are not reported again until
+         * it has been passed to {@link #reloaded}.
          */
         void damaged(NamespaceName namespace, String problem);
 
@@ -170,7 +170,10 @@ public interface RegistryStore extends AutoCloseable {
             entries = List.copyOf(entries);
         }
 
-        /** Returns whether all of the namespace's stored data must be replaced with the empty {@link #after}. */
+        /**
+         * Returns whether these changes erase the namespace. The store must then replace all of the namespace's data
+         * with {@link #after}, which is an empty state.
+         */
         public boolean isErasure() {
             return entries.isEmpty();
         }

@@ -64,8 +64,8 @@ final class RegistryWriter implements AutoCloseable {
      */
     private final BlockingQueue<Optional<NamespaceRegistry>> ready = new LinkedBlockingQueue<>();
     /**
-     * The namespaces that the writer has taken from {@link #ready}, and that wait for their tenant's turn. Accessed
-     * only by the writer thread.
+     * The namespaces that the writer has taken from {@link #ready} but has not processed yet, grouped by tenant for
+     * round-robin scheduling. Accessed only by the writer thread.
      */
     private final TenantQueue<NamespaceRegistry> waiting = new TenantQueue<>();
     /** The tasks that handle notifications from the store (ownership changes and commits), in order of arrival. */
@@ -140,8 +140,8 @@ final class RegistryWriter implements AutoCloseable {
     }
 
     /**
-     * Runs a task after the scheduled ones. If there are none, as after this gateway's own commits, the task runs on
-     * the calling thread, which saves waking the writer thread.
+     * Runs a task after all tasks that were passed to {@link #schedule}. If none is pending, which is usual after this
+     * gateway's own commits, the task runs on the calling thread to avoid waking the writer thread.
      */
     void afterScheduledTasks(Runnable task) {
         if (storeEvents.isEmpty()) {
@@ -187,14 +187,15 @@ final class RegistryWriter implements AutoCloseable {
             woken.forEach(entry -> entry.ifPresent(namespace -> waiting.add(tenants.of(namespace.name()), namespace)));
             write(nextTurn());
         }
-        // After a failed write, check whether the store works again. An idle writer does so in each turn. A busy one
-        // does so periodically, because a standby's writer is never idle while other gateways keep committing.
+        // After a failed write, check whether the store works again. An idle writer checks in every iteration of its
+        // loop. That is not enough for a standby, whose writer is never idle while other gateways keep committing, so a
+        // busy writer also checks once per second.
         if (inDoubt == null && !health.isWritable() && (first == null || health.isProbeDue())) {
             ThreadHeartbeat.whileWaitingFor(DISK, this::probe);
         }
     }
 
-    /** The number of commands that a namespace may execute in one turn. */
+    /** The number of commands that a namespace may execute in one iteration of the writer's loop. */
     private record Allowance(NamespaceRegistry namespace, int commands) {}
 
     private List<Allowance> nextTurn() {
@@ -248,8 +249,9 @@ final class RegistryWriter implements AutoCloseable {
      */
     private void decide(NamespaceRegistry namespace, int maxCommands, List<Decision> decisions) {
         NamespaceState state = namespace.state();
-        // A suspended namespace accepts only its erasure, and any other namespace accepts everything else. The flag is
-        // read once for all commands, so that an erasure never shares a commit with other changes of its namespace.
+        // A namespace is suspended while it is damaged or is being deleted. It then accepts only EraseNamespace, which
+        // is refused at any other time. Read the flag once for all commands, so that an erasure is never committed
+        // together with other changes to the same namespace.
         boolean isSuspended = namespace.isSuspended();
         for (Pending<?> pending : namespace.dequeue(maxCommands)) {
             if (!namespace.isOwner()) {

@@ -16,7 +16,10 @@ import java.util.Optional;
 public record RemoveNode(NodeId id, long incarnationNumber, Kind kind, String failure, Instant now)
         implements Command<RemoveNode.Removal> {
 
-    /** An operator may also remove a failed node, and may pass incarnation 0 to match any session of the node. */
+    /**
+     * Why the node is removed. The kinds that an operator requests also apply to a failed node, and accept incarnation
+     * 0 to match any session of the node.
+     */
     public enum Kind {
         /** The node stops, and may return. */
         STOP,

@@ -6,8 +6,10 @@ import java.util.Map;
 
 /**
  * Retires a stopped node, so that its cluster no longer expects it (H1). This is the first step when an administrator
- * removes a node. A node that holds a lease is refused. That check runs as a command, because only the owner's writer
- * is certain to have seen every registration.
+ * removes a node.
+ *
+ * <p>The command is refused if the node holds a lease. The caller cannot reliably check that itself, because only the
+ * writer thread of the namespace's owner is certain to have seen every registration.
  */
 public record RemoveStoppedNode(NodeId id) implements Command<NamespaceState> {
 

@@ -15,7 +15,7 @@ import java.util.Map;
  * @param epoch the epoch of the cluster that the node has created or joined
  * @param bootstrapped whether the node created that cluster and has not received an acknowledgment yet
  * @param hasDisk whether the node keeps its cluster's state on disk
- * @param isUnready whether the node takes back its report, and remains a member that cannot serve (B9)
+ * @param isUnready whether the node reports instead that it temporarily cannot serve, while it remains a member (B9)
  * @param now the wall-clock time, for display
  */
 public record ReportReady(
@@ -34,8 +34,9 @@ public record ReportReady(
     }
 
     /**
-     * Adds the reason for which a node is unready to the audit record. The request has no such field, so the reason
-     * comes from the node's metadata. If the node publishes it only later, that registration logs it.
+     * If the node reports that it is unready, adds its explanation to the audit record. The request has no field for
+     * the explanation, so it is taken from the node's metadata. A node may also add the explanation to its metadata
+     * later, by registering again. The audit record of that registration then contains it.
      */
     @Override
     public Map<String, Object> parametersIn(NamespaceState before) {
@@ -54,9 +55,10 @@ public record ReportReady(
         Node node = before.live(id, incarnationNumber)
                 .orElseThrow(() -> Refusal.SESSION_ENDED.because(
                         "incarnation: this session is not registered; register again, and then repeat the report"));
-        // After the registry was lost, a node that is not leader-eligible may report an epoch that the registry does
-        // not know yet. Only a returning member can make the registry adopt that epoch (B8). The epoch has not ended,
-        // so the node must keep its storage and retry.
+        // If the registry has lost its data, a node may report an epoch that the registry does not know yet. The
+        // registry takes over such an epoch only from a returning member, and never from a node that is not
+        // leader-eligible (B8). That node is told to retry, because the refusal EPOCH_ENDED would make it discard the
+        // state of a cluster that is still valid.
         boolean mayBecomeCurrent = epoch == bootstrap.epoch() || (epoch > bootstrap.epoch() && !bootstrap.confirmed());
         if (!node.role().isLeaderEligible() && epoch > node.epoch() && mayBecomeCurrent) {
             throw Refusal.BOOTSTRAP_PENDING.because("epoch: the session has not registered in epoch " + epoch
@@ -67,8 +69,9 @@ public record ReportReady(
                     + ", and the session registered in epoch " + node.epoch()
                     + "); discard the cluster that this node has created or joined");
         }
-        // A matching epoch does not prove that the node's grant is still valid. The registry may have adopted an older
-        // cluster with the same epoch number, which voids the grant (B7).
+        // A matching epoch does not prove that the node's grant is still valid. While the node was creating its
+        // cluster, a member of an older cluster with the same epoch number may have returned. The registry then keeps
+        // the older cluster, and voids the grant (B7).
         Session holder = bootstrap.bootstrapNode();
         if (bootstrapped && (holder == null || !holder.node().equals(id))) {
             throw Refusal.EPOCH_ENDED.because("epoch: another cluster exists in epoch " + epoch

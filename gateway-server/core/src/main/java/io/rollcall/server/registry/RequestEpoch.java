@@ -12,9 +12,10 @@ import java.util.Optional;
  * Opens the next epoch at the request of a joining node, unless an {@link EpochWait} prevents that (B4). The waiting
  * nodes then register again, and the first one receives the grant.
  *
- * @param connected how long the session has been connected. After a whole node timeout, members that lost the gateway
- *     in the same outage have had the time to return
- * @param probeId the {@link EpochWait#probeId} of the members that the node could not reach, or 0 before a probe
+ * @param connected how long the node has been connected to the gateway without interruption. It must be connected for a
+ *     whole node timeout, so that members that were cut off by the same outage have had time to return
+ * @param probeId the {@link EpochWait#probeId} of the members that the node could not reach, or 0 if the node has not
+ *     tried to reach them yet
  * @param now the wall-clock time, for display
  */
 public record RequestEpoch(
@@ -22,8 +23,8 @@ public record RequestEpoch(
         implements Command<RequestEpoch.Result> {
 
     /**
-     * @param remaining the wait, or empty if the session's epoch has ended
-     * @param untilProbe how much longer the node must stay connected before a probe counts, or zero
+     * @param remaining what the node must still wait for, or empty if the next epoch has begun
+     * @param untilProbe how much longer the node must stay connected before it may probe the expired members, or zero
      */
     public record Result(NamespaceState state, Optional<EpochWait> remaining, Duration untilProbe) {}
 

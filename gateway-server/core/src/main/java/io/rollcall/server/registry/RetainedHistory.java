@@ -4,9 +4,10 @@ import com.google.common.math.IntMath;
 import java.util.List;
 
 /**
- * Limits the memory for the recent changes that a namespace keeps for its watchers. The limit has two parts. The first
- * is the namespace's share of {@link #SHARED_BYTES}, which all tenants divide. The second is about the size of the
- * namespace's own state, because a snapshot is cheaper to send than more changes than that.
+ * Limits the memory for the recent changes that a namespace keeps so that its watchers can catch up. The limit is the
+ * sum of two amounts. The first is the namespace's share of {@link #SHARED_BYTES}, which is divided equally among the
+ * tenants. The second is about the size of a snapshot of the namespace. Keeping more would not help, because a watcher
+ * that is further behind is cheaper to serve with a snapshot.
  */
 public final class RetainedHistory {
     public static final long SHARED_BYTES = 32 << 20;
@@ -16,10 +17,10 @@ public final class RetainedHistory {
     private RetainedHistory() {}
 
     /**
-     * Returns the limit in bytes. Both counts are rounded up to a power of two, so that adding a namespace rarely
-     * lowers the limit and forces all histories to be trimmed.
+     * Returns a namespace's limit in bytes. The numbers of tenants and namespaces are rounded up to a power of two.
+     * Otherwise each new namespace would lower the limit, and force the retained changes of all others to be trimmed.
      *
-     * @param namespaces the number of namespaces that divide the share of this namespace's tenant
+     * @param namespaces the number of namespaces that belong to the same tenant, including this one
      */
     public static long maxBytes(int tenants, int namespaces, NamespaceState state) {
         long share = SHARED_BYTES

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param expiredMember the member that may still be running under this node ID although its session has ended, or null.
  *     It can be from this session or an earlier one.
- * @param departure what the end means for the cluster's health, if anything
+ * @param departure how the end of the session affects the cluster's health, or null if it has no effect
  * @param hasBeenMember whether this session or any earlier one of the same node ID was a member, in any epoch (S4)
  */
 public record SessionEnd(
@@ -42,7 +42,8 @@ public record SessionEnd(
         REVOKED,
         /**
          * The gateway ended the session because the node's cluster is no longer the current one. This happens to a
-         * legacy client when its epoch ends, to a member during a recovery, and to the holder of a voided grant.
+         * legacy client when its epoch ends, to a member during a recovery, and to a bootstrap node whose grant became
+         * void because an existing cluster returned.
          */
         RESET;
 

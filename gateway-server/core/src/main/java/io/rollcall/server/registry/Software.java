@@ -16,7 +16,10 @@ public record Software(String name, ClusterKind kind) {
 
     private static final String TORCHRUN = "torchrun";
 
-    /** The products that Rollcall's adapters run, by the adapter's capability. */
+    /**
+     * The display name of the product that each Rollcall adapter runs. The key is the capability with which the
+     * adapter's nodes register.
+     */
     static final Map<String, String> ADAPTERS = Map.of(
             "ratis", "Ratis", "jgroups", "JGroups", "pekko", "Pekko", "hazelcast", "Hazelcast", TORCHRUN, TORCHRUN);
 

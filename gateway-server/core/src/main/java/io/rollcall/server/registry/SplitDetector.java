@@ -27,7 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * conflict clears and is detected again within two heartbeat intervals. Thread-safe.
  */
 public final class SplitDetector implements RegistryListener {
-    /** A node has stopped reporting if it has skipped this many heartbeat intervals. */
+    /** A node that has not reported itself as the leader for this many heartbeat intervals counts as having stopped. */
     private static final int MAX_MISSED_REPORTS = 3;
 
     private final Ticker ticker;
@@ -44,12 +44,13 @@ public final class SplitDetector implements RegistryListener {
     }
 
     /**
-     * Records a leader report, and returns whether the reported leader and the recorded leader are both still reporting
-     * themselves. That is the case if the recorded leader has reported itself both before and after the reported leader
-     * last did.
+     * Records a leader report, and returns whether two nodes are both still reporting themselves as the leader. The two
+     * nodes are the one that this report names, and the one that the registry has recorded. They count as rivals if the
+     * recorded leader has reported itself both before and after the last time that the named node did so.
      *
-     * <p>The check also applies to a follower's report. Followers could otherwise hide a split, by changing the
-     * recorded leader just before each of the two leaders reports itself.
+     * <p>The check also applies when a follower sends the report. Without it, followers on both sides of a split could
+     * keep changing the recorded leader, each time just before their own leader reports itself. Neither leader's report
+     * would then ever contradict the registry.
      */
     public boolean record(
             NamespaceRegistry namespace, NodeId reporter, long incarnationNumber, NodeId leader, long term) {
@@ -108,7 +109,10 @@ public final class SplitDetector implements RegistryListener {
         return Set.copyOf(inConflict);
     }
 
-    /** Returns whether the namespace has a conflict without terms in which one node no longer reports itself. */
+    /**
+     * Returns whether a leader conflict in a cluster without terms is over, because one of the two nodes no longer
+     * reports itself as the leader.
+     */
     public boolean hasConflictEnded(NamespaceRegistry namespace, LeaderRegister leader) {
         LeaderConflict conflict = leader.conflict();
         return conflict != null

@@ -6,11 +6,12 @@ import java.time.Instant;
 import java.util.Map;
 
 /**
- * Handles a node's report that it has stepped down (L3). The term and its winner are kept (L1, L2). Nothing changes
- * unless the session is the recorded leader.
+ * Handles a node's report that it has stepped down as the leader (L3). The registry then has no leader, but keeps the
+ * term and the node that won it, so that it can still refuse outdated or conflicting reports (L1, L2). Nothing changes
+ * unless the reporting session is the recorded leader.
  *
- * @param term the last term in which the node may have led, or 0 without terms. A later term is not affected, because
- *     the request may have been delayed until after the node's next election
+ * @param term the last term in which the node may have led, or 0 without terms. If the registry has a later term,
+ *     nothing changes, because the request may have been delayed until after the node was elected again
  * @param now the wall-clock time, for display
  */
 public record WithdrawLeader(NodeId id, long incarnationNumber, long term, Instant now)

@@ -47,7 +47,7 @@ public final class ClusterHealth {
     private final boolean isCurrent;
     private final IntFunction<Machine> machines;
 
-    /** By node ID. */
+    /** The nodes that are not ready, by node ID. */
     private final Map<Integer, NodeHealth> notReady = new TreeMap<>();
 
     /** The nodes that are expected, but not ready. */
@@ -58,7 +58,7 @@ public final class ClusterHealth {
     /** The leader-eligible nodes among {@link #awaited}. */
     private final List<NodeHealth> awaitedEligible = new ArrayList<>();
 
-    /** The latest crash of each node that has started again, but has not run stably yet. By node ID. */
+    /** The latest crash of each node that is in a restart loop, by node ID. */
     private final SortedMap<Integer, Departure> restartLoops = new TreeMap<>();
 
     private final long readyMembers;
@@ -73,8 +73,9 @@ public final class ClusterHealth {
     private Instant validUntil = Instant.MAX;
 
     /**
-     * Caches the latest result for a namespace. A result refers to a whole snapshot, so the reference is soft: if
-     * nobody requests the health again, the garbage collector can free that snapshot.
+     * Caches the most recently computed health of a namespace. That result keeps a whole snapshot of the namespace in
+     * memory. The reference is therefore soft, so that the garbage collector can free the snapshot if nobody requests
+     * the health again.
      */
     private static final class LastResult {
         private volatile SoftReference<@Nullable ClusterHealth> result = new SoftReference<>(null);
@@ -151,7 +152,8 @@ public final class ClusterHealth {
             if (departure == null) {
                 continue;
             }
-            // A service that registers with a member's credentials has the same ID, but the member is still missing.
+            // Only a leader-eligible session shows that the member has returned. A listed service can register under
+            // the same node ID by using the member's credentials, and the member is then still missing.
             boolean hasReturned = state.live(id)
                     .filter(node -> node.role().isLeaderEligible())
                     .isPresent();
@@ -165,8 +167,9 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns the software of a ready member, or else of a missing member, or else of any listed node. This order keeps
-     * a new node or a service from changing the cluster's kind while all members are missing.
+     * Determines which software the cluster runs. Uses a ready member if there is one, then a missing member, and
+     * finally any node in the node list. Missing members come before the other nodes so that a new node or a listed
+     * service cannot change the cluster's kind during an outage.
      */
     private Software findSoftware() {
         Optional<Software> ofMissingMember = awaitedEligible.stream()
@@ -238,8 +241,9 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns whether all awaited members had already gone silent when the last member left. This happens when a job
-     * loses some workers, and the remaining ones complete it. That job has finished, and is not down.
+     * Returns whether the cluster has finished its work although some members are still missing. That is the case if
+     * all of them had stopped sending heartbeats before {@code lastRetirement}, when the last running member left. For
+     * example, a job loses some workers, and the remaining ones complete it. Such a job must not be shown as down.
      */
     private boolean hasFinishedAt(Instant lastRetirement) {
         return awaitedEligible.stream().allMatch(node -> wasSilentAt(node, lastRetirement));
@@ -286,8 +290,8 @@ public final class ClusterHealth {
 
     /**
      * Returns whether this is a torchrun job whose agents are gathering for a round or are finishing. The job has no
-     * leader at those times, which is normal. The term alone would suggest a lost leader, because a new job inherits
-     * the term of the previous one.
+     * leader at those times, which is normal. Without this check, it would appear to have lost its leader, because even
+     * a new job starts with the term that the previous job reported.
      */
     private boolean isBetweenRounds() {
         return kind() == ClusterKind.TORCHRUN
@@ -299,8 +303,9 @@ public final class ClusterHealth {
      * Returns whether a cluster with an embedded Raft library appears to have lost its quorum. Its members stay ready
      * without a quorum, unlike supervised servers, so the lack of an active leader is the only sign.
      *
-     * <p>That sign is ignored if a majority is ready, and the last leader is not ready or some member is silent. The
-     * majority may then be electing a new leader, or may have a leader that has only lost the gateway.
+     * <p>A missing leader is not taken as a lost quorum if a majority of the members is ready, and either the last
+     * leader is not ready or some member has stopped sending heartbeats. The majority may then be electing a new
+     * leader, or its leader may only have lost the connection to the gateway.
      */
     private boolean isRaftGroupWithoutLeader() {
         boolean isElectedAway = awaitedMembers()
@@ -342,8 +347,9 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns when the oldest present fault began, or empty unless the cluster is down or degraded. A fault that has
-     * ended no longer counts, so during a rolling restart, the result moves forward with each restarted member.
+     * Returns when the oldest of the cluster's current faults began, or empty unless the cluster is down or degraded.
+     * Faults that have ended are ignored. During a rolling restart, the result is therefore the time at which the
+     * member that is now restarting stopped, and not the start of the whole procedure.
      */
     public Optional<Instant> since() {
         return since;
@@ -354,14 +360,14 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns how many nodes should be ready. That excludes the failed members of a cluster that has ended, the
-     * nodes of other runs, and the ephemeral nodes that are gone.
+     * Returns how many nodes should be ready. The count excludes failed members of an earlier epoch, nodes that wait
+     * for another run, and ephemeral nodes that have disappeared.
      */
     public int expected() {
         return ready() + awaited.size();
     }
 
-    /** Returns the number of listed nodes and missing members. */
+    /** Returns the number of nodes in the node list, plus the missing members that are no longer in that list. */
     public int total() {
         return ready() + notReady.size();
     }
@@ -390,13 +396,13 @@ public final class ClusterHealth {
         return machines.apply(id);
     }
 
-    /** Returns a listed node or a missing member. */
+    /** Returns the health of a node, or empty if the node is neither in the node list nor a missing member. */
     public Optional<NodeHealth> node(int id) {
         return Optional.ofNullable(notReady.get(id))
                 .or(() -> state.node(NodeId.of(id)).map(node -> NodeHealth.of(node, state, true)));
     }
 
-    /** Returns the listed nodes and the missing members, ordered by ID. */
+    /** Returns all nodes in the node list and all missing members, ordered by ID. */
     public Stream<NodeHealth> nodes() {
         Stream<NodeHealth> ready = state.nodes().values().stream()
                 .filter(node -> !notReady.containsKey(node.id().value()))
@@ -406,14 +412,15 @@ public final class ClusterHealth {
                 : Stream.concat(ready, notReady()).sorted(Comparator.comparing(NodeHealth::id));
     }
 
-    /** Returns the listed nodes and missing members that are not ready, ordered by ID. */
+    /** Returns the nodes that are not ready, including the missing members, ordered by ID. */
     public Stream<NodeHealth> notReady() {
         return notReady.values().stream();
     }
 
     /**
-     * Returns the sorted IDs of the running and the missing members that have a disk. The result also includes every
-     * member that a reset has stopped, because the registry no longer knows whether such a member has a disk.
+     * Returns the sorted IDs of the members that have a disk, whether they are running or missing. The result also
+     * includes every member that has stopped because of a reset. Such a member may have a disk, but the registry no
+     * longer records that after the reset.
      */
     public List<Integer> membersWithDisks() {
         Bootstrap bootstrap = state.bootstrap();

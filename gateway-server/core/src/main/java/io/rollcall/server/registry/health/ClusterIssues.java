@@ -48,8 +48,8 @@ public record ClusterIssues(
     /**
      * Returns the cluster's issues.
      *
-     * @param explained the IDs of the nodes whose absence the caller already explains with a more specific issue. They
-     *     are omitted, unless they have reported a failure themselves.
+     * @param explained the IDs of the nodes for which the caller already has a more specific issue. The result omits
+     *     these nodes, unless they have reported a failure themselves.
      */
     public List<Issue> find(Set<Integer> explained) {
         Map<Reason, List<NodeHealth>> byReason = cluster.awaited()
@@ -68,9 +68,9 @@ public record ClusterIssues(
             byReason.keySet().removeAll(Set.of(Reason.NO_HEARTBEATS, Reason.NO_READY_MEMBER));
         }
         if (isMemberAbsent && cluster.health() == Health.DOWN) {
-            // The cluster is down and a member is absent, which usually explains why the other nodes cannot start or
-            // join. Their issues are therefore omitted. The exception is a running member that cannot serve although a
-            // majority is present, because the absent member does not explain that.
+            // The cluster is down and a member is absent. That usually explains why the other nodes cannot start, join
+            // or serve, so their issues are omitted. If a majority of the members is still running, however, the
+            // absence does not explain why one of them cannot serve, so that issue is kept.
             byReason.keySet()
                     .removeIf(reason -> !reason.isAbsence() && (lacksMajority || reason != Reason.CANNOT_SERVE));
         }
@@ -127,7 +127,10 @@ public record ClusterIssues(
         return new NodeAdvice(namespace, cluster.kind(), ids.get(0), cluster.machine(ids.get(0)));
     }
 
-    /** Returns the severity of an issue about expected nodes. */
+    /**
+     * Returns the severity of an issue that concerns the cluster's nodes: a problem if the cluster is down, and
+     * otherwise a warning.
+     */
     public Severity severity() {
         return cluster.health() == Health.DOWN ? Severity.PROBLEM : Severity.WARNING;
     }
@@ -175,8 +178,8 @@ public record ClusterIssues(
         boolean isCreatorSilent = state.joiningBootstrapNode()
                 .filter(node -> node.status() == NodeStatus.SUSPECTED)
                 .isPresent();
-        // It is normal for a node to wait until another run has ended. The wait is an issue only if that run has no
-        // member left, and its epoch still has not ended.
+        // It is normal for the nodes of one run to wait until another run has ended. Report their wait only if the
+        // other run has no member left, and they still cannot start.
         List<NodeHealth> waiting = byReason.getOrDefault(
                 isCreatorSilent ? Reason.WAITING_FOR_THE_BOOTSTRAP : Reason.NO_READY_MEMBER,
                 state.isClusterGone() ? cluster.waitingForAnotherRun() : List.of());
@@ -231,8 +234,9 @@ public record ClusterIssues(
         if (wait.kind() != EpochWait.Kind.PROBE) {
             return "the wait ends when a member that has the cluster's data returns";
         }
-        // The node must stay connected for a whole node timeout before it can start a cluster. Only the node knows
-        // whether its connection was interrupted, so the time since its registration gives just a lower bound.
+        // The waiting node must stay connected for a whole node timeout before it can start a cluster. The gateway
+        // counts from the node's registration. The real wait is longer if the node has been disconnected since then,
+        // which only the node knows, so the text says "at the earliest".
         Node node = cluster.state().node(NodeId.of(longestWaiting.id())).orElseThrow();
         long left = secondsLeft(node, node.joinedAt());
         return "a new cluster starts " + (left > 0 ? "in " + left + " s at the earliest, and " : "")

@@ -24,13 +24,16 @@ public final class DuplicateAddresses {
 
     private DuplicateAddresses() {}
 
-    /** Returns one warning, which names the first shared address and counts the others. */
+    /**
+     * Returns a single warning for the namespace, or empty if no nodes share an address. If several addresses are
+     * shared, the warning names the first one and gives their number.
+     */
     static Optional<Issue> find(NamespaceState state) {
         Collection<List<Node>> groups = groups(state);
         return groups.stream().findFirst().map(nodes -> describe(nodes, groups.size()));
     }
 
-    /** Returns the warning about one node's address. Scans all nodes. */
+    /** Returns a warning if the given node shares its address with another active node. Scans all nodes. */
     public static Optional<Issue> findFor(int id, NamespaceState state) {
         return groups(state).stream()
                 .filter(nodes -> nodes.stream().anyMatch(node -> node.id().value() == id))

@@ -42,7 +42,8 @@ final class EphemeralNodes {
     }
 
     /**
-     * Returns the time at which the cluster stops expecting a listed node, or {@link Instant#MAX} if it keeps doing so.
+     * Returns the time at which the cluster stops expecting a node that is not ready, or {@link Instant#MAX} if the
+     * cluster expects the node indefinitely.
      */
     Instant expectedUntil(NodeHealth health) {
         if (health.reason() != NodeHealth.Reason.NO_HEARTBEATS
@@ -56,9 +57,9 @@ final class EphemeralNodes {
     }
 
     /**
-     * Returns whether the cluster has had no leader since before the deadline. If so, it may have lost its quorum
-     * together with the silent node, which therefore stays expected. A leader that is lost only after the deadline has
-     * some other cause, and does not make the node expected again.
+     * Returns whether the cluster lost its leader before the deadline at which a silent node would stop being expected,
+     * and still has no leader. The silent node may then be needed for a quorum, so it stays expected. If the leader is
+     * lost only after the deadline, the cause lies elsewhere, and the node does not become expected again.
      */
     private boolean isLeaderlessSince(Instant deadline) {
         return state.leader().term() > 0

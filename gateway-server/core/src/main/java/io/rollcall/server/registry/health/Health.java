@@ -8,7 +8,7 @@ public enum Health {
     DOWN,
     /** The cluster serves, but a node or the leader is missing, a node keeps crashing, or two nodes claim to lead. */
     DEGRADED,
-    /** This gateway's state may be outdated, so it reports none of the other values (H3). */
+    /** This gateway's copy of the state may be outdated, so the gateway cannot judge the cluster's health (H3). */
     UNKNOWN,
     /**
      * No node has failed, but some are joining for the first time, the next run is about to start, or a torchrun job is

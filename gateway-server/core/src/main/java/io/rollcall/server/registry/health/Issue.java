@@ -13,7 +13,7 @@ import java.util.function.UnaryOperator;
  *     type
  * @param since the time at which the issue began
  * @param consequence how the issue affects the cluster or the gateway
- * @param remedy the next step, which destroys nothing
+ * @param remedy what the administrator should do first. This step never destroys data
  * @param lastResort what to do if the remedy cannot work, and what that destroys; or empty
  * @param nodes the IDs of the first few affected nodes
  * @param message the explanation that the first affected node has sent, or empty. A node can send any text, so show it

@@ -15,9 +15,9 @@ import io.rollcall.server.registry.health.NodeHealth.Reason;
 record NodeAdvice(NamespaceName namespace, ClusterKind kind, int node, Machine machine) {
 
     /**
-     * Returns the operator's next step, which must not destroy anything. For example, it advises starting a silent node
-     * only if that node has stopped. Silent members may only have lost the gateway, and restarting them would destroy
-     * an in-memory cluster.
+     * Returns the operator's next step, which must never destroy data. For example, a member without heartbeats may
+     * only have lost its connection to the gateway, and restarting such members would destroy an in-memory cluster. The
+     * advice is therefore to start a node only if it has really stopped.
      */
     String remedy(Reason reason) {
         return switch (reason) {
@@ -62,7 +62,7 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, int node, Machine m
                 : "read the program's output on each affected machine";
     }
 
-    /** Returns the last resort for a cluster with disks that is down. */
+    /** Returns what an operator can do if a cluster with disks is down and the usual remedy does not help. */
     String forOutage() {
         String withoutMajority =
                 switch (kind) {
@@ -75,7 +75,10 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, int node, Machine m
         return "do not reset the cluster, which would give up its data; " + replaceMember() + "; " + withoutMajority;
     }
 
-    /** Returns the last resort for the members that a reset has stopped. */
+    /**
+     * Returns how an operator can get the members' data back after a mistaken reset. Returns an empty string unless the
+     * members run under {@code rollcall run}.
+     */
     String forReset() {
         return kind.isSupervised()
                 ? "after a mistake, read 'rollcall volume recover --help',"
@@ -83,7 +86,10 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, int node, Machine m
                 : "";
     }
 
-    /** Returns the last resort for a missing member with a disk, whose cluster still serves. */
+    /**
+     * Returns how an operator can replace or retire a member with a disk that will not return, while the rest of its
+     * cluster still serves.
+     */
     String forMissingMember() {
         String retire = machine.isEnrolled()
                 ? "'rollcall node revoke " + namespace + " " + node + " --reason TEXT', which ends its access"
@@ -92,7 +98,7 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, int node, Machine m
                 + " and then run " + retire;
     }
 
-    /** Returns the last resort for an absent node without a disk. */
+    /** Returns how an operator can remove a node without a disk that will not return. */
     String forMissingNode() {
         return "if a node is permanently gone, run 'rollcall node evict " + namespace + " " + node
                 + "', which stops it if it is still running";

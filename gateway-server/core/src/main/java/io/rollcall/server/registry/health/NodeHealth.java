@@ -82,7 +82,7 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
         return new NodeHealth(id.value(), state, reason, departure.since(), departure.address(), departure.failure());
     }
 
-    /** Describes a listed node. */
+    /** Describes a node that is in the node list. */
     static NodeHealth of(Node node, NamespaceState namespace, boolean hasReadyMember) {
         NodeState state = stateOf(node, namespace);
         if (state == NodeState.READY) {
@@ -117,13 +117,15 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
             reason = Reason.CANNOT_SERVE;
         } else if (unresolved.isEmpty()
                 || (step.awaitsOtherNodes() && !namespace.bootstrap().hasDisks())) {
-            // The wait for other nodes is reported even after a crash, because restarting the node would not end it.
+            // Report the node's step of joining. In a cluster without disks, a node that is waiting for other nodes
+            // gets that reason even if it has crashed before, because the crash is not what holds it up, and another
+            // restart would not help.
             reason = step;
         } else if (message.isEmpty()
                 && unresolved.get().kind() == Departure.Kind.FAILED
                 && unresolved.get().isFailureBefore(node)) {
-            // A node that restarts after a failure keeps that failure as its reason until it is ready. The reason would
-            // otherwise alternate during a restart loop.
+            // A node that restarts after a failure keeps that failure as its reason until it is ready. Otherwise a node
+            // in a restart loop would keep switching between "server failed" and "rejoining".
             reason = Reason.SERVER_FAILED;
             message = unresolved.get().failure();
         } else {

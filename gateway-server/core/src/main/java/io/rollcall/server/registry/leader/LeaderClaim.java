@@ -14,7 +14,8 @@ import java.time.Instant;
  * @param leader the reported leader
  * @param term the Raft term of the election, 1 or more, or 0 if the report has no term (legacy clients send none)
  * @param at the time of the report
- * @param isContested whether the reported and the recorded leader keep reporting themselves without a term (L5)
+ * @param isContested whether the node that this report names and the registry's current leader both keep reporting
+ *     themselves as the leader, in a cluster without terms (L5)
  */
 public record LeaderClaim(NodeId reporter, Session leader, long term, Instant at, boolean isContested) {
 

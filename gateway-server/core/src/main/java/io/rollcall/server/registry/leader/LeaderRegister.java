@@ -62,7 +62,10 @@ public record LeaderRegister(
         return new LeaderRegister(term, elected, leader, since, null);
     }
 
-    /** Returns the recorded leader or the winner of the term, against which a {@link #conflict} is shown, or null. */
+    /**
+     * Returns the node that won the current term or, in a cluster without terms, the current leader. A
+     * {@link #conflict} is between this node and the claimant. Returns null if there is no such node.
+     */
     public @Nullable NodeId incumbent() {
         return elected != null || leader == null ? elected : leader.node();
     }

@@ -68,13 +68,19 @@ final class Lease implements RenewableSession {
 
     private volatile long endedAt;
 
-    /** The committed timing, which the sweeper enforces. */
+    /**
+     * The heartbeat interval and node timeout that are committed in the registry. The {@link LeaseSweeper} enforces
+     * these values.
+     */
     private volatile LeaseTiming timing;
 
-    /** The timing in acknowledgments, which is never longer than {@link #timing}. See {@link LeaseRules#adjust}. */
+    /**
+     * The interval and timeout that replies to heartbeats announce to the node. They differ from {@link #timing} only
+     * while a setting is being changed, and are never longer. See {@link LeaseRules#adjust}.
+     */
     private volatile LeaseTiming announcedTiming;
 
-    /** Used only by the sweeper's thread. */
+    /** The time of the last renewal before {@link #announcedTiming} last changed. Used only by the sweeper's thread. */
     private long renewalBeforeAnnouncement;
     /**
      * A copy of the last renewal time, taken when the {@link LeaseSweeper} decided to mark the node as suspected. If
@@ -146,14 +152,15 @@ final class Lease implements RenewableSession {
     }
 
     /**
-     * Sets the timing that acknowledgments announce from now on. Returns the time of the last renewal that may still
-     * have been acknowledged with a different timing.
+     * Sets the interval and timeout that replies to heartbeats announce from now on. Returns the time of the last
+     * renewal whose reply may still have announced the previous values.
      */
     long announce(LeaseTiming next) {
         if (!next.equals(announcedTiming)) {
             announcedTiming = next;
-            // A heartbeat renews first, and then reads the timing. Because the order here is the opposite, no later
-            // renewal can be acknowledged with the old timing.
+            // Read the renewal time after setting the new timing. A heartbeat does the opposite: it renews the lease
+            // first, and then reads the timing. Any renewal after the one read here is therefore certain to be
+            // acknowledged with the new timing.
             renewalBeforeAnnouncement = lastRenewal();
         }
         return renewalBeforeAnnouncement;
@@ -181,7 +188,10 @@ final class Lease implements RenewableSession {
         return (suspectedRenewal & SUSPECTED) != 0;
     }
 
-    /** Marks a lease whose node may have lost its connection in a restart, a takeover or the loss of a gateway. */
+    /**
+     * Records that the node may have to reconnect, because this gateway has restarted or taken over the namespace, or
+     * another gateway has been lost. The next heartbeat clears this mark.
+     */
     void markReconnecting() {
         awaitsFirstHeartbeat = true;
     }
@@ -204,8 +214,9 @@ final class Lease implements RenewableSession {
     /** Renews the lease, unless it has ended or its expiry is being committed. */
     RenewResult renew(long now) {
         RenewResult result = advanceRenewalTime(now);
-        // The flag protects a reconnecting node from expiry. It is cleared after the renewal, so that the sweeper never
-        // sees the old renewal time without it. Reading the flag first saves a volatile write for each heartbeat.
+        // While awaitsFirstHeartbeat is set, the sweeper gives the node extra time to reconnect. Clear the flag only
+        // after the renewal, because the sweeper could expire the lease if it saw the old renewal time without the
+        // flag. Testing the flag first saves a volatile write on each heartbeat.
         if (awaitsFirstHeartbeat) {
             awaitsFirstHeartbeat = false;
         }

@@ -100,16 +100,20 @@ final class LeaseRules {
     }
 
     /**
-     * Evaluates the lease of a node that may have been unable to connect until {@code backlogAt} (T4). The node can be
-     * marked as suspected, but does not expire.
+     * Evaluates the lease of a node that may have been unable to connect until {@code backlogAt}, for example because
+     * TLS handshakes were queued at the gateway (T4). The node is marked as suspected if it still sends no heartbeat
+     * after that time, but this method never expires it.
      */
     Optional<LeaseVerdict> evaluateAfterBacklog(Node node, Lease lease, long backlogAt) {
         return pauses.since(backlogAt) > suspicionThreshold(lease) ? evaluatePostponed(node, lease) : Optional.empty();
     }
 
     /**
-     * Moves a lease toward its namespace's timing, and returns the timing to commit now, if any. The stored
-     * timing always covers every acknowledged lease, so T1 holds if a restart or takeover interrupts these steps:
+     * Takes the next step in changing a session's heartbeat interval and node timeout to the {@code wanted} values.
+     * Returns the values to commit now, or empty if nothing has to be committed.
+     *
+     * <p>A lease must never expire earlier than the node was told (T1), even if a restart or takeover interrupts the
+     * change. The stored values are therefore always at least as long as the announced ones:
      *
      * <ul>
      *   <li>A longer value is committed first, and announced afterward.

@@ -58,7 +58,8 @@ public final class LeaseSweeper implements AutoCloseable {
         this.registry = registry;
         this.leases = leases;
         this.settings = settings;
-        // All namespaces share the sweep period and the pauses, so neither depends on a namespace's timing.
+        // One sweeper checks all namespaces, and a pause of the gateway affects them all. The period is therefore
+        // derived from the gateway's default node timeout, and not from any namespace's own timeout.
         this.pauses = new GatewayPauses(ticker, period(settings.defaults().nodeTimeout()), LeaseTiming.MAX_TIMEOUT);
         this.rules = new LeaseRules(settings, pauses);
         this.clock = clock;
@@ -158,9 +159,12 @@ public final class LeaseSweeper implements AutoCloseable {
     }
 
     /**
-     * Returns whether this gateway has owned the namespace for longer than the node timeout, excluding gateway pauses
-     * and an initial backlog of handshakes. After that much time, every live node has contacted the gateway, so the
-     * node list is complete even if the registry started empty. May be called from any thread.
+     * Returns whether every running node of the namespace has had time to contact this gateway. The node list is then
+     * complete, even if the registry started empty.
+     *
+     * <p>This is true once the gateway has owned the namespace for a node timeout. The gateway's own pauses do not
+     * count toward that time, and it starts again while reconnecting nodes are queued for their TLS handshakes. May be
+     * called from any thread.
      */
     public boolean hasCompleteNodeList(NamespaceName namespace) {
         Long promotedAt = leases.promotedAt(namespace);

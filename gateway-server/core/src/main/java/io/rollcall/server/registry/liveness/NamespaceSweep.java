@@ -47,8 +47,9 @@ final class NamespaceSweep {
     static final int MAX_BATCH_SIZE = 64;
 
     /**
-     * How long a backlog of handshakes can postpone expiry after a restart, a takeover or the loss of a gateway.
-     * Without this bound, a flood of connections could keep failed nodes in the list forever.
+     * After a restart, a takeover or the loss of a gateway, leases do not expire while nodes are queued for their TLS
+     * handshakes. This constant limits how long that protection lasts. Without a limit, a flood of connections could
+     * keep crashed nodes from ever expiring.
      */
     static final Duration MAX_RECONNECT_TIME = Duration.ofMinutes(5);
 
@@ -63,12 +64,15 @@ final class NamespaceSweep {
     private @Nullable Long gatewayLostAt;
 
     /**
-     * The number of nodes that have sent no heartbeat since a gateway was lost. It is reset to 0 once no further node
-     * has reconnected for a node timeout.
+     * The number of nodes that have sent no heartbeat since another gateway was lost. It is reset to 0 when a whole
+     * node timeout passes in which none of them reconnects, because the rest are then unlikely to return.
      */
     private long reconnecting;
 
-    /** The timing with the longest timeout among the namespace and its live sessions, as of the last sweep. */
+    /**
+     * The longest node timeout in use, with its heartbeat interval, as of the last sweep. Sessions can still have a
+     * longer timeout than the namespace's setting, so both are considered.
+     */
     private volatile LeaseTiming longestTiming;
 
     private CompletableFuture<?> pendingCommit = CompletableFuture.completedFuture(null);
@@ -120,9 +124,10 @@ final class NamespaceSweep {
     }
 
     /**
-     * Records that TLS handshakes are waiting for their turn. After a restart or takeover, the nodes that have not sent
-     * a heartbeat yet may be among those waiting, so their timeouts start only when the backlog is over (T4). A
-     * backlog that begins after those nodes have had a whole timeout to reconnect is ignored.
+     * Records that connections are queued for their TLS handshakes. After a restart, a takeover or the loss of a
+     * gateway, the nodes that have not sent a heartbeat yet may be in that queue. Their timeouts therefore start only
+     * when the queue is gone (T4). A queue that forms after the nodes have already had a whole timeout to reconnect is
+     * ignored.
      */
     void recordHandshakeBacklog() {
         Long promotedAt = leases.promotedAt(namespace.name());
@@ -138,7 +143,10 @@ final class NamespaceSweep {
         return time != null && leases.now() - time <= MAX_RECONNECT_TIME.toNanos();
     }
 
-    /** Restarts the timeouts, because any node may have sent its heartbeats through the gateway that was lost (T4). */
+    /**
+     * Records that another gateway has been lost, and gives every node a whole timeout to reconnect. Any node may have
+     * been sending its heartbeats through that gateway (T4).
+     */
     void recordGatewayLoss() {
         leases.all(namespace.name()).forEach(Lease::markReconnecting);
         gatewayLostAt = leases.now();
@@ -147,8 +155,9 @@ final class NamespaceSweep {
     }
 
     /**
-     * Keeps postponing expiry after the loss of a gateway, for as long as further nodes reconnect. The remaining nodes
-     * may be delayed by their own backoff or by a load balancer, even if no gateway has a backlog of handshakes.
+     * After the loss of a gateway, restarts the time that nodes have to reconnect whenever another node has done so.
+     * The remaining nodes may be delayed by their own backoff or by a load balancer, even if no gateway has a queue of
+     * TLS handshakes.
      */
     private void followReconnections() {
         if (reconnecting == 0 || recentBacklog() == null) {
@@ -169,11 +178,12 @@ final class NamespaceSweep {
     }
 
     /**
-     * Returns whether the node may be waiting in a backlog of handshakes, and must therefore not expire yet (T4). This
+     * Returns whether the node may be queued for its TLS handshake, and must therefore not expire yet (T4). This
      * applies to a node that has sent no heartbeat since a restart, a takeover or the loss of a gateway.
      *
-     * <p>It also applies to a node that has returned and then lost its stream, because it may be connecting again, for
-     * example with renewed credentials. That node may also have crashed, so it is first marked as suspected.
+     * <p>It also applies to a node that did reconnect, but whose heartbeat stream has closed again, for example because
+     * it is switching to renewed credentials. Such a node may also have crashed, so it is protected only after it has
+     * been marked as suspected.
      *
      * <p>{@link #MAX_RECONNECT_TIME} keeps a gateway that crashes repeatedly from postponing an expiry forever.
      */
@@ -188,7 +198,10 @@ final class NamespaceSweep {
         return rules.isWithinTimeout(promotedAt, longestTiming) || recentBacklog() != null;
     }
 
-    /** Returns the monotonic time of the last recorded backlog, or null if that is over a node timeout ago. */
+    /**
+     * Returns the monotonic time at which nodes were last known to be delayed in reconnecting, or null if that was more
+     * than a node timeout ago.
+     */
     private @Nullable Long recentBacklog() {
         Long last = backlogAt;
         return last != null && rules.isWithinTimeout(last, longestTiming) ? last : null;
@@ -199,7 +212,8 @@ final class NamespaceSweep {
         if (!pendingCommit.isDone()) {
             return; // the previous sweep is still being committed, so do not add load to a slow store
         }
-        // A commit that has just failed may still take effect, so the stored timings are unknown until the next sweep.
+        // Change no heartbeat intervals or timeouts if the previous commit has failed. That commit may still take
+        // effect, so it is unknown which values are stored.
         Map<Session, LeaseTiming> timings = pendingCommit.isCompletedExceptionally() ? Map.of() : adjustTimings();
         followReconnections();
         List<Finding> findings = scan(namespace.state());
@@ -221,7 +235,10 @@ final class NamespaceSweep {
                 });
     }
 
-    /** Returns at most one batch of timings to commit, so that changing a setting cannot flood the shared store. */
+    /**
+     * Returns the sessions whose stored heartbeat interval or node timeout must change, with their new values. Returns
+     * at most one batch per sweep, so that changing the setting of a large namespace cannot flood the store.
+     */
     private Map<Session, LeaseTiming> adjustTimings() {
         Map<Session, LeaseTiming> due = new LinkedHashMap<>();
         LeaseTiming wanted = settings.timing(namespace.name());

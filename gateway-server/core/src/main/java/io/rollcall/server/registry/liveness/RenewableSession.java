@@ -8,7 +8,11 @@ import io.rollcall.server.base.config.LeaseTiming;
  * namespace, which may be this gateway or another one. Thread-safe.
  */
 public interface RenewableSession {
-    /** Returns the timing to send to the node. Call this method only after the renewal that is acknowledged (T1). */
+    /**
+     * Returns the heartbeat interval and node timeout to send in the reply to a heartbeat. Call this method only after
+     * that heartbeat has renewed the lease. Otherwise the reply could promise an old, longer timeout that the gateway
+     * no longer honors (T1).
+     */
     LeaseTiming announcedTiming();
 
     /**

@@ -25,7 +25,7 @@ import java.util.List;
  * <p>Not thread-safe.
  */
 final class Batching {
-    /** Up to this many watchers receive every change at once. */
+    /** If a namespace has at most this many watchers, each change is sent immediately, without batching. */
     static final int MAX_UNBATCHED_WATCHERS = 32;
 
     private static final Duration INTERVAL_PER_WATCHER = Duration.ofMillis(1);
@@ -51,7 +51,7 @@ final class Batching {
     /**
      * Adds the changes of a commit to the current batch.
      *
-     * @param retained the most that the namespace's history retains
+     * @param retained the maximum number and size of the changes that the namespace's {@link History} keeps
      * @return the time in nanoseconds after which the caller must {@link #flush}, or 0 if it must do so now
      */
     long add(List<LogEntry> entries, int watchers, HistorySize retained) {
@@ -75,16 +75,16 @@ final class Batching {
         return waiting.entries() > 0;
     }
 
-    /** Records that the watchers are being woken, which starts the next interval. */
+    /** Records that the waiting changes are being sent to the watchers, which starts the next batching interval. */
     void flush() {
         flushedAt = ticker.read();
         waiting = HistorySize.ZERO;
     }
 
     /**
-     * Returns the extra room that the history needs for delayed changes, which is less than half of its limit. Without
-     * that room, a large commit could push the delayed changes out of the history before they are sent, and every
-     * watcher would have to resync.
+     * Returns the extra capacity that the {@link History} needs for changes that are waiting to be flushed. The result
+     * is less than half of the history's normal limit. Without this capacity, a large commit could push the waiting
+     * changes out of the history before they are sent, and every watcher would need a new snapshot.
      */
     HistorySize headroom() {
         return largestBatch;

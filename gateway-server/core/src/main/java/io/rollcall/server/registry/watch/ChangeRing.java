@@ -44,7 +44,7 @@ final class ChangeRing {
         bytes += entry.estimatedBytes();
     }
 
-    /** Drops the oldest changes until the others fit. */
+    /** Drops the oldest changes until the remaining ones are within the limit. */
     void trimTo(HistorySize limit) {
         while (count > limit.entries() || bytes > limit.bytes()) {
             int oldest = slot(++compactedRevision);

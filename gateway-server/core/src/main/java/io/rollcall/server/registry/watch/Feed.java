@@ -36,7 +36,7 @@ public final class Feed implements RegistryListener, AutoCloseable {
     private final Tenants tenants;
 
     /**
-     * The tenant whose share of memory each namespace's history uses. Updates of this field and of
+     * The tenant against whose share of memory each namespace's {@link History} counts. Updates of this field and of
      * {@link #historiesByTenant} are guarded by {@code this}.
      */
     private final Map<NamespaceName, Tenant> charged = new ConcurrentHashMap<>();
@@ -82,8 +82,8 @@ public final class Feed implements RegistryListener, AutoCloseable {
     }
 
     /**
-     * Keeps a tenant with many watchers from flooding the event loops. After each of its turns at sending, the tenant
-     * waits until the loops have written its messages. See {@link SendScheduler}.
+     * Keeps a tenant with many watchers from flooding the event loops. After a tenant has queued messages for a few
+     * milliseconds, it must wait until the event loops have written them. See {@link SendScheduler}.
      *
      * @param transport returns a future that completes when the event loops have handled the messages queued so far.
      *     That future must not wait for any client (W2)
@@ -114,8 +114,8 @@ public final class Feed implements RegistryListener, AutoCloseable {
     }
 
     /**
-     * Charges each history to the tenant that now owns its namespace, which changes when a team adopts the namespace.
-     * Should be called every few seconds.
+     * Updates the tenant against whose share of memory each namespace's {@link History} counts. The tenant changes when
+     * a team adopts the namespace. Should be called every few seconds.
      */
     public synchronized void updateShares() {
         charged.keySet().forEach(this::charge);

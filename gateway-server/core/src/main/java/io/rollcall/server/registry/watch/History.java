@@ -127,14 +127,15 @@ final class History {
         }
     }
 
-    /** Drops the oldest changes until the others fit. */
+    /** Drops the oldest changes until the remaining ones are within the history's limits. */
     synchronized void trim() {
         ring.trimTo(maxSize.apply(state).plus(batching.headroom()));
     }
 
     /**
-     * Schedules a flush, unless one is already due by then. A scheduled flush can be too late, because the interval
-     * between flushes shrinks when watchers leave.
+     * Schedules a flush of the waiting changes after the given delay, unless an earlier flush is already scheduled. A
+     * flush that is scheduled for a later time is replaced. That happens when watchers have left, because the delay
+     * depends on their number.
      */
     private void scheduleFlush(long delayNanos) {
         long deadline = threads.ticker().read() + delayNanos;
@@ -156,7 +157,8 @@ final class History {
     }
 
     private void scheduleWakeAll() {
-        // A watcher that is admitted after this check is woken by its creator, and then finds the change.
+        // It is safe to skip the task if there are no watchers. A watcher that is added after this check is woken by
+        // the code that created it, and then finds the change in the history.
         if (!watchers.isEmpty() && isWakeScheduled.compareAndSet(false, true)) {
             pool().execute(this::wakeAll);
         }

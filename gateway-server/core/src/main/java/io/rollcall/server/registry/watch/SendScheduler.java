@@ -28,8 +28,9 @@ import org.slf4j.LoggerFactory;
  * thousands of watchers at once, the heartbeats of all tenants would wait behind those messages. The namespace would
  * also exceed its own limit on unread replies.
  *
- * <p>A tenant therefore runs one task at a time. After it has used up a turn, it releases its thread until the event
- * loops have written the messages and read their input.
+ * <p>Each tenant therefore runs only one sending task at a time, and only for a few milliseconds of CPU time, called a
+ * turn. The tenant then releases its thread until the event loops have written the queued messages and read their
+ * input.
  */
 final class SendScheduler {
     /**
@@ -132,9 +133,9 @@ final class SendScheduler {
         final Queue<Runnable> tasks = new ArrayDeque<>();
 
         /**
-         * The CPU time that the namespace has used since it last had to wait. It is not reset when the queue runs
-         * empty. A snapshot queues each part only after the previous one was written, and would otherwise never use up
-         * a turn.
+         * The CPU time that the namespace has used since it last had to wait for the event loops. The value is kept
+         * when the namespace runs out of tasks. A snapshot queues each part only after the previous one has been
+         * written, so a reset after each part would let a large snapshot avoid ever waiting.
          */
         final AtomicLong usedNanos = new AtomicLong();
     }

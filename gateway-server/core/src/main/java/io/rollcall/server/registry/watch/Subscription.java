@@ -73,8 +73,8 @@ public final class Subscription extends Watcher {
         if (!hasPending() || !isSinkReady()) {
             return false;
         }
-        // Clear the flag before building the message. If the age of the gateway's state changes in the meantime, the
-        // flag is set again, and another message follows (R2).
+        // Clear isProgressDue before building the message. Each message reports how outdated the gateway's state is
+        // (R2). If that age changes while the message is built, the flag is set again, and another message follows.
         boolean wasProgressDue = isProgressDue.getAndSet(false);
         if (!sendPending(wasProgressDue)) {
             isProgressDue.compareAndSet(false, wasProgressDue);
