@@ -27,7 +27,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** The tenants' stored records, and the trust policies and quotas that follow from them. */
+/**
+ * The stored records of teams and namespaces, together with the trust policies and quotas that are built from those
+ * records.
+ */
 public record TenantPart(
         DamagedRecords records,
 

@@ -61,14 +61,17 @@ public final class DeletionService implements Reloadable, AutoCloseable {
     private final Clock clock;
     private final SharedTimer thread = new SharedTimer("namespace-deletion");
 
-    /** The names whose last attempt failed. They are retried less often, and a lasting failure is logged only once. */
+    /**
+     * The namespaces whose last deletion attempt has failed. They are retried less often, and a lasting failure is
+     * logged only once.
+     */
     private final Set<NamespaceName> failing = new HashSet<>();
 
     private long polls;
 
     /**
-     * Stops serving the namespaces that are being deleted or have a damaged record. All other records of namespaces
-     * must already have been loaded, so that their damage is known.
+     * Stops serving the namespaces that are being deleted or have a damaged record. Call this constructor only after
+     * all other kinds of records have been loaded, because a damaged record is detected when it is loaded.
      *
      * @param otherKinds the other kinds of records that are deleted with a namespace, besides its blocked certificates
      * @throws IOException if the store is unreadable or corrupt
@@ -107,11 +110,11 @@ public final class DeletionService implements Reloadable, AutoCloseable {
     /**
      * Starts to carry out deletions.
      *
-     * @param roles the roles of accounts and API tokens
+     * @param roles removes the roles that accounts and API tokens have in a deleted namespace
      */
     public void start(NamespaceRecords roles, SharedExecutors threads) {
-        // The roles are removed first. The namespace's administrators could otherwise block another certificate after
-        // the blocks have been removed.
+        // Remove the users' roles in the namespace before its other records. Otherwise one of its administrators could
+        // still add a record, such as a blocked certificate, after the records of that kind had been removed.
         List<NamespaceRecords> records =
                 Stream.concat(Stream.of(roles), kinds.stream()).toList();
         thread.execute(() -> pollWhilePending(records));
@@ -143,8 +146,9 @@ public final class DeletionService implements Reloadable, AutoCloseable {
     }
 
     /**
-     * Returns the time up to which the audit events under this name may belong to an earlier namespace, or empty if
-     * none can. The name's current users must not see those events (I1).
+     * A name can be reused after its namespace has been deleted, and the audit log still has the old namespace's events
+     * under that name. Returns the time up to which events may belong to such an earlier namespace, or empty if there
+     * was none. Users of the current namespace must not see those events (I1).
      */
     public Optional<Instant> deletedUntil(NamespaceName name) {
         return deletions.deletedUntil(name);
@@ -172,8 +176,9 @@ public final class DeletionService implements Reloadable, AutoCloseable {
     }
 
     /**
-     * Polls once, and schedules the next poll for when a deletion is pending. One more poll follows the end of the last
-     * deletion, and withdraws this gateway's acknowledgment of it.
+     * Advances the pending deletions once, and schedules the next call, which waits until a deletion is pending. One
+     * more call follows the end of the last deletion, so that this gateway stops announcing that deletion to the other
+     * gateways.
      */
     private void pollWhilePending(List<NamespaceRecords> records) {
         CompletableFuture<?> next = deletions.whenPending();
@@ -228,8 +233,9 @@ public final class DeletionService implements Reloadable, AutoCloseable {
 
     private void complete(NamespaceName name, List<NamespaceRecords> records)
             throws IOException, ExecutionException, TimeoutException, InterruptedException {
-        // Read the revision before the deletion record. Another gateway may complete the deletion right afterward, and
-        // a new namespace may take the name. Its data then has a later revision, so the erasure below is refused.
+        // Read the namespace's revision before checking that the deletion is still incomplete. Right after that check,
+        // another gateway may complete the deletion, and a new namespace may take the name. The new namespace then has
+        // a later revision than the one read here, so the erasure below is refused instead of destroying its data.
         long revision = registry.revision(name);
         NamespaceDeletion deletion = deletions.refresh(name).orElse(null);
         if (deletion == null || deletion.isComplete() || !isAcknowledged(deletion)) {
@@ -244,7 +250,10 @@ public final class DeletionService implements Reloadable, AutoCloseable {
         log.atInfo().addKeyValue("namespace", name).log("namespace {} has been deleted", name);
     }
 
-    /** The thread is not interrupted, because an interrupt would make a running disk flush fail. */
+    /**
+     * Stops carrying out deletions. The thread is not interrupted, because an interrupt would make a running disk flush
+     * fail.
+     */
     @Override
     public void close() {
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);

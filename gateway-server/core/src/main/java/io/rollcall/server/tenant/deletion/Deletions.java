@@ -30,8 +30,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the deletion records, and applies them at this gateway. A name is not served from the moment at which its
- * record arrives until the record is complete and the erasure has reached this gateway's registry. Thread-safe.
+ * Stores a record of each namespace deletion, and applies those records at this gateway. When a record arrives, the
+ * gateway stops serving the namespace. It can serve the name again once the record is marked as complete, and its own
+ * copy of the registry no longer has the old data. Thread-safe.
  */
 final class Deletions {
     private final DamagedRecords store;
@@ -49,9 +50,11 @@ final class Deletions {
     private final Map<NamespaceName, Ended> ended = new ConcurrentHashMap<>();
 
     /**
-     * The time of the last restore, if any. With etcd, each gateway keeps its audit log across a restore, and any name
-     * may have belonged to another tenant between the backup and the restore. The events before this time are therefore
-     * hidden, like those of a deleted namespace (I1).
+     * The time at which the store was last restored from a backup, if ever. Audit events before this time are hidden
+     * from a namespace's users, like those of a deleted namespace (I1).
+     *
+     * <p>With etcd, each gateway keeps its own audit log across a restore. The log therefore covers the time between
+     * the backup and the restore, in which any namespace name may have belonged to another tenant.
      */
     private final Optional<Instant> restoredAt;
 
@@ -88,8 +91,9 @@ final class Deletions {
     }
 
     /**
-     * Stops serving the name, unless this gateway has already handled the deletion. This also applies to a deletion
-     * that is already complete, because this gateway may have missed it while it was disconnected.
+     * Stops serving the deleted namespace, unless this gateway has already handled this deletion. Even a deletion that
+     * is marked as complete is handled here, because this gateway may have been disconnected while it took place, and
+     * may still hold the old namespace's data.
      */
     private synchronized void apply(NamespaceDeletion deletion) {
         NamespaceName name = new NamespaceName(deletion.namespace());
@@ -103,7 +107,10 @@ final class Deletions {
         }
     }
 
-    /** Ends a pending deletion at this gateway, if its record is complete and the erasure has arrived. */
+    /**
+     * Ends a pending deletion at this gateway, so that the name can be used again. Does nothing until the deletion is
+     * marked as complete, and this gateway's copy of the registry no longer has the namespace's data.
+     */
     synchronized void tryEnd(NamespaceName name) {
         NamespaceDeletion deletion = find(name).orElse(null);
         Completion completion = deletion == null ? null : deletion.completion();
@@ -121,8 +128,9 @@ final class Deletions {
     }
 
     /**
-     * Returns whether the erasure has reached this gateway's registry. Also returns true if the revisions cannot be
-     * compared, because the erasure happened in another registry, or the namespace is damaged.
+     * Returns whether this gateway's copy of the registry has reached the revision at which the namespace was erased.
+     * Also returns true if that cannot be checked, either because the registry's ID has changed in a restore since
+     * then, or because the namespace's data is unreadable.
      */
     private boolean hasReached(NamespaceName name, Completion completion) {
         return !completion.registry().equals(registry.id())
@@ -155,7 +163,10 @@ final class Deletions {
         return begun;
     }
 
-    /** Returns the IDs of the pending deletions. This gateway serves none of their names until they are complete. */
+    /**
+     * Returns the IDs of the deletions that have begun but not ended at this gateway. The gateway does not serve their
+     * namespaces.
+     */
     synchronized Set<String> pendingIds() {
         return pending.keySet().stream()
                 .flatMap(name -> find(name).stream())
@@ -187,7 +198,10 @@ final class Deletions {
         return records.refresh(name.value());
     }
 
-    /** Returns the change for another write's transaction. Call {@link #refresh} after that write. */
+    /**
+     * Returns a change of the deletion record, for the caller to include in the transaction of another write. Call
+     * {@link #refresh} after that write.
+     */
     Change change(NamespaceName name, @Nullable NamespaceDeletion expected, @Nullable NamespaceDeletion next)
             throws WriteConflictException {
         return records.change(name.value(), expected, next);

@@ -44,13 +44,15 @@ import org.slf4j.LoggerFactory;
  * deletion therefore takes three steps (E7):
  *
  * <ol>
- *   <li>The owner marks the namespace's record as closing. A gateway that has the mark admits no node.
+ *   <li>The owner marks the namespace's record as closing. A gateway that has received this mark refuses registrations
+ *       and enrollments.
  *   <li>Once all gateways have the mark, the owner waits for the changes in progress, and applies the rule again.
  *   <li>The owner either deletes the marked record, or removes the mark.
  * </ol>
  *
- * <p>The idle timers are kept only in memory, so they restart after a takeover. A new owner therefore removes an
- * existing mark before it admits a node. That changes the record, so a late deletion by the previous owner fails.
+ * <p>The idle timers are kept only in memory, so they start from zero when another gateway takes over. The new owner
+ * thus finds that a marked namespace has not been idle for long enough, and removes the mark before it admits a node.
+ * If the previous owner then still tries to delete the namespace, its write fails, because the record has changed.
  *
  * <p>Only the thread of the {@link DeletionService} may use this class.
  */
@@ -58,19 +60,21 @@ final class IdleCollector {
     private static final Logger log = LoggerFactory.getLogger(IdleCollector.class);
 
     /**
-     * Limits the writes to the store in one sweep, because deletions that users request wait for the same thread (I4).
+     * The maximum number of idle namespaces that one sweep handles. Deletions that users have requested run on the same
+     * thread, and must not wait long for it (I4).
      */
     private static final int MAX_STEPS_PER_SWEEP = 32;
 
     /**
-     * How long to wait for the other gateways to acknowledge a mark. A marked namespace refuses nodes, so the deletion
-     * is abandoned after this time.
+     * How long the owner waits for all other gateways to acknowledge that a namespace is marked as closing. The
+     * namespace refuses nodes in the meantime, so the deletion is abandoned after this time.
      */
     private static final Duration MAX_CLOSING_TIME = Duration.ofSeconds(30);
 
     /**
-     * The user name under which all idle deletions are recorded. A deletion record keeps one entry per user, for a
-     * limited number of users. If this name varied, idle deletions could push out the entries of real users.
+     * The user name under which all deletions of idle namespaces are recorded. A namespace name's deletion history
+     * keeps the latest entry of each user, for at most ten users. If automatic deletions used varying names, they could
+     * push the deletions by real users out of that history.
      */
     private static final String DELETED_BY = "the gateway (idle)";
 
@@ -84,7 +88,7 @@ final class IdleCollector {
     private final Clock clock;
     private final Ticker ticker;
 
-    /** By the namespace's ID. */
+    /** The idle timer of each throwaway namespace that this gateway owns, by the namespace's ID. */
     private final Map<String, Timer> timers = new HashMap<>();
 
     /**
@@ -94,7 +98,8 @@ final class IdleCollector {
     private record Timer(Observation last, long observedAt, long startedAt) {}
 
     /**
-     * @param isAcknowledged returns whether all other gateways have received the mark with an ID from {@link #marks}
+     * @param isAcknowledged takes an ID from {@link #marks}, and returns whether all other gateways have seen that the
+     *     namespace is closing
      */
     IdleCollector(
             BasePart base,
@@ -110,8 +115,8 @@ final class IdleCollector {
         this.isAcknowledged = isAcknowledged;
         clock = base.clock();
         ticker = base.ticker();
-        // A namespace without a record also refuses registrations, because a deletion removes the record shortly before
-        // the registry stops serving the namespace.
+        // Refuse registrations while a namespace is marked as closing, and also if it has no record at all. A deletion
+        // removes the record, and the mark with it, shortly before the registry stops serving the namespace.
         registry.refuseRegistrations(name -> enrollment
                 .namespaces()
                 .records()
@@ -120,7 +125,10 @@ final class IdleCollector {
                 .orElse(true));
     }
 
-    /** Returns an ID for each mark that this gateway has received. */
+    /**
+     * Returns an ID for each namespace that this gateway knows to be marked as closing. The ID also includes the time
+     * of the mark, so that it differs for each attempt to delete the namespace.
+     */
     Set<String> marks() {
         return enrollment.namespaces().records().throwaways().stream()
                 .flatMap(record -> markOf(record).stream())
@@ -133,7 +141,10 @@ final class IdleCollector {
                 .map(since -> record.id() + "/" + since.toEpochMilli());
     }
 
-    /** Observes each namespace, and takes the steps that are due. Blocks while it writes to the store. */
+    /**
+     * Updates the idle timer of each throwaway namespace that this gateway owns, and starts or continues the deletion
+     * of those that have been idle for long enough. Blocks while it writes to the store.
+     */
     void sweep() throws InterruptedException {
         Set<String> owned = new HashSet<>();
         List<NamespaceRecord> due = new ArrayList<>();

@@ -32,14 +32,17 @@ import java.util.stream.Collectors;
  */
 public final class IdleRule {
     /**
-     * A longer gap between two observations restarts the timer, because the gateway may have been paused, and nodes
-     * could not have reached it.
+     * If more than this time passes between two checks of a namespace, its idle timer restarts. The gateway may have
+     * been paused in between, so that nodes could not have reached it.
      */
     static final Duration MAX_GAP = Duration.ofSeconds(30);
 
     private IdleRule() {}
 
-    /** The reason to keep the namespace, or {@code DELETE} if there is none. The first reason that applies wins. */
+    /**
+     * The reason to keep the namespace, or {@code DELETE} if there is none. If several reasons apply, the one that is
+     * listed first is used.
+     */
     enum Verdict {
         UNKNOWN,
         IN_USE,
@@ -100,9 +103,9 @@ public final class IdleRule {
      * Returns whether the namespace has been idle for the whole time between two observations. If not, its timer
      * restarts.
      *
-     * <p>Activity in between leaves a trace in the state: a session that has come and gone is among the ended sessions,
-     * and a takeover starts a new branch. A reset or the retirement of a member also restarts the timer, so that a
-     * mistaken one does not cause an immediate deletion.
+     * <p>Activity between the observations can be detected afterward. A node that has registered and left again appears
+     * among the ended sessions, and a takeover by another gateway starts a new branch. A reset or the retirement of a
+     * member also restarts the timer, so that an operator's mistake does not cause an immediate deletion.
      */
     static boolean hasStayedIdle(Observation before, Observation after, Duration gap) {
         NamespaceState earlier = before.cluster().state();
@@ -138,7 +141,10 @@ public final class IdleRule {
         return namespace.idleTime().map(time -> explain(Observation.of(cluster, namespace, enrollment, now), time));
     }
 
-    /** The text omits the time until the deletion, because only the namespace's owner has the timer. */
+    /**
+     * Describes why the namespace has not been deleted yet. The text does not say when the deletion is due, because any
+     * gateway may produce it, and only the namespace's owner has the idle timer.
+     */
     private static String explain(Observation seen, Duration idleTime) {
         String state =
                 switch (decide(seen, Duration.ZERO, idleTime)) {

@@ -73,7 +73,10 @@ public final class NamespaceDeleter {
         this.clock = clock;
     }
 
-    /** Returns the namespaces that are damaged, are being deleted, or have data although nothing defines them. */
+    /**
+     * Returns the namespaces that have stored data but are not served. Each is either damaged, being deleted, or no
+     * longer defined by the API or the configuration file.
+     */
     public List<Unserved> unserved() {
         Set<NamespaceName> deleting = deletions.pending();
         SortedMap<NamespaceName, Integer> candidates = new TreeMap<>(withData());
@@ -103,9 +106,10 @@ public final class NamespaceDeleter {
      */
     public boolean delete(Administrator by, NamespaceName name) throws IOException, ChangeRefusedException {
         if (!configured.contains(name)) {
-            // The deletion must replace these two records, so damaged ones are discarded first. Other damaged records,
-            // such as a revocation, are discarded only after the deletion is stored, when they no longer protect
-            // anything.
+            // A deletion writes the namespace's own record and its deletion record, and cannot do so if either is
+            // damaged, so discard damaged ones first. Other damaged records, such as a revocation, keep the namespace
+            // from being served. They are discarded only after the deletion has been stored, when no revoked caller can
+            // regain access.
             damaged.discard(name, EnumSet.of(Kind.NAMESPACE, Kind.NAMESPACE_DELETION));
         }
         NamespaceDeletion previous = deletions.refresh(name).orElse(null);
@@ -129,8 +133,8 @@ public final class NamespaceDeleter {
         if (!withData().containsKey(name) && !deletions.pending().contains(name)) {
             throw new ChangeRefusedException("the namespace " + name + " has no data to delete");
         }
-        // The namespace has no record. If that is because a damaged record was discarded above, the name still counts
-        // toward its team's maximum, and must be removed there.
+        // The namespace has data but no record. The record may have been damaged, and discarded by delete(). In that
+        // case the name still counts toward its team's maximum number of namespaces, so remove it from the team too.
         Administrator whileAbsent = by.requiring(Change.check(Kind.NAMESPACE, name.value(), null));
         namespaces.teams().removeNamespace(name.value(), (team, changes) -> {
             NamespaceDeletion deletion = NamespaceDeletion.started(name.value(), team, by, clock.instant(), previous);
@@ -138,7 +142,10 @@ public final class NamespaceDeleter {
         });
     }
 
-    /** Starts to delete a namespace that has exactly this record, and does not wait for the result. */
+    /**
+     * Starts to delete a namespace, provided that its stored record still equals {@code namespace}. Does not wait for
+     * the deletion to complete.
+     */
     void startIfUnchanged(String by, NamespaceRecord namespace) throws IOException {
         NamespaceName name = new NamespaceName(namespace.name());
         remove(
@@ -171,7 +178,10 @@ public final class NamespaceDeleter {
                 state == null ? List.of() : new ClusterHealth(state, true, clock.instant()).membersWithDisks());
     }
 
-    /** Implements {@link ManagedNamespaces.NameCheck}. */
+    /**
+     * Checks that a new namespace may take this name, because no namespace defines it and no earlier one has left data
+     * under it. Implements {@link ManagedNamespaces.NameCheck}.
+     */
     public List<Change> requireUnused(NamespaceName name) throws IOException, ChangeRefusedException {
         List<Change> conditions = requireAvailable(name);
         if (withData().containsKey(name)) {
@@ -228,9 +238,9 @@ public final class NamespaceDeleter {
     }
 
     /**
-     * Returns whether the name has data in the registry while this gateway's state may be outdated. The gateway
-     * receives each kind of record on a separate watch, so it can learn of a new namespace before it learns that the
-     * previous one of that name was deleted. The data may then belong to the deleted namespace.
+     * Returns whether the registry's data under this name may belong to a deleted namespace. A gateway receives each
+     * kind of record on a separate etcd watch, so it can learn of a new namespace before it learns that the previous
+     * one of that name was deleted. The result is true if the name has data while this gateway's state may be outdated.
      */
     boolean mayHaveMissedADeletion(NamespaceName name) {
         return !registry.freshness().age().isZero() && registry.withData().containsKey(name);

@@ -4,14 +4,18 @@ import io.rollcall.server.store.records.RecordStore.Change;
 import java.io.IOException;
 import java.util.List;
 
-/** Stored records that belong to a namespace by its name, and would otherwise pass to the next user of that name. */
+/**
+ * One kind of stored record that refers to its namespace by name, such as blocked certificates. These records must be
+ * removed when the namespace is deleted, or a later namespace of the same name would inherit them.
+ */
 @FunctionalInterface
 public interface NamespaceRecords {
 
     /**
      * Removes the namespace's records. May be called again after a failure.
      *
-     * @param conditions the conditions for each write. They fail once the name may have a new user.
+     * @param conditions the conditions to add to each write. They make the write fail once the deletion is complete,
+     *     because a new namespace may then have the name.
      */
     void removeAll(String namespace, List<Change> conditions) throws IOException;
 }

@@ -1,6 +1,6 @@
 /**
- * Deletes namespaces, so that the next user of a name inherits nothing. Each step can be repeated, so a deletion
- * continues after a crash or a failover.
+ * Deletes namespaces, so that a later namespace of the same name inherits nothing. Each of the following steps can
+ * safely be repeated, so a deletion continues after a crash or a failover.
  *
  * <ol>
  *   <li>{@link io.rollcall.server.tenant.deletion.NamespaceDeleter} stores a deletion record, and removes a managed

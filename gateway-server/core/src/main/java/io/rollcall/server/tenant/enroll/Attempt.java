@@ -24,9 +24,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the facts about one request for credentials, for use in its audit record and in the identity that it
- * enrolls. Until the request's proof has been verified, the audit record names no namespace, so that unauthenticated
- * clients cannot write to a tenant's audit log. Used by one thread.
+ * Collects the facts about one request for credentials, for its audit record and for the identity that it enrolls. Used
+ * by one thread.
+ *
+ * <p>The audit record names the namespace only after the request's proof (a join token, a pod's token or an enrolled
+ * key) has been verified. Unauthenticated clients therefore cannot write to a tenant's audit log.
  */
 final class Attempt {
     private final String address;
@@ -53,8 +55,8 @@ final class Attempt {
     }
 
     /**
-     * Records that the request has a genuine proof for the namespace. The request can still be refused, for example
-     * because its join token has expired.
+     * Records that the request's join token, pod token or key really belongs to the namespace. The request can still be
+     * refused, for example because its join token has expired.
      */
     void provenFor(ManagedNamespace proven, String currentVersion) {
         namespace = proven;
@@ -62,8 +64,9 @@ final class Attempt {
     }
 
     /**
-     * Returns the identity to store for this request, which has either a join token or a pod. The identity already has
-     * the current {@linkplain Rollout version}, which saves a second write after the enrollment.
+     * Returns the identity to store for this request, which enrolls with either a join token or a pod's token. The
+     * record assumes that the client installs the gateway addresses and CAs from the reply, and so already has their
+     * {@linkplain Rollout version}. This saves a second write after the enrollment.
      */
     EnrolledIdentity newIdentity(IdentityName name, @Nullable JoinTokenRecord token, @Nullable Pod pod, Instant now) {
         ManagedNamespace proven = Objects.requireNonNull(namespace);
@@ -105,8 +108,9 @@ final class Attempt {
     }
 
     /**
-     * Saves the refusal as the last one of the request's join token and node, so that operators can see it. Applies
-     * only to a request with a genuine proof.
+     * Saves the refusal as the most recent one of the request's join token and of its node, so that operators can see
+     * why an enrollment fails. Saves nothing unless the request has been {@linkplain #provenFor proven} to belong to a
+     * namespace.
      */
     void remember(EnrollmentRefusedException refused, LastRefusals refusals, Instant now) {
         NamespaceName proven = namespace();
@@ -123,7 +127,10 @@ final class Attempt {
         }
     }
 
-    /** Returns null unless the request has a genuine proof and concerns a node. */
+    /**
+     * Returns the node that sent the request. Returns null if the request's proof has not been verified, or if its
+     * identity is unknown or is not a node.
+     */
     @Nullable
     NodeCaller node() {
         NamespaceName proven = namespace();

@@ -17,7 +17,10 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Issues credentials to an identity that has proved itself, with the CA that currently signs. Thread-safe. */
+/**
+ * Issues a certificate and a token to an identity whose request has been verified. They are signed with the namespace's
+ * current CA and token key. Thread-safe.
+ */
 record CredentialIssuer(
         Authorities authorities,
         RenewalLog renewals,
@@ -30,7 +33,10 @@ record CredentialIssuer(
 
     private static final double MAX_RENEWAL_POINT = 0.55;
 
-    /** Call this method before an enrollment, so that a gateway that cannot issue does not use up a token. */
+    /**
+     * Checks that this gateway's master key decrypts the namespace's CA. Call this method before an enrollment is
+     * stored, so that a gateway that cannot issue credentials does not use up a join token.
+     */
     void requireCanIssue(ManagedNamespace namespace) throws EnrollmentRefusedException {
         signer(namespace, namespace.signing(clock.instant()));
     }
@@ -44,8 +50,9 @@ record CredentialIssuer(
         String version = version(namespace);
         Instant now = clock.instant();
         Authority authority = namespace.signing(now);
-        // An ephemeral ID or a throwaway namespace is kept for only one lifetime after the renewal that was stored (E6,
-        // E7). The certificate must not outlast that, so its lifetime counts from the stored time.
+        // The gateway may reuse an ephemeral node's ID (E6), or delete a throwaway namespace (E7), once a certificate
+        // lifetime has passed since the stored time of the last renewal. No certificate may still be valid then. For
+        // these identities, count the lifetime from the stored time, which can be slightly earlier than now.
         Instant start = namespace.storesRenewalsOf(identity) ? Comparators.min(now, identity.renewedAt()) : now;
         Instant expiry = start.plus(namespace.settings().lifetimeOf(identity));
         if (authority.retiresAt() != null) {

@@ -104,9 +104,11 @@ public record Enroller(
     }
 
     /**
-     * Refuses the request if the namespace is about to be deleted as idle. Call this method after the enrollment or
-     * renewal has been stored. If the namespace is not closing by then, its owner will see that write in its last
-     * check, and will keep the namespace (E7).
+     * Refuses the request if the namespace is about to be deleted as idle (E7).
+     *
+     * <p>Call this method after the enrollment or renewal has been stored. If the deletion begins only after this
+     * check, the namespace's owner will see the stored write when it checks for activity one last time, and will keep
+     * the namespace.
      */
     private void requireNotClosing(ManagedNamespace namespace) throws EnrollmentRefusedException {
         if (state.namespaces()
@@ -119,9 +121,9 @@ public record Enroller(
     }
 
     /**
-     * Finds the join token or the identity of a request whose time is too far off, so that operators can see which node
-     * has a wrong clock. The request may also be a replay by an attacker, so this method reads only memory, and has no
-     * effect on the reply.
+     * Finds the join token or the identity behind a request that is being refused because the sender's clock is wrong.
+     * Operators can then see which node is affected. Such a request may also be an old one that an attacker replays, so
+     * this method never reads the store, and has no effect on the reply.
      */
     private void attribute(ManagedNamespace namespace, Proof proof, Attempt attempt) {
         if (proof instanceof JoinProof join) {
@@ -185,8 +187,8 @@ public record Enroller(
             String cause = known.isPresent()
                     ? "the identity was removed"
                     : "the gateway was restored, or the identity or its namespace was removed";
-            // The message has a placeholder instead of the namespace's name. It is written to the audit log, and a
-            // request without a valid proof must not put a tenant's name there (I1).
+            // The advice contains the placeholder NAMESPACE instead of the real name. The message is also written to
+            // the audit log, and a sender who has proved nothing must not be able to put a tenant's name there (I1).
             throw Reason.NOT_ENROLLED.because("this key is not enrolled as " + claimed + ": " + cause + "; "
                     + IdentityRules.readmissionAdvice("NAMESPACE", claimed));
         }
@@ -211,7 +213,8 @@ public record Enroller(
         JoinToken.Secret secret = proof.secret();
         requireCurrentState();
         if (findToken(name, secret).isEmpty() && limits.mayLookUp()) {
-            // A script may have created the token at another gateway only milliseconds ago.
+            // The token is not in this gateway's cache. Look in the store, because a script may have created the token
+            // at another gateway only milliseconds ago.
             Optional<ManagedNamespace> latest = state.namespaces().findLatest(name);
             if (latest.isPresent()) {
                 state.tokens().findLatest(latest.get().ref(), secret.id());
@@ -225,9 +228,9 @@ public record Enroller(
     }
 
     /**
-     * Enrolls or renews a pod. Any workload in the Kubernetes cluster can send a signed token, so the token is checked
-     * against the rule before {@link #accept}. Other workloads thus cannot use up the tenant's limits, or write to its
-     * audit log.
+     * Enrolls or renews a pod. Any workload in the Kubernetes cluster can obtain a validly signed token. The token is
+     * therefore checked against the namespace's {@code KubernetesRule} before {@link #accept} attributes the request to
+     * the namespace. Unrelated workloads thus cannot use up the tenant's rate limits, or write to its audit log.
      */
     private Proven pod(String name, String serviceAccountToken, Attempt attempt)
             throws IOException, EnrollmentRefusedException {
@@ -237,8 +240,8 @@ public record Enroller(
             namespace = state.namespaces().find(name).orElseThrow(PodEnrollment::unverified);
             token = podEnrollment.verify(namespace, serviceAccountToken);
         } catch (EnrollmentRefusedException refusal) {
-            // A pod does not retry after this refusal. Its rule may just have been stored at another gateway, so read
-            // the store and verify the token again.
+            // A pod treats this refusal as final, so make sure that it is correct. The namespace's Kubernetes rule may
+            // just have been stored at another gateway. Read the namespace from the store, and verify the token again.
             requireCurrentState();
             if (!limits.mayLookUp()) {
                 throw refusal;

@@ -56,7 +56,7 @@ import java.util.function.Supplier;
  * gateway with a master key issues credentials. Thread-safe.
  */
 public final class Enrollment implements Reloadable, AutoCloseable {
-    /** The result of a request that has succeeded. */
+    /** The result under which {@link #requestCount} counts the requests that have received credentials. */
     public static final String ISSUED = "issued";
 
     private static final long PRUNE_INTERVAL_SECONDS = 10;
@@ -75,7 +75,10 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     /** Runs the background writes, which may wait for the store. */
     private final SharedTimer writer = new SharedTimer("enrollment-records");
 
-    /** Applies changed records. Parsing a large CRL takes too long for the shared timer thread. */
+    /**
+     * Applies the changed records of namespaces. This needs its own thread, because parsing a large CRL would block the
+     * shared timer thread for too long.
+     */
     private final SharedTimer updater = new SharedTimer("namespace-updates");
 
     private volatile GatewayConfig config;
@@ -85,7 +88,8 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     public record Issuing(Enroller enroller, PublicEndpoint endpoint, Rollout rollout) {}
 
     /**
-     * Loads the stored records. None is served before {@link ServedNamespaces#update} is called.
+     * Loads the stored namespaces, join tokens and identities. No namespace is served until
+     * {@link ServedNamespaces#update} is called.
      *
      * @throws IOException if the store or the master key cannot be read
      */
@@ -174,12 +178,17 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         }
     }
 
-    /** Loads the master key as a start would, without reading the store. */
+    /**
+     * Checks that the master key file can be loaded, and adds any failure to {@code problems}. Does not read the store.
+     */
     public static void checkCredentials(GatewayConfig config, Problems problems) {
         config.get(Setting.MASTER_KEY_FILE).ifPresent(file -> problems.check(() -> MasterKey.load(file)));
     }
 
-    /** Starts to follow changes. Call this method once the registry and the ports are open. */
+    /**
+     * Starts to apply changed namespaces, and starts the periodic writes to the store. Call this method once the
+     * registry and the ports are open.
+     */
     public void start(int nodePort, int enrollPort, Watchdog watchdog) {
         issuing.ifPresent(parts -> parts.endpoint().listeningOn(nodePort, enrollPort));
         onNamespaceChange = () -> updater.execute(this::applyChanges);
@@ -200,8 +209,9 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     }
 
     /**
-     * Stores the pending renewal times and installed versions. Both change the records of identities, so the lock keeps
-     * their writes from conflicting.
+     * Stores what has so far been noted only in memory about each identity: when it last renewed, and which
+     * {@linkplain Rollout version} of the gateway addresses and CAs it has installed. Both writes change the same
+     * records, so the lock keeps them from conflicting.
      */
     private void flush() {
         synchronized (writer) {
@@ -226,17 +236,21 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         return served;
     }
 
-    /** Returns the number of requests with a result, which is {@link #ISSUED} or an error code. */
+    /**
+     * Returns how many requests for credentials have had the given result, which is {@link #ISSUED} or an error code.
+     */
     public long requestCount(String result) {
         return counts.get(result);
     }
 
-    /** Returns empty if the gateway has no master key. */
+    /** Returns the components that issue credentials, or empty if the gateway has no master key. */
     public Optional<Issuing> issuing() {
         return issuing;
     }
 
-    /** Returns empty if the gateway has no master key. */
+    /**
+     * Returns the component that distributes new addresses and CAs to nodes, or empty if the gateway has no master key.
+     */
     public Optional<Rollout> rollout() {
         return issuing.map(Issuing::rollout);
     }
@@ -278,9 +292,10 @@ public final class Enrollment implements Reloadable, AutoCloseable {
 
     @Override
     public void configure(GatewayConfig changed) {
-        // The master key is read only at startup, so this gateway keeps issuing credentials even if the changed file no
-        // longer names one. Such a file may also lack the public addresses that nodes need, so the previous addresses
-        // are kept.
+        // The changed configuration may no longer have master-key-file. The key is read only at startup, so this
+        // gateway still issues credentials until it restarts. Those credentials must include the gateway's public
+        // addresses, which a configuration without a master key need not have, so keep the previous addresses in that
+        // case.
         if (issuing.isEmpty() || changed.get(Setting.MASTER_KEY_FILE).isPresent()) {
             config = changed;
         } else {

@@ -31,7 +31,10 @@ import java.util.function.Function;
 
 /** Keeps one node or one tenant from using up the enrollment port or the store (I4). Thread-safe. */
 final class EnrollmentLimits {
-    /** The limit for each identity. It is enough for 30-second credentials, even if several processes share one key. */
+    /**
+     * The rate limit for each identity's requests. It is high enough for credentials that last only 30 seconds, even if
+     * several processes renew with the same key.
+     */
     private static final Rate PER_IDENTITY = new Rate(20, 1);
 
     /**
@@ -41,22 +44,23 @@ final class EnrollmentLimits {
     private static final Rate PER_TOKEN = new Rate(200, 100);
 
     /**
-     * The gateway-wide limit on reading the store for an unknown token, key or rule. It is low, because any
-     * unauthenticated client can cause such a read.
+     * The gateway-wide rate limit for looking in the store for a join token, key or Kubernetes rule that is not in the
+     * cache. It is low, because any unauthenticated client can cause such a lookup.
      */
     private static final Rate LOOKUPS = new Rate(10, 2);
 
     /**
-     * Up to this rate, a team's namespace can write even while the team's other namespaces flood the port. See
-     * {@link #startWrite}.
+     * As long as a team's namespace stays below this rate, its enrollments can be stored even while the team's other
+     * namespaces flood the enrollment port. See {@link #startWrite}.
      */
     private static final Rate GUARANTEED_WRITES = new Rate(10, 1);
 
     private static final int BURST_SECONDS = 5;
 
     /**
-     * The maximum number of requests that may wait for the store at once. The port gives each client network more
-     * threads than this, so a slow store never blocks the renewals that need no write.
+     * The maximum number of requests that may wait for the store at once. The enrollment port allows more concurrent
+     * requests than this from each client network. Even if the store is slow, threads therefore remain for the renewals
+     * that need no write.
      */
     private static final int MAX_WRITERS = 32;
 
@@ -71,7 +75,10 @@ final class EnrollmentLimits {
 
     private record Rate(long burst, long perSecond) {}
 
-    /** The rate is part of the key, so that a changed quota gets a new bucket. */
+    /**
+     * The key of a rate limiter in the cache. It includes the rate, so that a new limiter is created when a quota
+     * changes.
+     */
     private record Limited(String name, Rate rate) {}
 
     EnrollmentLimits(Function<NamespaceName, Quotas> quotas, Tenants tenants, Ticker ticker) {
@@ -86,16 +93,20 @@ final class EnrollmentLimits {
                         TokenBuckets.of(key.rate().burst(), key.rate().perSecond(), Duration.ofSeconds(1), ticker));
     }
 
-    /** Counts a request that is about to get credentials. */
+    /**
+     * Counts a request that is about to get credentials, and refuses it if the identity or its namespace exceeds its
+     * rate limit.
+     */
     void countIssuance(Ref namespace, IdentityName identity) throws EnrollmentRefusedException {
         require(namespace.key(identity), PER_IDENTITY, identity + " has requested credentials too often");
         requireWriteRate(namespace, "credentials");
     }
 
     /**
-     * Returns whether a client with outdated addresses or CAs should be asked to renew now. These early renewals may
-     * use only half of the namespace's rate, which leaves room for enrollments and regular renewals. The limit applies
-     * before the client is asked, so a client that has to wait causes no TLS handshake.
+     * Returns whether a client that has outdated gateway addresses or CAs should be asked to renew its credentials now.
+     * These early renewals may use only half of the namespace's write rate, which leaves room for enrollments and
+     * regular renewals. Limiting the requests to renew is cheaper than refusing the renewals, each of which would cost
+     * a TLS handshake.
      */
     boolean mayRequestRenewal(EnrolledIdentity identity) {
         Ref namespace = identity.namespace();
@@ -105,8 +116,9 @@ final class EnrollmentLimits {
     }
 
     /**
-     * Counts a pod's new key before it is stored. Pods need their own limit, because they use no join token with a
-     * maximum number of uses, and a Kubernetes cluster can sign tokens for any number of invented pods.
+     * Applies the rate limits for a pod that enrolls a new key. Call this method before the key is stored. A join token
+     * limits enrollments by its number of uses, but pods have no such bound: a Kubernetes cluster can sign tokens for
+     * any number of invented pods.
      */
     void countPodKey(Ref namespace, IdentityName node) throws EnrollmentRefusedException {
         require(namespace.key("key/" + node), PER_IDENTITY, node + " has enrolled a new key too often");
@@ -139,11 +151,13 @@ final class EnrollmentLimits {
     }
 
     /**
-     * Reserves one of the limited places for requests that wait for the store, until the permit is closed.
+     * Obtains a permit to write an enrollment to the store. The number of permits is limited, both in total and per
+     * tenant. The caller must close the permit after the write.
      *
-     * <p>A team can have more namespaces than places, so a limit per namespace would not stop a few busy namespaces
-     * from taking them all. The namespaces that exceed {@link #GUARANTEED_WRITES} are therefore charged together, as
-     * one payer. The pool leaves a quarter of the team's places to its other namespaces.
+     * <p>A team can have more namespaces than permits. With only a limit per namespace, a few busy namespaces could
+     * therefore take all of the team's permits. To prevent that, all of its namespaces that exceed
+     * {@link #GUARANTEED_WRITES} share one limit, which leaves a quarter of the team's permits for its other
+     * namespaces.
      */
     FairPool.Permit startWrite(Ref namespace) throws EnrollmentRefusedException {
         Tenant tenant = tenants.of(namespace.name());
@@ -153,7 +167,10 @@ final class EnrollmentLimits {
                 .orElseThrow(() -> Reason.TOO_MANY_REQUESTS.because("too many nodes are enrolling; retry shortly"));
     }
 
-    /** Selects at most {@code max} items per tenant. A team's namespaces take turns to contribute one item each. */
+    /**
+     * Selects at most {@code max} items per tenant from the lists of several namespaces. If a team has more items than
+     * that, they are taken from its namespaces in round-robin order.
+     */
     <T> List<T> limitPerTenant(Map<String, List<T>> byNamespace, int max) {
         TenantQueue<Map.Entry<String, Iterator<T>>> turns = new TenantQueue<>();
         byNamespace.forEach((name, items) -> turns.add(tenants.of(name), Map.entry(name, items.iterator())));

@@ -47,7 +47,10 @@ public final class EnrollmentRefusedException extends Exception {
 
     private final Reason reason;
 
-    /** Has no stack trace, because unauthenticated clients can cause many refusals. */
+    /**
+     * Creates an exception without a stack trace. Unauthenticated clients can cause many refusals, so each must be
+     * cheap.
+     */
     private EnrollmentRefusedException(Reason reason, String message) {
         super(message, null, false, false);
         this.reason = reason;

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param namespace a valid namespace name, which need not exist
  * @param secondsAhead how far the request's time is ahead of the gateway's clock; negative if it is behind
  * @param machineName a valid {@link MachineName}, or null if the request has none
- * @param installedVersion the {@linkplain Rollout version} of the addresses and CAs that the client has installed. If
- *     this is null, the gateway assumes that the client will install the version in the reply.
+ * @param installedVersion the {@linkplain Rollout version} of the gateway addresses and CA certificates that the client
+ *     has installed. If this is null, the gateway assumes that the client will install the version in the reply.
  */
 public record EnrollmentRequest(
         PublicKey key,
@@ -47,13 +47,19 @@ public record EnrollmentRequest(
     private static final List<String> PROOFS = List.of("join_token", "kubernetes_token", "identity");
     private static final Pattern TOKEN_ID = Pattern.compile("[a-z0-9]{12}");
 
-    /** Four times the length of a header with only the required parameters. */
+    /** The maximum length of the request's encoded JWS header. This is four times what the required parameters need. */
     private static final int MAX_HEADER_LENGTH = 1_024;
 
-    /** The reason why the key should get credentials. */
+    /**
+     * The evidence that the request's key is entitled to credentials: a join token, a pod's token, or an earlier
+     * enrollment of the same key.
+     */
     public sealed interface Proof {}
 
-    /** @param identity the identity that the sender claims to have had before and must keep, or null if it had none */
+    /**
+     * @param identity the identity that the sender already has and needs to keep, such as {@code node/3}, or null if
+     *     the join token may assign one
+     */
     public record JoinProof(
             JoinToken.Secret secret, @Nullable IdentityName identity) implements Proof {}
 

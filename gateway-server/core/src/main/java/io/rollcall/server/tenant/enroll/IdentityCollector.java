@@ -49,16 +49,21 @@ import org.slf4j.LoggerFactory;
  *   not ephemeral                                           when its place is needed
  * </pre>
  *
- * <p>The third row exists because a cluster that has lost the gateway looks like one that has crashed, and its nodes
- * may return.
+ * <p>In this table, <em>silent</em> means that the node stopped sending heartbeats without leaving. An identity's
+ * <em>place is needed</em> when a new machine requires its node ID, or when the namespace has no room for another
+ * identity. A node that is silent together with most of its cluster is kept longer, because the cluster may only have
+ * lost the gateway, and may return.
  *
- * <p>Each renewal of an ephemeral identity changes its record. If a renewal at any gateway races with a deletion, the
- * deletion therefore fails. Thread-safe.
+ * <p>Each renewal of an ephemeral identity is written to its stored record, and a deletion succeeds only if that record
+ * is unchanged. An identity that has just renewed at any gateway therefore cannot be deleted. Thread-safe.
  */
 public final class IdentityCollector {
     private static final Logger log = LoggerFactory.getLogger(IdentityCollector.class);
 
-    /** The time that nodes get to return after an outage. Clients retry a renewal at least once a minute. */
+    /**
+     * After this gateway or a cluster's connection to it has recovered from an outage, nodes get this much time to
+     * return before their identities are forgotten. Clients retry a renewal at least once a minute.
+     */
     private static final long RETURN_NANOS = Duration.ofMinutes(2).toNanos();
 
     /** The maximum number of identities to forget per tenant and sweep, because all tenants share the thread (I4). */
@@ -74,7 +79,10 @@ public final class IdentityCollector {
     /** The monotonic time at which this gateway started, or last could not store a renewal. */
     private volatile long unavailableAt;
 
-    /** The ephemeral identities as of the last sweep, by namespace and key. Guarded by {@code this}. */
+    /**
+     * What the last sweep observed for each ephemeral identity, by namespace and key fingerprint. Guarded by
+     * {@code this}.
+     */
     private Map<String, Sighting> sightings = Map.of();
 
     /**
@@ -101,10 +109,13 @@ public final class IdentityCollector {
         registry = opened;
     }
 
-    /** The identities that count against a namespace's limit, which are all but the unused ones. */
+    /**
+     * The number of identities that count against a namespace's limit, and that limit. Unused identities do not count,
+     * because they are forgotten when room is needed.
+     */
     public record Usage(long used, long limit) {}
 
-    /** Returns empty unless the namespace is managed. Never blocks. */
+    /** Returns how many identities a namespace has in use, or empty if it is not a managed namespace. Never blocks. */
     public Optional<Usage> usage(String name) {
         return state.namespaces().find(name).map(this::usage);
     }
@@ -157,8 +168,9 @@ public final class IdentityCollector {
     }
 
     /**
-     * Forgets the ephemeral identities whose nodes are gone, in the namespaces that this gateway owns. In the other
-     * namespaces, it only records the sightings, so that it can continue after a takeover.
+     * Forgets the ephemeral identities whose nodes are gone, in the namespaces that this gateway owns. The other
+     * namespaces are only observed, so that this gateway already knows their clusters' recent history if it takes them
+     * over.
      */
     synchronized void sweep() {
         Registry opened = Objects.requireNonNull(registry);
@@ -183,8 +195,8 @@ public final class IdentityCollector {
     }
 
     /**
-     * Returns the identities whose nodes are gone, rather than cut off from the gateway together with their cluster.
-     * Also adds the new sightings to {@code latest}.
+     * Returns the identities whose nodes are gone. Omits the nodes that went silent together with most of their
+     * cluster, because they may only have lost the gateway. Also adds this sweep's observations to {@code latest}.
      */
     private List<EnrolledIdentity> findGone(
             NamespaceState nodes, List<EnrolledIdentity> identities, Map<String, Sighting> latest) {
@@ -196,8 +208,8 @@ public final class IdentityCollector {
         for (EnrolledIdentity identity : identities) {
             NodeId id = NodeId.of(identity.name().nodeId().orElseThrow());
             String key = identity.namespace().key(identity.key());
-            // Without an earlier sighting, as after a restart of the gateway, the cluster's size is unknown. Assume
-            // that all of these identities belonged to it.
+            // If no earlier sweep has seen this node, as after a restart of the gateway, the size of its cluster is
+            // unknown. Assume that the cluster consisted of all ephemeral identities of the namespace.
             Sighting before = sightings.getOrDefault(key, new Sighting(identities.size(), now));
             boolean isActive = nodes.node(id)
                     .filter(node -> node.status() == NodeStatus.ACTIVE)
@@ -257,7 +269,10 @@ public final class IdentityCollector {
                 : registryOf(identity).flatMap(nodes -> nodes.state().node(NodeId.of(id.getAsInt())));
     }
 
-    /** Returns empty while the namespace is not served, for example because its data is damaged. */
+    /**
+     * Returns the registry of the identity's namespace, or empty while that namespace is not served, for example
+     * because its data is damaged.
+     */
     private Optional<NamespaceRegistry> registryOf(EnrolledIdentity identity) {
         return Optional.ofNullable(registry)
                 .flatMap(opened ->

@@ -11,7 +11,10 @@ import java.time.temporal.ChronoUnit;
 public final class IdentityRules {
     private IdentityRules() {}
 
-    /** Returns the advice for a key that is neither enrolled nor blocked, which clients and the console both show. */
+    /**
+     * Returns the instructions for enrolling a machine again under its previous identity. They apply to a key that is
+     * no longer enrolled, but was not revoked or replaced. Clients and the console both show this text.
+     */
     public static String readmissionAdvice(String namespace, IdentityName name) {
         String option = name.nodeId().isPresent() ? "node-id" : name.kind().label();
         String arguments = namespace + " --" + option + " " + name.name();
@@ -31,8 +34,9 @@ public final class IdentityRules {
     }
 
     /**
-     * Refuses a key that was revoked or replaced. Clients treat these refusals as final, so they require a record that
-     * says so. A key that has no record may only be missing because the store was restored.
+     * Refuses a key whose record shows that it was revoked or replaced. A client gives up after these refusals, so they
+     * are never based on the mere absence of a record. A key may also lack a record because the store was restored from
+     * an older backup.
      */
     static void requireNotBlocked(EnrolledKey key) throws EnrollmentRefusedException {
         if (key.revoked()) {
@@ -45,7 +49,7 @@ public final class IdentityRules {
         }
     }
 
-    /** Checks that the identity's key may still get credentials without a new proof. */
+    /** Checks that an enrolled key may still renew its credentials without a new join token. */
     static void requireRenewable(EnrolledIdentity identity, Instant now) throws EnrollmentRefusedException {
         requireNotRevoked(identity);
         if (identity.state(now) == EnrolledIdentity.State.EXPIRED) {

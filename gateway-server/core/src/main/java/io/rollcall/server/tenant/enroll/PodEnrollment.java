@@ -21,7 +21,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Enrolls and renews the pods of a namespace's {@link KubernetesRule}. Thread-safe. */
+/**
+ * Enrolls Kubernetes pods and renews their credentials. A pod is accepted if its service account token matches the
+ * namespace's {@link KubernetesRule}. Thread-safe.
+ */
 record PodEnrollment(
         KubernetesKeys keys,
         Supplier<String> trustDomain,
@@ -42,9 +45,11 @@ record PodEnrollment(
     }
 
     /**
-     * Returns a retryable refusal if the gateway cannot fetch the rule's signing keys, so that pods do not give up.
-     * That refusal reveals that the namespace has a rule. It is therefore sent only if the token names the rule's
-     * service account, and any other caller gets the usual refusal.
+     * Returns the refusal for a token whose signature could not be verified. If the cause is that the gateway cannot
+     * fetch the Kubernetes cluster's signing keys, the refusal is retryable, so that pods do not give up.
+     *
+     * <p>The retryable refusal reveals that the namespace has a Kubernetes rule. It is therefore sent only to a caller
+     * whose token names the rule's service account. All other callers get the generic refusal.
      */
     private EnrollmentRefusedException unverified(String namespace, KubernetesRule rule, String token) {
         return !keys.areCurrent(namespace, rule) && TokenVerifier.claimsSubject(token, rule.subject())
@@ -68,7 +73,10 @@ record PodEnrollment(
         }
     }
 
-    /** Returns the node that the token proves, or empty if it proves none. Reads only memory. */
+    /**
+     * Returns the node that a pod's token entitles its holder to be, or empty if the token is invalid or does not match
+     * the namespace's Kubernetes rule. Reads only memory.
+     */
     Optional<IdentityName> findNode(ManagedNamespace namespace, String token) {
         try {
             return Optional.of(nodeOf(namespace, verify(namespace, token)));
@@ -100,7 +108,10 @@ record PodEnrollment(
                 && found.pod().uid().equals(pod.uid()));
     }
 
-    /** Makes the request's key the identity's key. Blocks while it reads and writes the store. */
+    /**
+     * Enrolls the request's key as the pod's identity, replacing any previous key. Blocks while it reads and writes the
+     * store.
+     */
     EnrolledIdentity enroll(ManagedNamespace namespace, IdentityName name, Pod pod, Attempt attempt)
             throws IOException, EnrollmentRefusedException {
         limits.countPodEnrollment(namespace.ref(), pod);
@@ -136,10 +147,12 @@ record PodEnrollment(
     }
 
     /**
-     * Checks that the pod may replace the identity's current key. A deleted pod's token stays valid until it expires,
-     * and must not take the identity back from the pod's successor. Kubernetes issues tokens only for a pod that
-     * exists, and two pods never have the same name at the same time. The later token therefore belongs to the later
-     * pod.
+     * Checks that the pod may replace the key that is enrolled for its identity.
+     *
+     * <p>A deleted pod's token stays valid until it expires, and must not be able to take the identity back from the
+     * new pod of the same name. The two are distinguished by the times at which their tokens were issued. Kubernetes
+     * issues tokens only for a pod that exists, and two pods never have the same name at once, so the later token
+     * belongs to the new pod.
      */
     private static void requireReplaceable(EnrolledIdentity previous, Pod pod) throws EnrollmentRefusedException {
         IdentityRules.requireNotRevoked(previous);
@@ -152,8 +165,9 @@ record PodEnrollment(
         boolean isCurrent = holder.uid().equals(pod.uid())
                 ? !pod.tokenIssuedAt().isBefore(holder.tokenIssuedAt())
                 : pod.tokenIssuedAt().isAfter(holder.tokenIssuedAt());
-        // The times of the tokens are comparable only for pods of the same name. The names differ only if an
-        // administrator has changed the rule, and the new pod then takes over.
+        // An older token proves that a pod is outdated only if both pods have the same name. Two differently named pods
+        // get the same node ID only after an administrator has changed the Kubernetes rule, and the pod that matches
+        // the new rule then takes over the ID.
         if (!isCurrent && holder.name().equals(pod.name())) {
             throw Reason.KUBERNETES_TOKEN_REFUSED.because(previous.name() + " was enrolled with a newer token of "
                     + pod.name() + ", so this token belongs to a deleted pod or has been replaced");

@@ -28,8 +28,8 @@ public final class PublicEndpoint {
             "the changed tls-ca file cannot be used", "nodes and join tokens receive the previous CA certificates");
 
     /**
-     * The maximum number of CAs that a {@link #digest} names. It bounds the digest, which is stored with every
-     * identity.
+     * The maximum number of CA IDs in a {@link #digest}. The digest is stored with every enrolled identity, so its size
+     * must be bounded.
      */
     private static final int MAX_TRACKED_CAS = 8;
 
@@ -41,7 +41,10 @@ public final class PublicEndpoint {
     private volatile int nodePort;
     private volatile int enrollPort;
 
-    /** The latest digest. Every node asks for it twice a minute, and its inputs rarely change. */
+    /**
+     * The cached result of {@link #digest()}. It is needed twice a minute for every node, to check whether the node's
+     * addresses and CAs are current, and it rarely changes.
+     */
     private volatile Digest digest = new Digest(List.of(), "");
 
     private record Digest(List<?> inputs, String text) {}
@@ -119,7 +122,10 @@ public final class PublicEndpoint {
                         .toList();
     }
 
-    /** Returns a short hash of the addresses and CAs. Their order does not matter to nodes, and is ignored. */
+    /**
+     * Returns a short text that identifies the gateways' current addresses and CAs. It consists of a hash, which
+     * ignores their order, followed by the {@linkplain #idOf ID} of each CA.
+     */
     String digest() {
         List<?> inputs = digestInputs();
         Digest latest = digest;

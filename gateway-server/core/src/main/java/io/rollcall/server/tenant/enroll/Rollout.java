@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Distributes changes of the gateways' addresses and of the CAs to the enrolled identities. Issued credentials carry a
- * <em>version</em>, which identifies the addresses and CAs that came with them. Each client reports its version in a
- * periodic health check on its existing connection:
+ * Distributes changes of the gateways' addresses and of the CA certificates to enrolled clients, which receive both
+ * with their credentials. Each set of credentials carries a <em>version</em>, which identifies the addresses and CAs
+ * that came with it. Each client reports its version in a periodic health check on its existing connection:
  *
  * <pre>
  *   the version is outdated ──► the reply requests a renewal, at a limited rate
@@ -40,7 +40,10 @@ public final class Rollout {
     private final EnrollmentLimits limits;
     private final Clock clock;
 
-    /** The reports that are not stored yet, at most one for each identity. */
+    /**
+     * The identities that have reported the current version, but whose stored record does not show it yet. There is at
+     * most one entry per identity.
+     */
     private final Map<String, EnrolledIdentity> unwritten = new ConcurrentHashMap<>();
 
     Rollout(EnrollmentState state, PublicEndpoint endpoint, EnrollmentLimits limits, Clock clock) {
@@ -51,9 +54,11 @@ public final class Rollout {
     }
 
     /**
-     * Returns the current version. Call this method before reading the addresses and CAs for a reply. If they change in
-     * between, the client then gets an outdated version and renews again, instead of a current version with outdated
-     * content.
+     * Returns the version that identifies the current gateway addresses and CAs.
+     *
+     * <p>When building a reply, call this method before reading the addresses and CAs. If they change in between, the
+     * client gets new content with an old version, and merely renews again. In the opposite order, it would get old
+     * content with the new version, and would appear to be up to date.
      */
     public String version(ManagedNamespace namespace) {
         return namespace.caVersion(clock.instant()) + endpoint.digest();
@@ -75,7 +80,11 @@ public final class Rollout {
         }
     }
 
-    /** Handles a client's report. Returns the addresses at which the client should renew now, if any. Never blocks. */
+    /**
+     * Handles the version of the gateway addresses and CAs that a client reports in its health check. If the client
+     * should renew its credentials now to get newer ones, returns the addresses of the enrollment port. Otherwise
+     * returns an empty list. Never blocks.
+     */
     public List<String> check(Caller caller, String version) {
         String name = caller.namespace().value();
         Optional<ManagedNamespace> namespace = state.namespaces().find(name);
@@ -101,7 +110,10 @@ public final class Rollout {
         return isCurrent;
     }
 
-    /** Stores the reports, on one thread at a time. If the store fails, the client's next report repeats the write. */
+    /**
+     * Stores the versions that clients have reported since the last call. Calls must not overlap. If the store fails,
+     * the version is queued again the next time that the client reports it.
+     */
     void flush() {
         for (String key : List.copyOf(unwritten.keySet())) {
             EnrolledIdentity report = Objects.requireNonNull(unwritten.remove(key));
@@ -113,7 +125,9 @@ public final class Rollout {
                     state.identities().put(stored.get(), stored.get().withVersion(report.version()));
                 }
             } catch (WriteConflictException e) {
-                // Retry the write, because a client that reports only when it renews would not do so again for hours.
+                // Another write has changed the identity's record, so try again in the next call. Waiting for the
+                // client's next report could take hours, because some clients report their version only when they
+                // renew.
                 unwritten.putIfAbsent(key, report);
             } catch (IOException e) {
                 log.debug("Cannot store the version that {} has installed: {}", key, e.getMessage());

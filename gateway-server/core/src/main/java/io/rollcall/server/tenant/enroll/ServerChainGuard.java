@@ -22,9 +22,10 @@ import java.util.stream.Stream;
 /**
  * Refuses a server certificate that enrolled nodes could not verify. Used by one thread at a time.
  *
- * <p>When an operator installs a certificate from a new CA, the gateway at first keeps the previous certificate, and
- * distributes the new {@code tls-ca} to the nodes. It retries the reload, which succeeds once all nodes have that CA.
- * The store then records the CA as accepted, so that a node that lacks it cannot prevent a later restart.
+ * <p>When an operator installs a certificate from a new CA, the gateway at first keeps presenting the previous
+ * certificate, and distributes the new {@code tls-ca} to the nodes. It keeps retrying the reload, which succeeds once
+ * all nodes have the new CA. The CA is then recorded in the store as accepted, and the gateway no longer checks whether
+ * all nodes have it. Otherwise a single node without that CA could later keep the gateway from starting.
  */
 final class ServerChainGuard {
     private static final String KEY = "accepted";
@@ -53,8 +54,9 @@ final class ServerChainGuard {
                 .flatMap(setting -> config.get(setting).stream())
                 .map(address -> CharMatcher.is('.').trimTrailingFrom(address.host()))
                 .toList();
-        // A new certificate must be valid for every address for which the previous one was. At startup, there is no
-        // previous certificate. One matching address is then enough, because the others may belong to other gateways.
+        // Check the host names to which enrolled nodes connect. On a reload, the new certificate must be valid for each
+        // name for which the previous certificate was valid. At startup, there is no previous certificate to compare
+        // with. One valid name is then enough, because the other names may belong to other gateways.
         boolean locksOutAll = !config.issuesServerCertificate()
                 && hosts.stream().noneMatch(names)
                 && state.enrolled(clock.instant()).findAny().isPresent();

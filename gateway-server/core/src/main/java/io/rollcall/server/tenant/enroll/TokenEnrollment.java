@@ -66,7 +66,9 @@ record TokenEnrollment(
     private EnrolledIdentity decide(
             ManagedNamespace namespace, String tokenId, @Nullable IdentityName claimed, Attempt attempt)
             throws IOException, EnrollmentRefusedException {
-        // Read the token before the key. If the token shows a use by this key, the key's record is then visible too.
+        // Read the token before the key's record. An enrollment writes both in one transaction. In this order, if
+        // another gateway has just used up the token for this same key, the key's record is found too, and the request
+        // is recognized as a repetition.
         JoinTokenRecord token = tokens.findLatest(namespace.ref(), tokenId).orElseThrow(TokenEnrollment::unknownToken);
         EnrolledKey known = identities.findKey(namespace.ref(), attempt.key()).orElse(null);
         Optional<EnrolledIdentity> repeated = known == null ? Optional.empty() : repeat(token, known, attempt);
@@ -92,8 +94,9 @@ record TokenEnrollment(
         } else if (kept != null
                 && previous.revocation() != null
                 && !previous.key().equals(attempt.key())) {
-            // The revocation concerns another key. It may have come back with a restored backup, and be older than this
-            // key. Avoid the reason IDENTITY_REVOKED, which a supervisor treats as final.
+            // The identity is revoked, but the revoked key is not the one in this request. A restored backup may have
+            // brought back an old revocation, from before this machine enrolled. Do not use the reason IDENTITY_REVOKED
+            // here, because a supervisor would treat it as final.
             throw Reason.IDENTITY_IN_USE.because(
                     "another key is enrolled as " + name + ", and was revoked; if this machine should have"
                             + " the ID, an administrator must first run 'rollcall node remove " + namespace.name() + " "
@@ -111,11 +114,13 @@ record TokenEnrollment(
     }
 
     /**
-     * Returns whether the identity that now has the name may be forgotten if it is unused, to make room for a new key.
+     * Returns whether an unused identity may be deleted, so that a new key can enroll under its name.
      *
-     * <p>With a token for a range of IDs, that is allowed only if the holder's key has expired, because an ephemeral
-     * holder may merely have lost the gateway (E6). With a token for this one identity, it is allowed only for an
-     * ephemeral holder. Any other holder is replaced instead, which also blocks its key.
+     * <p>If the join token is for a range of IDs, the existing identity's key must have expired. An ephemeral node with
+     * a valid key may merely have lost the gateway (E6).
+     *
+     * <p>If the join token is for exactly this identity, only an ephemeral identity is deleted. For any other, the
+     * enrollment replaces the key instead, which also blocks the old key.
      */
     private boolean mayReclaim(ManagedNamespace namespace, IdentityName name, JoinTokenRecord token) {
         return identities
@@ -129,7 +134,8 @@ record TokenEnrollment(
     /**
      * Handles a key that has enrolled before, and refuses it if it was revoked or replaced.
      *
-     * @return the identity if the key can still renew it, as after a lost reply. This is not a use of the token.
+     * @return the key's identity if the key is still enrolled, as when a client repeats a request whose reply was lost.
+     *     Such a repetition does not count as a use of the join token.
      */
     private Optional<EnrolledIdentity> repeat(JoinTokenRecord token, EnrolledKey key, Attempt attempt)
             throws IOException, EnrollmentRefusedException {
@@ -146,8 +152,8 @@ record TokenEnrollment(
     }
 
     /**
-     * Checks that the token may replace the holder's key. Only a token for this one identity may do so, because it
-     * shows that an administrator intends the replacement (E1).
+     * Checks that the join token may replace the key that is currently enrolled for an identity. Only a token that
+     * names this identity may do so, because it shows that an administrator intends the replacement (E1).
      */
     private static void requireReplaceable(EnrolledIdentity holder, JoinTokenRecord token)
             throws EnrollmentRefusedException {

@@ -43,8 +43,9 @@ public record Incident(
         private static final Duration RECENT = Duration.ofMinutes(2);
 
         /**
-         * Chooses the issue that most likely caused an incident: the earliest of the recent issues, or else the latest
-         * one. For example, a member that has been missing for days is not the reason why a cluster stops now.
+         * Chooses the issue that most likely caused an incident. If any issues began in the last two minutes, the
+         * earliest of them is chosen, and otherwise the most recent issue. Old issues are unlikely causes: a member
+         * that has been missing for days is not the reason why a cluster stops now.
          */
         static Cause of(ClusterHealth cluster, List<Issue> issues, Instant now) {
             int notReady = cluster.expected() - cluster.ready();
@@ -54,7 +55,8 @@ public record Incident(
                     .min(byTime)
                     .or(() -> issues.stream().max(byTime))
                     .map(issue -> new Cause(issue.cause(), issue.summary(), notReady, quotationIn(issue)))
-                    // A missing leader is the only fault that may have no issue yet, as during an election.
+                    // The cluster has a fault but no issue. That happens only while it has no leader, because the issue
+                    // for a missing leader can be delayed to allow for an election.
                     .orElse(new Cause("no_leader", "the cluster had no leader", notReady, null));
         }
 

@@ -34,8 +34,8 @@ public record IncidentLog(
     private static final Duration FLAP = Duration.ofMinutes(1);
 
     /**
-     * The memory per character of JSON. The cache holds a record twice, as JSON and as objects, and each copy needs up
-     * to two bytes per character.
+     * The estimated memory, in bytes, for each character of a log's JSON form. The cache holds each log twice, as JSON
+     * and as objects, and each copy needs up to two bytes per character.
      */
     private static final long BYTES_PER_CHARACTER = 4;
 
@@ -86,8 +86,8 @@ public record IncidentLog(
         return last().filter(last -> last.down() == seen.down())
                 .filter(last -> isBrief(Objects.requireNonNull(last.end()), seen.start()))
                 .filter(last -> seen.cause().mayRepeat(last.cause()))
-                // Do not resume an incident from a mute after that mute has ended. The new fault would look like part
-                // of the planned work.
+                // If the last incident began while the cluster was muted, and the mute has ended since then, start a
+                // new incident. Continuing the old one would make the new fault look like part of the planned work.
                 .filter(last -> last.muteReason() == null || seen.muteReason() != null)
                 .map(last -> withoutLast().plus(last.resumed()))
                 .orElseGet(() -> plus(seen));

@@ -39,8 +39,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Records the incidents of the namespaces that this gateway owns (H5). The registry's writer thread only notes which
- * namespaces have changed. Once a second, the recorder's own thread computes the health of those namespaces, and stores
- * the logs that are due. A healthy namespace without changes therefore costs nothing.
+ * namespaces have changed. Once a second, the recorder's own thread computes the health of those namespaces and updates
+ * their {@link IncidentLog}. Each changed log is stored at most every ten seconds. A healthy namespace without changes
+ * costs nothing.
  */
 public final class IncidentRecorder implements RegistryListener, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(IncidentRecorder.class);
@@ -48,8 +49,8 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
     private static final Duration WRITE_INTERVAL = Duration.ofSeconds(10);
 
     /**
-     * Limits the writes per tick. A network fault can start incidents in all namespaces at once, and those writes must
-     * not delay the registry, which uses the same store.
+     * The maximum number of incident logs to store per second. A network fault can start incidents in all namespaces at
+     * once, and those writes must not delay the registry, which uses the same store.
      */
     private static final int MAX_WRITES_PER_TICK = 20;
 
@@ -67,7 +68,10 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
     private long extensionDueAt;
     private boolean hasObserved;
 
-    /** The log of a namespace that has a fault, or has changed recently. */
+    /**
+     * The stored and the latest version of a namespace's incident log. The recorder keeps this object only while the
+     * namespace has a fault or has changed recently.
+     */
     private static final class Pending {
         IncidentLog stored;
         IncidentLog latest;
@@ -93,7 +97,8 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
         this.ticker = base.ticker();
         this.extensionDueAt = ticker.read();
         incidents.onChange(namespace -> {
-            // Check the namespace again. Its former owner may have stored an incident that has since ended.
+            // The stored log has changed, so check the cluster's health again. The namespace's former owner may just
+            // have stored an incident as ongoing, although the fault is already over.
             changed.add(namespace);
             base.changed(namespace);
         });
@@ -115,8 +120,8 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
     }
 
     private void tick(Registry registry, BiFunction<NamespaceName, ClusterHealth, List<Issue>> causes) {
-        // While the health of all clusters is unknown (H3), nothing is recorded. The observed time is not extended
-        // either, so users see this period as a gap.
+        // Record nothing while this gateway cannot judge the health of any cluster (H3). ObservedTime is not extended
+        // either, so users see that incidents may be missing for this period.
         if (!ClusterHealth.isKnownAt(registry)) {
             return;
         }
@@ -139,8 +144,9 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
     }
 
     /**
-     * Returns the namespace's pending entry. If another gateway has written the stored log, as the former owner may do
-     * shortly after a takeover, the entry starts again from that log.
+     * Returns the recorder's working copy of a namespace's incident log. If another gateway has changed the stored log,
+     * the working copy is replaced with it. The namespace's former owner can make such a change shortly after a
+     * takeover.
      */
     private Pending pendingOf(NamespaceName name, IncidentLog stored) {
         return pending.compute(
@@ -175,7 +181,10 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
         }
     }
 
-    /** Stores the changed logs that have waited the longest. A failed write is retried after the usual interval. */
+    /**
+     * Stores the incident logs that have changed, beginning with those that have waited longest. A failed write is
+     * retried after {@link #WRITE_INTERVAL}.
+     */
     private void storeDueLogs() {
         long now = ticker.read();
         List<Pending> due = pending.values().stream()
@@ -221,7 +230,9 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
         return ticker.read() - nanos >= 0;
     }
 
-    /** The thread is not interrupted, because an interrupt would make a running disk flush fail. */
+    /**
+     * Stops the recorder without interrupting its thread, because an interrupt would make a running disk flush fail.
+     */
     @Override
     public void close() {
         thread.shutdown();

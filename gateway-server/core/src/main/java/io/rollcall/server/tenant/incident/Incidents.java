@@ -45,8 +45,9 @@ public final class Incidents {
 
     /** Returns the stored log, which may have no incidents, or empty if the namespace does not exist. Never blocks. */
     public Optional<IncidentLog> of(NamespaceName name) {
-        // Each kind of record arrives on its own watch. A new namespace may therefore be visible while the log of a
-        // deleted one with the same name is still cached, so compare the IDs.
+        // The cached log may belong to a deleted namespace of the same name, so compare the namespace IDs. Namespaces
+        // and incident logs arrive on separate etcd watches, and the new namespace can arrive before the old log's
+        // removal.
         return namespaces
                 .find(name.value())
                 .map(namespace -> new Ref(namespace.name(), namespace.id()))
@@ -83,7 +84,7 @@ public final class Incidents {
 
     /** Deletes a namespace's record, if it has one, provided that all of the {@code conditions} hold. */
     public void remove(String namespace, List<Change> conditions) throws IOException {
-        // Another gateway may just have written the record.
+        // Read the store instead of the cache, because another gateway may just have written the incident log.
         Optional<IncidentLog> latest = records.refresh(namespace);
         if (latest.isPresent()) {
             records.replace(namespace, latest.get(), null, conditions);

@@ -56,7 +56,8 @@ public final class ObservedTime {
      * Extends the latest span to the present, or starts a new span if that one has ended. Does nothing if another
      * gateway has just extended it. Blocks while it writes to the store.
      *
-     * @param isAfterOutage whether the caller knows that no gateway was running a moment ago
+     * @param isAfterOutage whether the caller knows that no gateway was running a moment ago, in which case a new span
+     *     is always started
      */
     void extend(Instant now, boolean isAfterOutage) throws IOException {
         Span latest = spans(now).stream()
@@ -100,8 +101,8 @@ public final class ObservedTime {
     }
 
     /**
-     * Returns the spans, oldest first. Omits any span that ends in the future, because it was written while a clock was
-     * far ahead, and would hide every gap until that time.
+     * Returns the periods in which incidents were recorded, oldest first. A period that ends in the future was written
+     * by a gateway whose clock was far ahead. It is omitted, because it would hide every real gap until that time.
      */
     private List<Span> spans(Instant now) {
         return records.all().stream()

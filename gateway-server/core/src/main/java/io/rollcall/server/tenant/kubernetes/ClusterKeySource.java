@@ -12,12 +12,15 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.function.Supplier;
 
-/** The issuer of a rule's tokens, and the location from which its signing keys are fetched. */
+/**
+ * The issuer of the service account tokens that a {@link KubernetesRule} accepts, and the location from which the
+ * issuer's signing keys are fetched.
+ */
 record ClusterKeySource(Supplier<String> issuer, URI address, Downloader downloader) {
     private static final int MAX_PORT = 65_535;
 
     /**
-     * Opens no connection.
+     * Determines where to fetch the signing keys for a Kubernetes rule. Opens no connection.
      *
      * @throws IllegalArgumentException if the rule cannot work at this gateway; the message has the remedy
      */

@@ -36,7 +36,10 @@ public final class KubernetesKeys {
     private final Ticker ticker;
     private final Map<String, Entry> entries = new ConcurrentHashMap<>();
 
-    /** The parts of a rule that determine its keys. Other changes to the rule keep the fetched keys. */
+    /**
+     * The parts of a Kubernetes rule that determine where its signing keys come from. If only other parts of the rule
+     * change, the keys that were already fetched are kept.
+     */
     private record Cluster(String issuer, String jwks, String jwksCa) {
         Cluster(KubernetesRule rule) {
             this(rule.issuer(), rule.jwks(), rule.jwksCa());
@@ -53,7 +56,10 @@ public final class KubernetesKeys {
     /** A token that the rule's cluster has signed. Its claims have not been checked yet. */
     public record SignedToken(TokenClaims claims, String expectedIssuer) {}
 
-    /** @param fetchers must provide a thread for each slow key set */
+    /**
+     * @param fetchers runs the downloads of the signing keys. It must provide a thread for each download in progress,
+     *     so that a slow server delays no other download
+     */
     public KubernetesKeys(
             LocalCluster local,
             GatewayBudget budget,
@@ -74,7 +80,10 @@ public final class KubernetesKeys {
         ClusterKeySource.of(rule, local);
     }
 
-    /** Starts and stops fetching keys, so that exactly these rules, by namespace, have keys. Opens no connection. */
+    /**
+     * Starts to fetch the signing keys for each of the given Kubernetes rules, and stops doing so for all other rules.
+     * The map's keys are the names of Rollcall namespaces. This method itself opens no connection.
+     */
     public synchronized void update(Map<String, KubernetesRule> rules, RefreshPolicy policy) {
         entries.forEach((name, entry) -> {
             KubernetesRule rule = rules.get(name);
@@ -102,7 +111,8 @@ public final class KubernetesKeys {
             keys.activate(budget.of(namespace));
             return new Entry(new Cluster(rule), policy, source.issuer(), keys.start());
         } catch (IllegalArgumentException e) {
-            // The rule cannot work here. It was accepted by another gateway, or was restored from a backup.
+            // The rule cannot work at this gateway. Such a rule is refused when it is set here, so this one was set at
+            // another gateway, or was restored from a backup.
             listener.failed(String.valueOf(e.getMessage()));
             return new Entry(new Cluster(rule), policy, rule::issuer, null);
         }
@@ -112,7 +122,10 @@ public final class KubernetesKeys {
         return Subject.of(AlarmType.KUBERNETES_KEYS, new NamespaceName(namespace));
     }
 
-    /** Returns empty, whatever the cause, unless a current key of the rule's cluster has signed the token. */
+    /**
+     * Verifies that a current signing key of the rule's Kubernetes cluster has signed the token. Returns empty if the
+     * signature cannot be verified, whatever the cause.
+     */
     public Optional<SignedToken> verify(String namespace, KubernetesRule rule, String token) {
         Entry entry = entries.get(namespace);
         RemoteJwks keys = entry == null ? null : entry.keys();

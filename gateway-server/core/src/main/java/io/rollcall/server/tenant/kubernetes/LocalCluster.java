@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * The Kubernetes cluster in which the gateway runs, if any. Kubernetes allows every service account to read the issuer
- * and its keys, so the gateway needs no role.
+ * The Kubernetes cluster in which the gateway runs, if any. Kubernetes allows every service account to read the name
+ * and the public keys of its token issuer, so the gateway needs no RBAC role for that.
  *
  * @param environment the environment variables, in which the kubelet names the API server
  * @param serviceAccount the directory with the gateway's own token and the API server's CA
@@ -78,7 +78,8 @@ public record LocalCluster(Map<String, String> environment, Path serviceAccount)
         public String download(URL ignored) throws IOException {
             BoundedHttpClient client = new BoundedHttpClient(
                     PemFile.serverTrust("the API server's CA", serviceAccount.resolve("ca.crt")), "jwks-ca");
-            // The two paths accept no other media type in common.
+            // Accept any media type, because the API server serves the discovery document and the key set as different
+            // types.
             Map<String, String> headers = Map.of("Authorization", "Bearer " + ownToken(), "Accept", "*/*");
             URL discovery = base.resolve("/.well-known/openid-configuration").toURL();
             issuer = parseIssuer(client.get(discovery, headers));

@@ -14,7 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A service account token that proves a pod of a rule's StatefulSet. These claims identify the pod:
+ * A verified service account token of a pod that belongs to the StatefulSet in a {@link KubernetesRule}. These claims
+ * identify the pod:
  *
  * <pre>
  *   "sub": "system:serviceaccount:NAMESPACE:ACCOUNT",
@@ -34,8 +35,8 @@ public record PodToken(Pod pod, long ordinal) {
     /**
      * Checks the claims of a token against a namespace's rule.
      *
-     * @throws RefusedException if a claim does not match. Any workload in the cluster can obtain the message, so it
-     *     does not quote the workload that the rule names.
+     * @throws RefusedException if a claim does not match. Any workload in the Kubernetes cluster can provoke this
+     *     error, so the message does not reveal the service account or StatefulSet that the rule expects.
      */
     public static PodToken check(
             SignedToken token, String trustDomain, String namespace, KubernetesRule rule, Instant now) {

@@ -47,14 +47,14 @@ import org.jspecify.annotations.Nullable;
  * the change was validated, so that concurrent requests cannot bring back an older CRL. When a method returns, this
  * gateway serves the result. Thread-safe.
  *
- * <p>The methods throw {@link IllegalArgumentException} with the cause if trust or settings are invalid. The previous
- * record then stays (I3).
+ * <p>The methods throw {@link IllegalArgumentException} with the cause if the new CAs, CRL, signing keys or settings
+ * are invalid. The namespace then keeps its previous record (I3).
  */
 public final class NamespaceEditor {
     /**
-     * The most that a namespace may grow, in bytes, in the first import at startup. That import runs before the
-     * registry is loaded, when the memory budget does not count the registered nodes yet. A larger change waits for
-     * {@link NamespaceImport#finishStart}.
+     * The maximum number of bytes by which a namespace's record may grow when the configuration file is first imported
+     * at startup. That import runs before the registry is loaded, so the memory budget does not include the registered
+     * nodes yet, and would accept too much. A larger change is postponed until {@link NamespaceImport#finishStart}.
      */
     private static final long MAX_EARLY_GROWTH = 1 << 20;
 
@@ -76,7 +76,10 @@ public final class NamespaceEditor {
         STORE
     }
 
-    /** @param changes the sorted keys of the section that differ from the record; empty if it is unchanged */
+    /**
+     * @param changes the sorted keys of the namespace's definition whose values differ from the stored ones; empty if
+     *     nothing differs
+     */
     public record Result(boolean isNew, List<String> changes) {}
 
     private record Draft(@Nullable NamespaceRecord previous, NamespaceRecord next, Map<String, String> chunks) {}
@@ -104,7 +107,10 @@ public final class NamespaceEditor {
         return config.get().namespaceDefaults().with(timingAtStart);
     }
 
-    /** Adds the timeouts that a new managed namespace gets, unless others are requested. */
+    /**
+     * Returns the requested settings, completed with the heartbeat interval and node timeout that a new managed
+     * namespace gets by default.
+     */
     public NamespaceSettings withInitialTimeouts(NamespaceSettings requested) {
         return requested.withInitialTimeouts(explicitTimeouts);
     }
@@ -120,7 +126,8 @@ public final class NamespaceEditor {
     }
 
     /**
-     * Creates a namespace with external trust, or replaces its trust and changes the settings that the definition has.
+     * Creates or updates a namespace that has its own CA and token issuer. An update replaces the namespace's trust
+     * (its CAs, CRL and signing keys), but changes only those settings that the definition contains.
      *
      * @param trustOnly whether to ignore the settings, and to require that the namespace exists
      * @param newName decides whether a namespace that does not exist may be created
@@ -211,7 +218,7 @@ public final class NamespaceEditor {
                 .with(issued.withSettings(issued.settings().with(definition), clock.instant()));
     }
 
-    /** Returns the conditions for storing a new namespace. */
+    /** Checks that a new namespace may be created, and returns the conditions to add to the write that stores it. */
     private List<Change> requireCanCreate(Administrator by, NamespaceName name, NameCheck newName)
             throws IOException, ChangeRefusedException {
         try {
@@ -219,8 +226,9 @@ public final class NamespaceEditor {
             records.teams().requireRoom(name.value());
             return by.and(newName.requireUnused(name));
         } catch (ChangeRefusedException e) {
-            // A concurrent request may just have created the namespace. The refusal would then wrongly advise deleting
-            // its data, so report a conflict, which repeats the request as an update.
+            // The name may be in use only because a concurrent request has just created this namespace. The refusal
+            // would then wrongly advise deleting the namespace's data. Report a write conflict instead, so that the
+            // request is repeated as an update.
             if (records.findLatest(name.value())
                     .filter(NamespaceRecord::isServed)
                     .isPresent()) {
@@ -298,9 +306,11 @@ public final class NamespaceEditor {
     }
 
     /**
-     * Refuses new trust that would drop a check or undo a revocation, unless it is forced (I3). A bundle whose CAs have
-     * all expired is accepted only in the first import from a file. That matches {@code check-config}, and raises an
-     * alarm.
+     * Checks that a namespace's new CAs, CRL and token options do not drop a check or undo a revocation, unless the
+     * definition forces the change (I3).
+     *
+     * <p>A trust bundle whose CAs have all expired is also refused, except when a namespace is first imported from the
+     * configuration file. That import accepts the bundle, as {@code check-config} does, and an alarm is raised instead.
      */
     private void requireCanReplace(Draft draft, ExternalTrust trust, TrustMaterial material) throws IOException {
         NamespaceName name = trust.name();
@@ -310,8 +320,8 @@ public final class NamespaceEditor {
             ExternalTrust active = records.load(name, previous);
             List<String> regressions = new ArrayList<>(trust.omittedChecks(active));
             regressions.addAll(material.checkReplacement(TrustPolicyLoader.stored(active, true), clock.instant()));
-            // To force the change, the definition must name the ID of the trust that it replaces. If that key is later
-            // left in the file, it cannot force any further change.
+            // To force the change, the definition must name the ID of the currently stored trust. That ID changes with
+            // the trust, so a force option that is accidentally left in the file cannot force a later change.
             if (!regressions.isEmpty() && !previous.id().equals(trust.options().get(ExternalTrust.FORCE))) {
                 throw new IllegalArgumentException(String.join("; ", regressions) + ". If the change is intended, add '"
                         + ExternalTrust.FORCE + ": " + previous.id() + "' to the namespace's definition");
@@ -321,7 +331,9 @@ public final class NamespaceEditor {
         }
     }
 
-    /** Stops serving the imported namespaces that have left the configuration file. */
+    /**
+     * Stops serving the namespaces that were imported from the configuration file, but have since been removed from it.
+     */
     void retireAllExcept(Set<NamespaceName> configured) throws IOException {
         for (NamespaceRecord record : records.all()) {
             NamespaceName name = new NamespaceName(record.name());
@@ -332,7 +344,9 @@ public final class NamespaceEditor {
         }
     }
 
-    /** Returns the namespaces that have left the configuration file, and still have their data. */
+    /**
+     * Returns the namespaces that have been removed from the configuration file, but whose data has not been deleted.
+     */
     Set<NamespaceName> retired() {
         return records.all().stream()
                 .filter(record -> !record.isServed())

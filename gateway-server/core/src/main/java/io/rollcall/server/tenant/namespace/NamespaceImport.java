@@ -49,7 +49,10 @@ public final class NamespaceImport implements Reloadable {
     private final Map<NamespaceName, Section> sections = new HashMap<>();
     private boolean isStarting = true;
 
-    /** A change to any of these values requires another import. */
+    /**
+     * The parts of the configuration that define one namespace. If any of them changes, the namespace is imported
+     * again.
+     */
     private record Section(NamespaceConfig trust, NamespaceSettings settings, boolean dev) {}
 
     /**
@@ -68,8 +71,8 @@ public final class NamespaceImport implements Reloadable {
     }
 
     /**
-     * Imports the large changes that the first import has postponed. Call this method once the registry is loaded, and
-     * before nodes are served.
+     * Imports the changes that the constructor has postponed because they need a lot of memory. Call this method once
+     * the registry is loaded, so that the memory budget is accurate, and before nodes are served.
      */
     public void finishStart() {
         files().stream().filter(WatchedFiles::isPending).forEach(WatchedFiles::loadInitially);
@@ -125,8 +128,8 @@ public final class NamespaceImport implements Reloadable {
 
     @Override
     public void checkExpiry() {
-        // The alarms need the names of the stored namespaces only while no namespace is served. This check runs every
-        // second, so it avoids listing them otherwise.
+        // The alarms mention the names of the unserved namespaces only if no namespace at all is served. This check
+        // runs every second, so those names are collected only in that case.
         loader.updateAlarms(loader.policies().isEmpty() ? Sets.union(watched.keySet(), editor.retired()) : Set.of());
     }
 }

@@ -67,9 +67,16 @@ public final class ServedNamespaces {
     private final Map<String, Applied> applied = new ConcurrentHashMap<>();
     private final Set<String> failing = ConcurrentHashMap.newKeySet();
 
-    /** The keys of each namespace's definition that could not be changed for lack of memory. */
+    /**
+     * The namespaces for which a change was refused for lack of memory, each with the keys of its definition that the
+     * change would have affected.
+     */
     private final Map<NamespaceName, List<String>> refused = new HashMap<>();
-    /** The namespaces that can change without a new record, because they are failing, deferred or rotating a CA. */
+    /**
+     * The namespaces that must be checked every second, because they can change while their stored record stays the
+     * same. These are the namespaces that failed to load, whose serving is {@linkplain #deferNewWhile postponed}, or
+     * that are rotating a CA.
+     */
     private final Set<NamespaceName> unsettled = new HashSet<>();
 
     /** The managed namespaces whose CA this gateway's master key does not decrypt. */
@@ -78,8 +85,9 @@ public final class ServedNamespaces {
     private volatile Predicate<NamespaceName> isDeferred = name -> false;
 
     /**
-     * Everything from which a namespace's policy and quotas were built. Time changes the list of trusted CAs, and a
-     * changed configuration file may have other default quotas.
+     * The inputs from which a namespace's trust policy and quotas were last built. They include more than the stored
+     * record, because old CAs stop being trusted as time passes, and a reloaded configuration may have other default
+     * quotas.
      */
     private record Applied(NamespaceRecord namespace, List<Authority> trusted, GatewayConfig config) {
         boolean hasSameExternalTrust(@Nullable Applied other) {
@@ -115,7 +123,10 @@ public final class ServedNamespaces {
         isDeferred = condition;
     }
 
-    /** Applies all changes since the last call. May block while it parses a large CRL or reads its chunks. */
+    /**
+     * Brings the trust policies and quotas of all namespaces up to date with their stored records. May block while it
+     * reads or parses a large CRL.
+     */
     public void update() {
         Set<String> names = new TreeSet<>(Sets.union(applied.keySet(), failing));
         records.all().forEach(record -> names.add(record.name()));
@@ -143,7 +154,10 @@ public final class ServedNamespaces {
         }
     }
 
-    /** Applies one record. A record that cannot be used raises an alarm, and does not affect other namespaces. */
+    /**
+     * Brings one namespace's trust policy and quotas up to date with its stored record. If the record cannot be used,
+     * this method raises an alarm, and other namespaces are not affected.
+     */
     synchronized void update(NamespaceName name) {
         NamespaceRecord record =
                 records.find(name.value()).filter(NamespaceRecord::isServed).orElse(null);
@@ -238,7 +252,8 @@ public final class ServedNamespaces {
         if (state.namespaces().find(name.value()).isPresent()) {
             state.damaged().report(name, "its record cannot be used");
         } else if (alarms.all().stream().map(Alarm::subject).noneMatch(subject::equals)) {
-            // If the import has already raised this alarm, its text is kept, because it names the file.
+            // This alarm is raised only if it is not active yet. NamespaceImport may already have raised it, and that
+            // text is more useful because it names the faulty file.
             AlarmText text = NamespaceImport.alarmText(loader.policies().serves(name));
             alarms.raise(subject, text.problem(), text.consequence(), String.valueOf(failure.getMessage()));
         }
@@ -246,7 +261,8 @@ public final class ServedNamespaces {
 
     private TrustPolicy policy(NamespaceName name, ManagedNamespace issued, Applied wanted) {
         IdentityConfig identity = wanted.config().identity();
-        // Parsing would be most of the cost of a start with many namespaces, so it waits until the first use.
+        // The signing keys and CAs are parsed on first use. With many namespaces, parsing them all here would take most
+        // of the gateway's startup time.
         Supplier<KeySource.Keys> keys = Suppliers.memoize(() -> parseKeys(name, wanted.trusted()));
         TokenVerifier tokens = new TokenVerifier(
                 Optional.of(SigningKeys.issuer(identity, name.value())),

@@ -27,7 +27,7 @@ public record Administrator(
         return new Administrator(name, and(List.of(condition)), tokenCreator, displayName);
     }
 
-    /** Returns the conditions, followed by further changes for the same transaction. */
+    /** Returns this administrator's {@link #conditions}, followed by the given changes, for use as one transaction. */
     public List<Change> and(List<Change> others) {
         return Stream.concat(conditions.stream(), others.stream()).toList();
     }

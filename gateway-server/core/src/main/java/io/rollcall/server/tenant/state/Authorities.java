@@ -39,7 +39,8 @@ public final class Authorities {
     /** Generates a CA and a token key. */
     public Authority create(Ref namespace, int generation, String trustDomain, Instant signsFrom) {
         Instant now = clock.instant();
-        // The id keeps the CA's name distinct from those of deleted namespaces, so that path building never mixes them.
+        // Include the namespace's ID in the CA's subject. A deleted namespace of the same name would otherwise have had
+        // a CA with the same subject, and certificate validation could confuse the two.
         CertificateSpec spec = CertificateSpec.authority(
                         "O=" + namespace.name() + ",OU=" + namespace.id() + ",CN=Rollcall namespace CA " + generation)
                 .uri("spiffe://" + trustDomain)

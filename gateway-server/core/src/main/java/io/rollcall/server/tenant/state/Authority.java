@@ -11,11 +11,12 @@ import org.jspecify.annotations.Nullable;
  * @param generation the number of this CA within its namespace, from 1
  * @param certificate the CA's certificate in PEM format
  * @param tokenKey the public key that verifies tokens, as a JWK
- * @param encryptedKeys both private keys, as a JWE that only the master key decrypts (E5), or empty once a
- *     successor has taken over ahead of the schedule
+ * @param encryptedKeys both private keys, as a JWE that only the master key decrypts (E5), or empty if they were
+ *     discarded because the next CA began to sign earlier than scheduled
  * @param signsFrom the time from which the gateways issue credentials with this CA
  * @param retiresAt the time at which the gateways stop trusting this CA, or null if it has no successor
- * @param checksum detects damage to the certificate and the keys at startup, when they are not parsed yet (D3)
+ * @param checksum a checksum of the certificate and the keys. They are parsed only on first use, so the checksum is
+ *     what detects damage to them at startup (D3)
  */
 public record Authority(
         int generation,
@@ -26,7 +27,10 @@ public record Authority(
         @Nullable Instant retiresAt,
         int checksum) {
 
-    /** Refuses a damaged record here, before it can keep the gateway from starting. */
+    /**
+     * Verifies the checksum, so that a damaged CA is detected when its record is loaded. Only its own namespace is then
+     * affected, and the gateway can still start.
+     */
     public Authority {
         if (checksum != Objects.hash(certificate, tokenKey, encryptedKeys)) {
             throw new IllegalArgumentException("the CA does not match its checksum");

@@ -23,7 +23,10 @@ public final class ChangeRefusedException extends Exception {
         this.reason = reason;
     }
 
-    /** Returns a refusal with a complete message, as needed if the change may have had an effect. */
+    /**
+     * Returns a refusal with exactly this message, without the usual prefix "Nothing was changed". Use it if part of
+     * the change may have taken effect.
+     */
     public static ChangeRefusedException withMessage(String reason, String message) {
         return new ChangeRefusedException(reason, "", message);
     }

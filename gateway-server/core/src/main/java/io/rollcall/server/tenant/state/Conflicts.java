@@ -3,7 +3,10 @@ package io.rollcall.server.tenant.state;
 import io.rollcall.server.store.records.WriteConflictException;
 import java.io.IOException;
 
-/** Repeats a decision whose write has lost a race with another request, usually one at another gateway. */
+/**
+ * Retries a read-modify-write of stored records if another request has changed them first. That request usually runs at
+ * another gateway.
+ */
 public final class Conflicts {
     private static final int MAX_ATTEMPTS = 10;
 

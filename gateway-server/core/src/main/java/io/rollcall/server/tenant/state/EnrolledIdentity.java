@@ -7,20 +7,23 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node, operator or reader to which the gateway issues credentials. In a managed namespace, a certificate is accepted
- * only while this record has the certificate's key and is not revoked (E4).
+ * A node, operator or reader to which the gateway issues credentials. A managed namespace accepts a client certificate
+ * only if the certificate's public key is the one in this record, and the identity is not revoked (E4).
  *
  * @param key the fingerprint of the public key: the SHA-256 hash of its SubjectPublicKeyInfo, in base64url
- * @param joinToken the id of the token that enrolled the key, or null for a pod
- * @param invitedBy the user who created that token, or null for a pod. The token's own record is deleted much earlier.
+ * @param joinToken the id of the join token that enrolled the key, or null for a pod
+ * @param invitedBy the user who created the join token, or null for a pod. The name is copied here because the token's
+ *     own record is deleted at the latest a week after the token expires.
  * @param pod the pod that enrolled the key, or null if a join token did
  * @param machineName the unverified name that the machine reported when it enrolled, or null if it reported none
  * @param ephemeral whether the identity is forgotten once its node is gone and its last certificate has expired
- * @param resumedAt the time at which the key's lifetime was restarted after a {@linkplain Uptime long outage} of the
- *     gateways, or null
- * @param renewedAt when credentials were last issued. The stored time can be ten minutes behind.
+ * @param resumedAt the time at which the gateways returned from a {@linkplain Uptime long outage}, or null. A key
+ *     normally expires 30 days after its last renewal, but after such an outage, the 30 days count from this time
+ * @param renewedAt when credentials were last issued. Not every renewal is stored, so the real time can be up to ten
+ *     minutes later.
  * @param authority the {@linkplain Authority#generation generation} of the CA that issued the last certificate
- * @param version the version of the addresses and CAs that the identity is known to have installed
+ * @param version identifies the gateway addresses and CA certificates that the client last confirmed having. The client
+ *     receives them with its credentials, and is asked to renew early when they change
  * @param revocation null unless the identity was revoked
  */
 public record EnrolledIdentity(
@@ -39,7 +42,10 @@ public record EnrolledIdentity(
         String version,
         @Nullable Revocation revocation) {
 
-    /** A key can renew for 30 days after its last renewal. The extra day allows for an outdated {@code renewedAt}. */
+    /**
+     * How long a key stays enrolled without a renewal. Users are promised 30 days. The extra day is a margin, because
+     * the stored {@code renewedAt} can be earlier than the last renewal.
+     */
     private static final Duration KEY_LIFETIME = Duration.ofDays(31);
 
     /** @param tokenIssuedAt the {@code iat} claim of the service account token with which the pod enrolled its key */
@@ -56,7 +62,10 @@ public record EnrolledIdentity(
         }
     }
 
-    /** Returns the time from which the key's lifetime counts. */
+    /**
+     * Returns the time from which the key's 30 days without a renewal are counted. This is its last renewal, or the end
+     * of a long outage of the gateways if that is later.
+     */
     public Instant idleSince() {
         return resumedAt == null ? renewedAt : Comparators.max(renewedAt, resumedAt);
     }
@@ -84,7 +93,7 @@ public record EnrolledIdentity(
         return copy(resumedAt, renewedAt, authority, version, by);
     }
 
-    /** Only these fields change after the enrollment. */
+    /** Returns a copy with new values for the only components that can change after the enrollment. */
     private EnrolledIdentity copy(
             @Nullable Instant resumedAt,
             Instant renewedAt,

@@ -7,8 +7,10 @@ import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
  * revoked or replaced key from enrolling again (E4). It is stored as JSON, so renaming a component changes the format.
  *
  * @param key the key's fingerprint
- * @param revoked whether the key's identity was revoked and then forgotten, in which case the record never expires
- * @param replaced whether a join token for the identity has enrolled another key. This record never expires either.
+ * @param revoked whether the key's identity was revoked and then removed. The record is then kept as long as the
+ *     namespace exists, so that the key stays blocked
+ * @param replaced whether another key has taken over the identity with a join token. This also blocks the key for as
+ *     long as the namespace exists
  */
 public record EnrolledKey(
         Ref namespace, String key, IdentityName identity, String joinToken, boolean revoked, boolean replaced) {

@@ -18,9 +18,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that the master key matches restored data, and revokes the join tokens that are usable in that data. A backup
- * does not show that a token was used up or revoked later, so a revoked node could otherwise enroll again with it (E2).
- * Each instance serves one restore, on one thread.
+ * Adjusts the enrollment records of a backup while it is restored. Each instance serves one restore, on one thread.
+ *
+ * <p>It checks that the master key decrypts the restored CAs, and revokes every join token that was still usable at the
+ * time of the backup. Such a token may have been used up or revoked since then. If it became usable again, a revoked
+ * node could enroll with it (E2).
  */
 public final class EnrollmentRestore implements RestoreFilter {
     private final @Nullable GatewayConfig config;
@@ -58,7 +60,8 @@ public final class EnrollmentRestore implements RestoreFilter {
         Path file = config.get(Setting.MASTER_KEY_FILE)
                 .orElseThrow(() -> new IOException("the managed namespaces need master-key-file" + remedy));
         MasterKey key = MasterKey.load(file);
-        // One match is enough, because no key decrypts all CAs while the master key is being replaced.
+        // It is enough that the key decrypts one namespace's CA. If the backup was made while the master key was being
+        // replaced, some CAs are encrypted with the old key and some with the new one.
         if (authorities.stream().noneMatch(ca -> key.isNamedIn(ca.encryptedKeys()))) {
             throw new IOException("the master key in " + file + " does not decrypt the managed namespaces" + remedy);
         }
@@ -85,7 +88,10 @@ public final class EnrollmentRestore implements RestoreFilter {
         return new RawRecord(record.kind(), record.key(), StoredRecords.toJson(token.revoked(revocation)));
     }
 
-    /** A damaged record does not stop the restore, because gateways quarantine only that record's namespace (D3). */
+    /**
+     * Parses a record if it has the given kind. A damaged record causes only a warning, and does not stop the restore.
+     * The gateways will refuse to serve that record's namespace, but will serve all others (D3).
+     */
     private <T> Optional<T> parse(RawRecord record, Kind kind, Class<T> type) {
         try {
             return Optional.ofNullable(record.hasKind(kind) ? StoredRecords.fromJson(kind, record.json(), type) : null);

@@ -92,9 +92,9 @@ public record EnrollmentState(
     }
 
     /**
-     * Returns whether every identity with an unexpired certificate has installed the current step of a CA rotation.
-     * Revoked identities are ignored, because they never renew. Once the old CA is retired, the other nodes refuse
-     * their certificates too.
+     * Returns whether a CA rotation can take its next step. That is the case once every identity with an unexpired
+     * certificate has renewed its credentials during the current step. Revoked identities are ignored, because they
+     * never renew. Once the old CA is retired, the other nodes refuse their certificates too.
      */
     private boolean isStepComplete(ManagedNamespace namespace, Instant now) {
         String step = namespace.caVersion(now);
@@ -106,8 +106,8 @@ public record EnrollmentState(
 
     /**
      * Deletes the records that no longer have an effect: retired CAs, old join tokens, and everything that belonged to
-     * a deleted namespace. All gateways prune, and the first write wins. Blocks while it writes to the store. If a
-     * write fails, the next pass continues the work.
+     * a deleted namespace. Every gateway runs this method, and if two delete the same record, one of the writes fails
+     * harmlessly. Blocks while it writes to the store. If a write fails, the next pass continues the work.
      */
     private void deleteObsolete() {
         try {

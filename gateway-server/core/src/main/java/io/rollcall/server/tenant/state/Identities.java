@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 /** Holds the enrolled identities and their keys, and revokes them. Thread-safe. */
 public final class Identities {
     /**
-     * The memory that is charged for the record of a key. It is charged separately from the identity, because the
-     * record of a revoked or replaced key remains after the identity is gone.
+     * The bytes that one {@link EnrolledKey} record counts against its namespace's memory budget. Keys are counted
+     * separately from identities, because the record of a revoked or replaced key remains after its identity is gone.
      */
     private static final long KEY_BYTES = 1_280;
 
@@ -39,7 +39,10 @@ public final class Identities {
     private final GatewayBudget budget;
     private final Clock clock;
 
-    /** An index, so that the work for one namespace does not grow with the others. */
+    /**
+     * The names of each namespace's identities. This index allows listing one namespace without scanning the identities
+     * of all others.
+     */
     private final SetMultimap<Ref, IdentityName> names = Multimaps.synchronizedSetMultimap(HashMultimap.create());
 
     /**
@@ -90,7 +93,10 @@ public final class Identities {
                 && identity.key().equals(key);
     }
 
-    /** Returns the check of a namespace's certificates, which reads only memory. */
+    /**
+     * Returns the lookup with which authentication checks that a certificate's key is currently enrolled in the
+     * namespace. The lookup reads only memory.
+     */
     public EnrolledKeys keysOf(Ref namespace) {
         return new EnrolledKeys() {
             @Override
@@ -112,8 +118,8 @@ public final class Identities {
                     return Absence.REVOKED;
                 }
                 if (known == null) {
-                    // The keys of pods have no records, so an unknown key for a pod's identity is taken to be an
-                    // earlier one.
+                    // The key has no record. Only keys that were enrolled with a join token have one, so if the
+                    // identity belongs to a pod, assume that this is an earlier key of that pod.
                     return holder != null && holder.pod() != null ? Absence.SUPERSEDED : Absence.UNKNOWN;
                 }
                 // If another key holds the identity, this key was replaced, even if its own record does not show that
@@ -218,10 +224,15 @@ public final class Identities {
                 .values();
     }
 
-    /** Deletes an unrevoked identity and its key in one transaction, unless the identity has changed. */
+    /**
+     * Deletes an identity that is not revoked, together with the record of its key, in one transaction. The write fails
+     * if the stored identity differs from the given one.
+     */
     public void delete(EnrolledIdentity identity) throws IOException {
         String id = identity.namespace().key(identity.key());
-        // A pod's key has no record, unless a join token has enrolled the same key as another identity.
+        // Delete the key's record only if the identity was enrolled with a join token. A pod's enrollment creates no
+        // such record. If one exists for a pod's key, it belongs to another identity that has enrolled the same key
+        // with a join token.
         Optional<EnrolledKey> key =
                 findKey(identity.namespace(), identity.key()).filter(found -> identity.pod() == null);
         records.replace(
@@ -266,7 +277,10 @@ public final class Identities {
         records.replace(key(identity), previous, identity, List.of());
     }
 
-    /** Restarts the lifetime of the matching keys. Other gateways may do the same concurrently. */
+    /**
+     * Gives each matching identity another 30 days in which its key can renew. Called after a long outage of the
+     * gateways. Other gateways may do the same concurrently.
+     */
     void resume(Predicate<EnrolledIdentity> filter) throws IOException {
         for (String key : records.matching(filter).keySet()) {
             Conflicts.retry(() -> {
@@ -280,9 +294,11 @@ public final class Identities {
     }
 
     /**
-     * Revokes an identity, and also its join token if that is still usable, because the holder knows its secret (E4).
+     * Revokes an identity (E4). If the join token with which it enrolled is still usable, that token is revoked too,
+     * because the revoked machine knows the token's secret and could enroll again.
      *
-     * @param seen the record on which the administrator decided
+     * @param seen the identity as the administrator saw it. The revocation is refused if another machine has enrolled
+     *     under its name since then
      * @return the id of the join token if it was revoked
      */
     public Optional<String> revoke(Administrator by, EnrolledIdentity seen, String reason)
@@ -315,11 +331,14 @@ public final class Identities {
     }
 
     /**
-     * Deletes an identity. Its key can enroll again with a usable join token, unless it was revoked. A revoked key
-     * stays blocked permanently, because enrolling the same directory again would also readmit a thief's copy (E4).
-     * A pod's key has no record, and is therefore not blocked any longer.
+     * Deletes an identity. If the identity was not revoked, its key can enroll again with a usable join token.
      *
-     * @param seen the record on which the administrator decided
+     * <p>If the identity was revoked, its key stays blocked permanently. The key may have been stolen, so enrolling it
+     * again would also readmit the thief's copy (E4). The exception is a pod's key, which has no {@link EnrolledKey}
+     * record and is therefore no longer blocked.
+     *
+     * @param seen the identity as the administrator saw it. The deletion is refused if its key or its revocation has
+     *     changed since then
      */
     public void forget(Administrator by, EnrolledIdentity seen) throws IOException, ChangeRefusedException {
         Ref namespace = seen.namespace();
@@ -338,7 +357,10 @@ public final class Identities {
         });
     }
 
-    /** Reads the record again, because another machine may have received the id in the meantime. */
+    /**
+     * Reads an identity from the store, and refuses the administrator's request if the identity has changed since the
+     * administrator saw it. Another machine may have received the same node ID in the meantime.
+     */
     private EnrolledIdentity require(EnrolledIdentity seen, Predicate<EnrolledIdentity> isUnchanged)
             throws IOException, ChangeRefusedException {
         return findLatest(seen.namespace(), seen.name())
@@ -364,7 +386,10 @@ public final class Identities {
         }
     }
 
-    /** Deletes the records of deleted namespaces, and of forgotten keys whose token is gone. */
+    /**
+     * Deletes the identities and keys of deleted namespaces. Also deletes the record of a key that is no longer
+     * enrolled, once its join token is gone, unless the key was revoked or replaced.
+     */
     void prune(EnrollmentState.DeletedNamespaces deleted) throws IOException {
         for (EnrolledIdentity identity : records.all()) {
             if (deleted.contains(identity.namespace())) {
@@ -379,8 +404,9 @@ public final class Identities {
     }
 
     /**
-     * Returns whether neither an identity nor a join token still needs the key's record. The cache of tokens may lag
-     * behind that of keys, so the store must confirm that the token is gone.
+     * Returns whether a key's record can be deleted, because the key is no longer enrolled and its join token no longer
+     * exists. A new token can reach this gateway's cache later than the keys that it has enrolled, so the token is also
+     * looked up in the store.
      */
     private boolean isUnused(EnrolledKey key) throws IOException {
         Ref namespace = key.namespace();

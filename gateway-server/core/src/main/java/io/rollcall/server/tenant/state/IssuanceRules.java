@@ -28,8 +28,8 @@ public record IssuanceRules(
     private static final Duration DEFAULT_LIFETIME = Duration.ofHours(24);
 
     /**
-     * The default lifetime for pods, and the maximum for ephemeral nodes. Their IDs pass to other machines, and the
-     * previous machine should soon lose its access.
+     * The default lifetime of a pod's credentials, and the maximum for an ephemeral node's. The node IDs of both pass
+     * to other machines, and the previous machine should soon lose its access.
      */
     static final Duration SHORT_LIFETIME = Duration.ofHours(1);
 
@@ -46,7 +46,8 @@ public record IssuanceRules(
     }
 
     /**
-     * Returns these rules with the values that the definition has.
+     * Returns a copy in which each rule that the namespace's definition specifies is replaced. The other rules are
+     * kept.
      *
      * @throws IllegalArgumentException if a value is invalid; the message names it
      */
@@ -61,7 +62,7 @@ public record IssuanceRules(
                         : kubernetes);
     }
 
-    /** Returns the values by their keys in a namespace's section. */
+    /** Returns the rules as a map, whose keys are those of a namespace's YAML definition. */
     Map<String, Object> section() {
         Map<String, Object> section = new HashMap<>();
         section.put(Managed.LIFETIME, new Managed.Lifetime(explicitLifetime));
@@ -72,7 +73,9 @@ public record IssuanceRules(
         return section;
     }
 
-    /** Returns the keys of the values that differ from the previous rules. */
+    /**
+     * Returns the keys of a namespace's YAML definition whose values differ between these rules and the previous ones.
+     */
     public List<String> changesSince(IssuanceRules previous) {
         return NamespaceRecord.changedKeys(previous.section(), section());
     }

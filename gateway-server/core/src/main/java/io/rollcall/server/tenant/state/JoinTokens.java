@@ -24,7 +24,10 @@ import java.util.function.Consumer;
 
 /** Creates, verifies and revokes join tokens. Only the hash of a token's secret is stored. Thread-safe. */
 public final class JoinTokens {
-    /** The limit per namespace. Tokens that can no longer be used are deleted early to stay within it. */
+    /**
+     * The maximum number of stored join tokens per namespace. At this limit, a new token replaces the oldest one that
+     * is used up, expired or revoked.
+     */
     static final int MAX_TOKENS = 1_000;
 
     /** How long a token is kept after it expires, so that a late node learns why it is refused. */

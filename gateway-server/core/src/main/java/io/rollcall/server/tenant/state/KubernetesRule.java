@@ -34,7 +34,7 @@ public record KubernetesRule(
         }
     }
 
-    /** Returns the rule with the keys of a namespace's definition, or null if there are none. */
+    /** Creates a rule from the Kubernetes settings in a namespace's definition. Returns null if the map is empty. */
     static @Nullable KubernetesRule of(Map<String, String> keys) {
         if (keys.isEmpty()) {
             return null;
@@ -57,8 +57,9 @@ public record KubernetesRule(
     }
 
     /**
-     * Returns the audience that a pod's token needs to enroll in a Rollcall namespace. It includes the trust domain, so
-     * that a staging gateway cannot use the tokens that it receives at the production gateway.
+     * Returns the audience that a pod's token needs to enroll in a Rollcall namespace. The audience includes the trust
+     * domain, so that an installation with another trust domain refuses the token. Otherwise, whoever runs a staging
+     * gateway could replay the tokens that it receives at the production gateway.
      */
     public static String audience(String trustDomain, String rollcallNamespace) {
         return "rollcall/" + trustDomain + "/" + rollcallNamespace;

@@ -9,8 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The CAs and issuance rules of a namespace whose credentials the gateway issues, as part of its
- * {@link NamespaceRecord}. A CA rotation has the following steps. The times are the latest possible ones, and
- * {@link #advanced} takes the next step ahead of this schedule:
+ * {@link NamespaceRecord}.
+ *
+ * <p>A CA rotation has the following steps, where a lifetime is that of the issued certificates. The times are the
+ * latest possible ones. If all identities renew sooner, {@link #advanced} takes the next step early:
  *
  * <pre>
  *             rotate-ca          one lifetime later       another lifetime later
@@ -20,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id a random value that distinguishes this namespace from deleted ones of the same name
  * @param authorities the CAs, oldest first; never empty
- * @param longerCredentialsUntil the latest expiry of the credentials that were issued before the lifetime was reduced
+ * @param longerCredentialsUntil if an administrator has reduced the lifetime of credentials, the time by which all
+ *     credentials with the previous, longer lifetime have expired
  * @param throwaway null unless the gateway deletes the namespace once it is idle
  */
 public record ManagedNamespace(
@@ -66,8 +69,8 @@ public record ManagedNamespace(
     }
 
     /**
-     * Returns the part of the current {@link EnrolledIdentity#version} that describes the CAs. It changes with each
-     * step of a rotation.
+     * Returns a text that identifies which CAs are trusted and which one signs, and that therefore changes with each
+     * step of a rotation. An up-to-date identity's {@link EnrolledIdentity#version} starts with this text.
      */
     public String caVersion(Instant now) {
         return trusted(now).get(0).generation() + "." + signing(now).generation() + "." + newest().generation() + "-";
@@ -121,15 +124,16 @@ public record ManagedNamespace(
     }
 
     /**
-     * Returns whether a renewal must be stored before it is answered. This applies to ephemeral identities and to
-     * throwaway namespaces. The gateway may reuse such an ID (E6) or delete such a namespace (E7) only after the last
-     * certificate has expired, so every gateway must know about every renewal.
+     * Returns whether the identity's renewals must be written to the store before the client gets its credentials. This
+     * applies to ephemeral identities, and to all identities of a throwaway namespace. The gateway may reuse an
+     * ephemeral ID (E6) or delete a throwaway namespace (E7) only after the last certificate has expired, so every
+     * gateway must know about every renewal.
      */
     public boolean storesRenewalsOf(EnrolledIdentity identity) {
         return identity.ephemeral() || throwaway != null;
     }
 
-    /** Returns the reference by which other records belong to this namespace. */
+    /** Returns the name and ID with which other records, such as join tokens, refer to this namespace. */
     public Ref ref() {
         return new Ref(name, id);
     }

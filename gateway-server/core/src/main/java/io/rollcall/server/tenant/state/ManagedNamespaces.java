@@ -36,11 +36,15 @@ public record ManagedNamespaces(
         Clock clock) {
     private static final int MAX_TRUSTED_CAS = 4;
 
-    /** Decides whether anything other than a managed namespace uses a name. */
+    /**
+     * Checks that a new namespace may take a name. For example, the configuration file may define the name, or an
+     * earlier namespace may still have data under it.
+     */
     @FunctionalInterface
     public interface NameCheck {
         /**
-         * Returns the conditions under which the name remains unused.
+         * Returns the conditions to add to the write that creates the namespace. They make the write fail if the name
+         * is no longer available by then.
          *
          * @throws ChangeRefusedException if the name is in use
          */
@@ -122,8 +126,8 @@ public record ManagedNamespaces(
             throws ChangeRefusedException {
         Authorities keys = requireMasterKey();
         Collection<ManagedNamespace> existing = all();
-        // If this gateway's master key decrypts no existing namespace, it differs from the key of the other gateways.
-        // They could not decrypt a CA that was created here.
+        // Refuse if this gateway's master key decrypts none of the existing namespaces. The other gateways then have a
+        // different master key, and could not decrypt a CA that was created here.
         if (!existing.isEmpty() && existing.stream().noneMatch(this::canIssue)) {
             throw new ChangeRefusedException("this gateway's master key does not decrypt the existing namespaces; give"
                     + " it the master key with which they were created");
@@ -147,7 +151,8 @@ public record ManagedNamespaces(
     /**
      * Adds a CA, and schedules the steps that {@link ManagedNamespace} describes.
      *
-     * @param immediately whether the new CA signs from now on, in which case the old CA need not be decryptable
+     * @param immediately whether the new CA signs from now on, instead of after the nodes have received it. This works
+     *     even if the master key no longer decrypts the old CA
      */
     public ManagedNamespace rotateCa(Administrator by, ManagedNamespace namespace, boolean immediately)
             throws IOException, ChangeRefusedException {
@@ -178,7 +183,9 @@ public record ManagedNamespaces(
         return rotated;
     }
 
-    /** Takes the next step of a CA rotation, without waiting for any identity. */
+    /**
+     * Takes the next step of a CA rotation now, without waiting until all identities have renewed their credentials.
+     */
     public ManagedNamespace forceRotation(Administrator by, ManagedNamespace namespace)
             throws IOException, ChangeRefusedException {
         Instant now = clock.instant();

@@ -27,7 +27,10 @@ public final class MasterKey {
     private static final int BYTES = 32;
     private static final int ID_LENGTH = 16;
 
-    /** The JWE header parameter that prevents one namespace's keys from being used as those of another. */
+    /**
+     * The JWE header parameter that names the namespace and CA to which the encrypted keys belong. Decryption checks
+     * it, so encrypted keys that are copied into another namespace's record cannot be used there.
+     */
     private static final String OWNER = "owner";
 
     private final byte[] key;
@@ -70,12 +73,18 @@ public final class MasterKey {
         return encrypted.serialize();
     }
 
-    /** Returns whether the header names this key. That is much faster than a decryption, but authenticates nothing. */
+    /**
+     * Returns whether the JWE's header contains the ID of this key. This check is much faster than a decryption, but
+     * does not prove that the JWE is intact.
+     */
     boolean isNamedIn(String jwe) {
         return new Base64URL(jwe.split("\\.", 2)[0]).decodeToString().contains('"' + id + '"');
     }
 
-    /** Returns empty if another key has encrypted the text, or if it was modified or belongs to another owner. */
+    /**
+     * Decrypts a JWE from {@link #encrypt}. Returns empty if it was encrypted with another master key or for another
+     * {@code owner}, or if it has been modified.
+     */
     Optional<String> decrypt(String jwe, String owner) {
         try {
             JWEObject encrypted = JWEObject.parse(jwe);

@@ -14,8 +14,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Stores the latest {@link Mute} of each namespace. A mute expires by its end time alone, so it expires even while the
- * store is unwritable. Its record stays until the next mute replaces it or the namespace is deleted. Thread-safe.
+ * Stores the latest {@link Mute} of each namespace. Ending a mute at its end time needs no write, so mutes also expire
+ * while the store is unwritable. Its record stays until the next mute replaces it or the namespace is deleted.
+ * Thread-safe.
  */
 public final class Mutes {
     private final StoredRecords<Mute> records;
@@ -38,8 +39,8 @@ public final class Mutes {
 
     /** Returns the mute that is in effect now. Reads only memory, and never blocks. */
     public Optional<Mute> active(NamespaceName name) {
-        // Each kind of record arrives on its own watch. A new namespace may therefore be visible while the mute of a
-        // deleted one with the same name is still cached, so compare the IDs.
+        // The cached mute may belong to a deleted namespace of the same name, so compare the namespace IDs. Namespaces
+        // and mutes arrive on separate etcd watches, and the new namespace can arrive before the old mute's removal.
         return records.get(name.value())
                 .filter(mute -> clock.instant().isBefore(mute.until()))
                 .filter(mute -> namespaces
@@ -84,7 +85,7 @@ public final class Mutes {
 
     /** Deletes a namespace's record, if it has one, provided that all of the {@code conditions} hold. */
     public void remove(String namespace, List<Change> conditions) throws IOException {
-        // Another gateway may just have written the record.
+        // Read the store instead of the cache, because another gateway may just have written the mute.
         Optional<Mute> latest = records.refresh(namespace);
         if (latest.isPresent()) {
             records.replace(namespace, latest.get(), null, conditions);

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param team the ID of the team that owned the namespace, or null
  * @param tokenCreator see {@link Administrator#tokenCreator}
  * @param displayName see {@link Administrator#displayName}
- * @param earlier earlier deletions of this name in the same team, with the latest one of each other user. Without
- *     these, a user could hide a deletion by creating the name again, and letting the gateway delete it as idle.
+ * @param earlier earlier deletions of this name in the same team, at most one for each other user. Without them, a user
+ *     could hide a deletion from the team by creating a throwaway namespace of the same name, whose automatic deletion
+ *     would overwrite this record.
  * @param completion null while the namespace's data may still exist
  */
 public record NamespaceDeletion(
@@ -36,15 +37,16 @@ public record NamespaceDeletion(
             @Nullable String displayName,
             Instant at) {
         /**
-         * Returns the user to whom the entry counts. For an API token, that is the token's creator, who could otherwise
-         * push out all other entries by deleting the name with many different tokens.
+         * Returns the user who is responsible for the deletion. Only the latest deletion of each user is kept, for a
+         * limited number of users. An API token counts as its creator, who could otherwise push out all other users'
+         * entries by deleting the name repeatedly with different tokens.
          */
         private String user() {
             return tokenCreator == null ? by : tokenCreator;
         }
     }
 
-    /** @param previous the record that the result replaces */
+    /** @param previous the record of the previous deletion of this name, or null if there was none */
     public static NamespaceDeletion started(
             String namespace,
             @Nullable String team,

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id a random value that distinguishes this namespace from deleted ones of the same name
  * @param team the ID of the {@link Team} that owns the namespace, or null. Once it is set, it never changes.
- * @param issued the trust of a namespace whose credentials the gateway issues, or null
- * @param external the trust of a namespace with its own CA and token issuer, or null
+ * @param issued the CAs and issuance rules of a managed namespace, or null if the namespace has its own CA
+ * @param external the CAs, CRL and token signing keys of a namespace with its own CA and token issuer, or null for a
+ *     managed namespace
  */
 public record NamespaceRecord(
         String name,
@@ -27,7 +28,7 @@ public record NamespaceRecord(
         NamespaceSettings settings,
         @Nullable ManagedNamespace issued,
         @Nullable StoredTrust external) {
-    /** Determines who may change the record. */
+    /** Where the namespace is defined. A namespace from the configuration file cannot be changed through the API. */
     public enum Source {
         API,
         /** The configuration file of a single gateway. */

@@ -36,17 +36,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the record of each namespace. Large trust files, such as CRLs, do not fit into a record, and are stored in
- * separate chunks (see {@link StoredTrust}). Thread-safe.
+ * Stores the {@link NamespaceRecord} of each namespace. A large trust file, such as a CRL, does not fit into that
+ * record, so it is split into pieces, called chunks, that are stored separately (see {@link StoredTrust}). Thread-safe.
  *
- * <p>The chunks are written first, and have no effect until a record names them. A record is written only if its chunks
- * exist, and a chunk is removed only if the record is unchanged. No record can therefore name a missing chunk.
+ * <p>A namespace's record must never refer to a missing chunk. The chunks are therefore written first, and the record
+ * is written only if they all exist. An unused chunk is deleted only if the namespace's record has not changed since
+ * the chunk was found to be unused.
  */
 public final class Namespaces {
     private static final Logger log = LoggerFactory.getLogger(Namespaces.class);
     static final int MAX_NAMESPACES = 1_000;
 
-    /** An unused chunk is kept for this long after it was written, because its record may be about to follow. */
+    /**
+     * The pieces (chunks) of a large trust file are written before the namespace record that refers to them. A chunk
+     * that no record refers to is therefore kept for this long, in case its record is still about to be written.
+     */
     private static final Duration UPLOAD_TIME = Duration.ofMinutes(1);
 
     private final StoredRecords<NamespaceRecord> records;
@@ -55,7 +59,10 @@ public final class Namespaces {
     private final GatewayBudget budget;
     private final Clock clock;
 
-    /** The names of the throwaway namespaces. A name counts twice while its record is being replaced. */
+    /**
+     * The names of the throwaway namespaces. This is a multiset because an update adds the new record before it removes
+     * the old one, so a name briefly occurs twice.
+     */
     private final Multiset<String> throwaways = ConcurrentHashMultiset.create();
 
     public record Chunk(String namespace, String content, Instant storedAt) {}
@@ -68,7 +75,8 @@ public final class Namespaces {
         this.teams = new Teams(store, records, budget);
         this.budget = budget;
         this.clock = clock;
-        // Chunks are charged to the memory budget separately, because they exist before and after their record.
+        // The pieces (chunks) of large trust files count against the memory budget on their own, and not as part of the
+        // namespace's record. They are stored before that record, and can remain after it has been replaced.
         chunks.meter((chunk, count) -> budget.of(chunk.namespace()).addRecords(CHUNK_BYTES * count));
         records.meter((record, count) -> {
             updateTenant(record.name(), record.team());
@@ -120,7 +128,10 @@ public final class Namespaces {
                 .toList();
     }
 
-    /** Returns a condition for another write, which fails if the namespace has been deleted or changes before it. */
+    /**
+     * Returns a condition to add to the write of another record. It makes that write fail if the namespace has been
+     * deleted, or if the namespace's record changes before the write is committed.
+     */
     public Change condition(ManagedNamespace.Ref namespace) {
         return records.condition(namespace.name(), record -> record.id().equals(namespace.id()));
     }
@@ -154,8 +165,9 @@ public final class Namespaces {
     }
 
     /**
-     * Like {@link #put}, but first {@linkplain #reserve reserves} the memory. A new namespace joins the team that owns
-     * its prefix, and is refused if that team is at its maximum.
+     * Like {@link #put}, but first {@linkplain #reserve reserves} the memory. If a new namespace's name starts with a
+     * team's prefix, the namespace joins that team, and is refused if the team already has its maximum number of
+     * namespaces.
      */
     public void putIfRoom(
             @Nullable NamespaceRecord previous, NamespaceRecord next, Map<String, String> contents, List<Change> others)
@@ -178,7 +190,8 @@ public final class Namespaces {
     /**
      * Replaces a record; see {@link StoredRecords#replace}.
      *
-     * @param contents the chunks that {@link StoredTrust#of} has produced, or none if the trust is unchanged
+     * @param contents the pieces of large trust files that {@link StoredTrust#of} has produced, by key; empty if the
+     *     trust files are unchanged
      */
     public void put(
             @Nullable NamespaceRecord previous, NamespaceRecord next, Map<String, String> contents, List<Change> others)
@@ -186,7 +199,10 @@ public final class Namespaces {
         put(previous, next, contents, others, List.of());
     }
 
-    /** @param withRecord the changes that accompany the write of the record, but not those of its chunks */
+    /**
+     * @param withRecord further changes for the transaction that writes the namespace's record. Unlike {@code others},
+     *     they are not added to the earlier writes that store the pieces of large trust files
+     */
     private void put(
             @Nullable NamespaceRecord previous,
             NamespaceRecord next,
@@ -203,15 +219,17 @@ public final class Namespaces {
                 Chunk added = new Chunk(next.name(), content.getValue(), clock.instant());
                 write(next.source(), chunks, key, null, added, others);
             }
-            // This change is normally just the condition that the chunk exists. If an import could not write the chunk
-            // earlier and only cached it, the change also stores it.
+            // Make the write of the namespace's record conditional on this chunk's existence. If an import from the
+            // configuration file found the store unwritable, the chunk is so far only in the cache, and this change
+            // also stores it.
             Chunk chunk = chunks.get(key).orElseThrow(WriteConflictException::new);
             conditions.add(chunks.change(key, chunk, chunk));
         }
         write(next.source(), records, next.name(), previous, next, conditions);
         try {
-            // Delete the previous chunks now. The budget is checked only for a record's growth, so the chunks of
-            // replaced CRLs would otherwise accumulate beyond it.
+            // Delete the chunks of the replaced trust files now, instead of in the next periodic cleanup. Replacing a
+            // CRL with one of the same size always passes the memory check, so frequent uploads could otherwise
+            // accumulate old chunks beyond the namespace's budget.
             deleteIfUnused(previous == null ? Set.of() : previous.chunks());
         } catch (IOException e) {
             log.debug("Cannot delete the unused chunks of {}; will retry: {}", next.name(), e.getMessage());
@@ -219,8 +237,11 @@ public final class Namespaces {
     }
 
     /**
-     * Writes a record or a chunk. A change from the configuration file takes effect even if the store is unwritable,
-     * because a new CRL must work on a full disk. {@link #maintain} stores it later, or a restart imports it again.
+     * Writes a namespace's record, or one piece of a large trust file.
+     *
+     * <p>A change from the configuration file takes effect in memory even if the store is unwritable, because a new CRL
+     * must apply even when the disk is full. {@link #maintain} stores the change later. If the gateway restarts first,
+     * it imports the file again.
      */
     private static <T> void write(
             Source source, StoredRecords<T> target, String key, @Nullable T previous, T next, List<Change> conditions)
@@ -232,7 +253,10 @@ public final class Namespaces {
         }
     }
 
-    /** Deletes a record, and thus any private keys, in one transaction with the other changes. */
+    /**
+     * Deletes a namespace's record in one transaction with the other changes. For a managed namespace, this also
+     * destroys the private keys of its CAs, which are part of the record.
+     */
     public void remove(NamespaceRecord namespace, List<Change> others) throws IOException {
         teams.removeNamespace(namespace.name(), (team, changes) -> {
             List<Change> all = Stream.concat(others.stream(), changes.stream()).toList();
@@ -241,10 +265,12 @@ public final class Namespaces {
     }
 
     /**
-     * Assembles the trust files from the record and its chunks. Reads the store only for a chunk that has not reached
-     * this gateway's cache yet.
+     * Reconstructs a namespace's trust files, such as its CA bundle and CRL. A large file is stored in pieces:
+     * {@code stored} holds the first piece, and the keys of the remaining ones, called chunks. The chunks come from
+     * this gateway's cache, or from the store if they have not been cached yet.
      *
-     * @throws WriteConflictException if a chunk is gone, which means that the record has been replaced
+     * @throws WriteConflictException if a chunk no longer exists, which means that the namespace's trust files have
+     *     been replaced since {@code stored} was read
      */
     public ExternalTrust load(NamespaceName name, StoredTrust stored) throws IOException {
         Map<String, InputFile> files = new HashMap<>();
@@ -263,7 +289,10 @@ public final class Namespaces {
         return new ExternalTrust(name, stored.options(), files);
     }
 
-    /** Stores the imports that found the store unwritable, and deletes the chunks that no record uses. */
+    /**
+     * Stores the changes from the configuration file that could not be written earlier. Also deletes the pieces of
+     * trust files that no namespace refers to anymore.
+     */
     void maintain() throws IOException {
         chunks.flush();
         records.flush();

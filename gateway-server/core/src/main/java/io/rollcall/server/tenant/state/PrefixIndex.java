@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  * the writer knows, so it cannot detect that another gateway has just added a namespace. Each creation and deletion
  * therefore also changes this one record, in the same transaction, which makes concurrent ones conflict.
  *
- * <p>The record is never cached, and is removed with its last name. It omits the namespaces of a configuration file.
- * Only a single gateway can have those, and their import must work while the store is unwritable.
+ * <p>The index is never cached, and is deleted when its last name is removed. It omits the namespaces that a
+ * configuration file defines. Their import must work while the store is unwritable, and they need no protection against
+ * races, because they cannot exist in a gateway cluster.
  *
  * @param json the stored value, or null if no namespace has the prefix
  */

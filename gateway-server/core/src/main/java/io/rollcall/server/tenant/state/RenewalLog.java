@@ -27,7 +27,10 @@ public final class RenewalLog {
     private final Map<String, EnrolledIdentity> latest = new ConcurrentHashMap<>();
     private final Set<String> unwritten = ConcurrentHashMap.newKeySet();
 
-    /** @param restoredAt the time at which the store was restored from a backup, which lacks the later renewals */
+    /**
+     * @param restoredAt the time at which the store was last restored from a backup. Renewals between the backup and
+     *     that time are unknown
+     */
     public RenewalLog(Identities identities, Instant restoredAt) {
         this.restoredAt = restoredAt;
         this.identities = identities;
@@ -42,7 +45,9 @@ public final class RenewalLog {
         }
     }
 
-    /** Returns the stored identity with the last renewal that this gateway has seen. */
+    /**
+     * Returns the identity with the time of its last renewal at this gateway, if that is later than the stored time.
+     */
     public EnrolledIdentity withLastRenewal(EnrolledIdentity stored) {
         EnrolledIdentity seen = latest.get(key(stored));
         return seen != null

@@ -55,9 +55,10 @@ public final class SigningKeys {
     }
 
     /**
-     * Returns how far in the past a certificate's validity starts, so that nodes whose clock is behind accept it.
-     * Short-lived certificates are backdated less. The gateway warns about a certificate in the last tenth of its
-     * validity period, and a long backdating would make that warning come too early.
+     * Returns how far in the past a certificate's validity starts, so that nodes whose clock is behind accept it. A
+     * short-lived certificate is backdated by at most twice its lifetime. The gateway warns about a certificate in the
+     * last tenth of its validity period, which includes the backdating, so a longer backdating would trigger that
+     * warning before the renewal is due.
      */
     private static Duration backdating(Duration lifetime) {
         return Comparators.min(MAX_CLOCK_SKEW, lifetime.multipliedBy(2));

@@ -19,16 +19,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The stored form of {@link ExternalTrust}. A CRL may have 4 MiB, but an etcd request only 1.5 MiB. The record
- * therefore holds only the start of each file, which is usually all of it, and names the chunks that hold the rest.
+ * The stored form of a namespace's {@link ExternalTrust}, which includes files such as its CA bundle and CRL. A CRL may
+ * have 4 MiB, but an etcd request only 1.5 MiB, so each file is split into pieces. This record holds the first piece,
+ * which is usually the whole file. Any further pieces, called chunks, are stored separately, and this record holds
+ * their keys.
  */
 public record StoredTrust(Map<String, String> options, Map<String, Content> files) {
     private static final int PART_LENGTH = 128 << 10;
 
-    /** A chunk is cached both as a value and as JSON. */
+    /** The memory that one piece of a large file uses. The cache holds each piece twice, as an object and as JSON. */
     static final long CHUNK_BYTES = 2L * PART_LENGTH;
 
-    /** The memory for each stored character of a CRL: the two cached copies, and the serial numbers. */
+    /**
+     * The memory, in bytes, for each stored character of a CRL. It covers the two copies in the cache, and the parsed
+     * serial numbers.
+     */
     private static final long CRL_FACTOR = 3;
 
     /** A PEM file may hold a CA's key beside its certificate. That key must not reach the store or a backup. */
@@ -36,8 +41,9 @@ public record StoredTrust(Map<String, String> options, Map<String, Content> file
             Pattern.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----(?:[^-]++|-(?!-))*+-----END [A-Z ]*PRIVATE KEY-----");
 
     /**
-     * The private parameters of a JWK (RFC 7518 §6). Only their values are removed, so that the exposed key is still
-     * ignored and reported.
+     * Matches the private parameters of a JWK (RFC 7518 §6), which must not reach the store. Only their values are
+     * removed. The empty parameters still show that the private key was exposed, so the gateway ignores that key and
+     * reports it.
      */
     private static final Pattern JWK_SECRET = Pattern.compile("(\"(?:d|p|q|dp|dq|qi|r|t|k)\"\\s*+:\\s*+\")[\\w+/=-]++");
 
@@ -47,7 +53,10 @@ public record StoredTrust(Map<String, String> options, Map<String, Content> file
      */
     public record Content(String start, List<String> chunks) {}
 
-    /** Refuses an unknown key, because it may restrict access as a CRL or an issuer does. */
+    /**
+     * Refuses stored trust with an option or file that this version does not know. It might restrict access, as a CRL
+     * or a required issuer does, so ignoring it would be unsafe.
+     */
     public StoredTrust {
         if (!ExternalTrust.OPTION_KEYS.containsAll(options.keySet())
                 || !ExternalTrust.FILE_KEYS.containsAll(files.keySet())) {
@@ -76,7 +85,10 @@ public record StoredTrust(Map<String, String> options, Map<String, Content> file
         return new StoredTrust(options, files);
     }
 
-    /** Returns a name for this version of the trust. The prefix keeps YAML from reading it as a number. */
+    /**
+     * Returns an ID that is derived from the options and files, and so changes whenever they do. Users copy it into a
+     * namespace's definition to force a change. The prefix keeps YAML from reading the ID as a number.
+     */
     public String id() {
         String content = StoredRecords.toJson(new StoredTrust(new TreeMap<>(options), new TreeMap<>(files)));
         return "trust-"

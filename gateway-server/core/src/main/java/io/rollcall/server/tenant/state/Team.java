@@ -16,7 +16,7 @@ import java.util.Optional;
 public record Team(String name, String id, int maxNamespaces) {
     public static final int DEFAULT_MAX_NAMESPACES = 10;
 
-    /** The highest maximum that a team can have. */
+    /** The highest value that {@code maxNamespaces} can have. */
     public static final int LIMIT = Namespaces.MAX_NAMESPACES;
 
     /** @throws IllegalArgumentException if the name or the maximum is invalid */

@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the teams, and assigns namespaces to them. Several gateways may change a team at once, so each write requires
- * that the team's record and its {@link PrefixIndex} are unchanged. No race can therefore exceed the team's maximum, or
- * create a namespace with its prefix outside the team.
+ * that the team's record and its {@link PrefixIndex} are unchanged. Concurrent requests therefore cannot give a team
+ * more namespaces than its maximum. Nor can they create a namespace that has the team's prefix in its name but does not
+ * belong to the team.
  *
  * <p>The methods that throw {@link IOException} access the store, and the others never block. Thread-safe.
  */
@@ -42,8 +43,9 @@ public final class Teams {
     private static final int MAX_ADOPTED = 100;
 
     /**
-     * The maximum size of the adopted records. By default, etcd refuses a request of more than 1.5 MiB, and that error
-     * would look like a failure of the store.
+     * The maximum total size of the records of the namespaces that a new team adopts. They are all rewritten in one
+     * transaction. By default, etcd refuses a request of more than 1.5 MiB, and that error would look like a failure of
+     * the store.
      */
     private static final int MAX_ADOPTED_BYTES = 1 << 20;
 
@@ -122,7 +124,10 @@ public final class Teams {
                 .toList();
     }
 
-    /** Returns a condition for another write, which fails if the team has been deleted or changes before that write. */
+    /**
+     * Returns a condition to add to the write of another record. It makes that write fail if the team has been deleted,
+     * or if the team's record changes before the write is committed.
+     */
     public Change condition(Team team) {
         return records.condition(team.name(), current -> current.id().equals(team.id()));
     }
@@ -202,7 +207,8 @@ public final class Teams {
     }
 
     /**
-     * Changes the maximum. A team that has more namespaces keeps them, but gets no further one.
+     * Changes a team's maximum number of namespaces. A team that already has more keeps them all, but cannot create
+     * another.
      *
      * @throws IllegalArgumentException if the maximum is invalid
      */
@@ -223,7 +229,10 @@ public final class Teams {
         });
     }
 
-    /** Stores a namespace that is new to the API, unless the team that owns its prefix is at its maximum. */
+    /**
+     * Stores a namespace that is being defined through the API for the first time. If its name has a team's prefix, the
+     * namespace joins that team, and is refused if the team already has its maximum number of namespaces.
+     */
     void addNamespace(String name, Write write) throws IOException, ChangeRefusedException {
         String prefix = Team.prefixOf(name).orElse(null);
         if (prefix == null) {
@@ -260,7 +269,7 @@ public final class Teams {
         }
     }
 
-    /** Stores a namespace's deletion, which frees its place in its team. */
+    /** Stores a namespace's deletion. The namespace then no longer counts toward its team's maximum. */
     public void removeNamespace(String name, Write write) throws IOException {
         String prefix = Team.prefixOf(name).orElse(null);
         if (prefix == null) {
@@ -271,7 +280,9 @@ public final class Teams {
     }
 
     /**
-     * Stores a namespace of the configuration file. Only a single gateway has those, so its cache is current.
+     * Stores a namespace that the configuration file defines. The check for a team with the same prefix reads only the
+     * cache. That is safe, because a gateway cluster cannot have such namespaces, so no other gateway changes the
+     * store.
      *
      * @throws IllegalArgumentException if a team owns the prefix
      */

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * so renaming a component changes the stored format.
  *
  * @param idleTime from 10 seconds to 30 days. It is chosen when the namespace is created, and never changes.
- * @param closingSince when the owner began its last check before the deletion, or null. No node can register, enroll
- *     or renew during that check.
+ * @param closingSince null unless the namespace is about to be deleted. It is then the time at which the owning gateway
+ *     began to check once more that the namespace is idle. No node can register, enroll or renew during that check.
  */
 public record Throwaway(Duration idleTime, @Nullable Instant closingSince) {
     private static final Duration MIN_IDLE_TIME = Duration.ofSeconds(10);

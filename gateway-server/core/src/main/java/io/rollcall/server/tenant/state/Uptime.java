@@ -12,16 +12,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the last time at which a gateway was running and could issue credentials. A key expires after 30 days without
- * a renewal, but that must not happen merely because no gateway was running. Backups and snapshots contain this record,
- * so restoring an old one also counts as a long outage. Thread-safe.
+ * Stores the last time at which a gateway was running and could issue credentials. An enrolled key expires after 30
+ * days without a renewal, but that must not happen merely because no gateway was running. After a long outage, each key
+ * therefore gets another 30 days. Restoring an old backup also counts as a long outage, because it brings back an old
+ * value of the stored time. Thread-safe.
  */
 public final class Uptime {
     private static final Logger log = LoggerFactory.getLogger(Uptime.class);
     private static final String KEY = "latest";
     private static final Duration WRITE_INTERVAL = Duration.ofHours(1);
 
-    /** Shorter outages are ignored, because regular ones would otherwise keep an unused key valid forever. */
+    /**
+     * Only an outage of at least this length gives the enrolled keys more time to renew. If every short outage did,
+     * regular restarts would keep an unused key valid forever.
+     */
     private static final Duration LONG_OUTAGE = Duration.ofDays(7);
 
     private final StoredRecords<Running> records;
@@ -30,8 +34,8 @@ public final class Uptime {
     public record Running(Instant at) {}
 
     /**
-     * Records that a gateway is running. After a long outage, first restarts the lifetime of each key that was valid
-     * when the outage began, which takes one write per key.
+     * Records that a gateway is running. After a long outage, this constructor first gives another 30 days to each
+     * enrolled key that was valid when the outage began. That takes one write per key.
      */
     public Uptime(RecordStore store, Identities identities, Clock clock) throws IOException {
         this.records = new StoredRecords<>(store, Kind.UPTIME, Running.class);
