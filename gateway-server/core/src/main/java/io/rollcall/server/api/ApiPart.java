@@ -26,7 +26,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The node port and the enrollment port, the services of the peer port, readiness and metrics. */
+/**
+ * The part of the gateway that serves requests: the node port, the enrollment port, the services that other gateways
+ * call on the peer port, the readiness checks and the metrics.
+ */
 public final class ApiPart {
     private static final Duration STATUS_INTERVAL = Duration.ofMillis(200);
 
@@ -124,7 +127,8 @@ public final class ApiPart {
         lifecycle.register(nodePort.endpoint()).start();
         enrollPort.serve();
         lifecycle.register(() -> forwarding.drain(nodePort::disconnectNodes));
-        // The feed closes before the node port, so that it can notify watchers while their connections are open.
+        // Components close in the reverse order of their registration. The watch feed thus closes before the node port,
+        // and can notify the watchers while their connections are still open.
         lifecycle.register(nodes.feed());
         // The sweeper starts after the node port, so that startup time does not count against the leases. It stops
         // before the port closes, so that it does not suspect the nodes that the shutdown disconnects.

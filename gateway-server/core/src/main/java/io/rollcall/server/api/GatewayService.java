@@ -93,7 +93,10 @@ public final class GatewayService implements BindableService {
         return heartbeats.takeHeartbeatCount(namespace);
     }
 
-    /** Returns the methods that other gateways call on the peer port. Every gateway serves reads itself. */
+    /**
+     * Returns the service for the peer port, through which other gateways forward writes to this one. It has only the
+     * methods that write, because every gateway serves reads itself.
+     */
     public ServerServiceDefinition forwardedWrites(Interceptors interceptors) {
         MethodTraffic traffic = new MethodTraffic();
         ServerServiceDefinition.Builder writes = ServerServiceDefinition.builder(GatewayServiceGrpc.SERVICE_NAME);

@@ -67,7 +67,8 @@ public final class Interceptors {
             Forwarding forwarding,
             Registry registry) {
         add(refusals, NODE_PORT);
-        // The forwarding gateway throttles and audits a refusal when it returns the error to the original caller.
+        // Refusals on the peer port are neither throttled nor audited here. The gateway that forwarded the call does
+        // both when it returns the error to the original caller.
         add(
                 new RefusalInterceptor(
                         new SecureRandom(), RefusalThrottle.none(), RefusalListener.NOOP, ReplyBudget.UNLIMITED),

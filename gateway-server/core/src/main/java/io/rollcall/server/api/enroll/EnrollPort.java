@@ -65,9 +65,11 @@ public final class EnrollPort implements AutoCloseable {
     }
 
     /**
-     * Starts to serve requests. Until this call, the port closes each connection. Call this method once the node port
-     * is open: nodes that can reach only the enrollment port assume that the node port has moved, and would all renew
-     * their credentials to learn its address.
+     * Starts to serve requests. Until this call, the port closes each connection.
+     *
+     * <p>Call this method only once the node port is open. If a node can reach the enrollment port but not the node
+     * port, it assumes that the gateway's address has changed, and renews its credentials to learn the new one. All
+     * nodes could otherwise do that while the gateway is starting.
      */
     public void serve() {
         isServing = true;

@@ -26,7 +26,10 @@ public record HealthProbes(BooleanSupplier isLive, BooleanSupplier isReady, Bool
     /** The readiness probe. Status 503 means that new connections should go to another gateway. */
     private static final String READY = "/readyz";
 
-    /** The query string with which the readiness probe also passes at a stale gateway that still serves reads. */
+    /**
+     * The query string for {@code /readyz?allow-stale}. With it, the readiness probe also passes at a gateway that has
+     * lost etcd but still serves reads from its possibly outdated copy.
+     */
     private static final String ALLOW_STALE = "allow-stale";
 
     @Override

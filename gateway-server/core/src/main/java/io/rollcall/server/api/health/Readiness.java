@@ -25,8 +25,9 @@ public record Readiness(
     }
 
     /**
-     * Returns whether the gateway is serving, is in contact with its cluster, is not behind, and can write to its
-     * store and its audit log. This is the result of {@code /readyz}.
+     * Returns whether the gateway is ready, which is the result of {@code /readyz}. The gateway must be serving, be in
+     * contact with its gateway cluster, and be able to write to its store and its audit log. It must also not be known
+     * to lack a change that another gateway has.
      */
     public boolean isReady() {
         return isServing()
@@ -37,8 +38,9 @@ public record Readiness(
     }
 
     /**
-     * Returns whether the gateway has lost etcd, but still serves reads because no peer is known to have newer state
-     * (R2). While all of etcd is down, no gateway is ready, and these gateways are the best that clients can reach.
+     * Returns whether the gateway has lost etcd, but still serves reads because no other gateway is known to have newer
+     * state (R2). If etcd is down completely, no gateway is ready, and clients can then still read from the gateways
+     * for which this is true.
      */
     public boolean servesStaleReads() {
         return isServing() && isStale() && !isBehind() && !cluster.isOutdated();
@@ -54,9 +56,10 @@ public record Readiness(
      * the list omits, so an incomplete list is worse than none.
      */
     public boolean hasCompleteNodeList(NamespaceName namespace) {
-        // While the store is unwritable, the list cannot be updated, so it is not served. A gateway that has lost etcd
-        // is an exception: it serves its last list, and reports the age (R2). An in-memory registry is empty after a
-        // restart, so its list is incomplete until the running nodes have had time to register again.
+        // The list is withheld in two cases. First, it cannot be updated while the store is unwritable. A gateway that
+        // has lost etcd still serves its last list, however, and reports the list's age (R2). Second, an in-memory
+        // registry is empty after a restart, so its list is incomplete until the running nodes have had time to
+        // register again.
         return isServing()
                 && (isStale() || registry.storeHealth().isWritable())
                 && (cluster.storage().isDurable() || sweeper.hasCompleteNodeList(namespace));

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repeats a startup that has failed because etcd is unavailable. Repeating the whole startup covers each of its calls
- * to etcd, and is as safe as restarting the process. Used by one thread.
+ * Repeats a startup that has failed because etcd is unavailable. Startup calls etcd in many places, so the whole
+ * startup is repeated instead of each call. That is as safe as restarting the process. Used by one thread.
  */
 public final class StartupRetry {
     private static final Logger log = LoggerFactory.getLogger(StartupRetry.class);

@@ -31,7 +31,10 @@ public record HeartbeatMessages(Registry registry, DuplicateNodeDetector duplica
         private final LongAdder sent = new LongAdder();
         private volatile @Nullable HeartbeatResponse latest;
 
-        /** A second cached acknowledgment, because legacy clients can have a different timing than the other nodes. */
+        /**
+         * A second cached reply. Legacy clients can have another heartbeat interval and timeout than the other nodes,
+         * and with only one cached reply, the two kinds of nodes would keep replacing each other's.
+         */
         private volatile @Nullable HeartbeatResponse previous;
     }
 

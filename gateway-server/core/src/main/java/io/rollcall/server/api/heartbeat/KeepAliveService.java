@@ -183,8 +183,9 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
         isClosed = true;
         RenewableSession session = lastSession;
         lastSession = null;
-        // A gateway that has missed changes closes the streams itself (R2). Those nodes are healthy and need time to
-        // move to another gateway, so their streams are not recorded as broken.
+        // Do not record the stream as broken if this gateway has closed it because the gateway has missed changes (R2).
+        // The node is healthy and needs time to move to another gateway, and a broken stream would soon make it
+        // suspected.
         if (session != null && !service.freshness().isBehind()) {
             session.recordBrokenStream(lastRenewedAt, service.renewer().now());
         }

@@ -254,8 +254,8 @@ public final class GatewayMetrics implements AutoCloseable {
     }
 
     /**
-     * Adds the metric with which alert rules skip muted clusters. It has the label {@code namespace}, so a team that
-     * scrapes only its own namespaces receives it too.
+     * Adds the metric that alert rules use to skip muted clusters. The metric has the label {@code namespace}, so that
+     * it also reaches a team whose API token can read only the series of its own namespaces.
      */
     public void addMuteMetrics(Mutes mutes) {
         addNamespaceGauge(

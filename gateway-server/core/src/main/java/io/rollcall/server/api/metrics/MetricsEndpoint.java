@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code /metrics} on the console port, in the Prometheus text format. Requests must send either the
- * {@link ScrapeToken}, which uses reserved capacity, or an API token, which is subject to its user's limits. Session
- * cookies are not accepted, so even signed-in administrators need a token.
+ * {@link ScrapeToken}, for which the port reserves capacity, or an API token, whose requests count against its user's
+ * rate limits. Session cookies are not accepted, so even signed-in administrators need a token.
  *
  * @param metrics returns all metrics
  * @param apiTokens returns the metrics that an API token may read, or empty if the token is invalid

@@ -61,7 +61,8 @@ public final class NamespaceSeries {
                 .toList();
         StringBuilder text = new StringBuilder();
         for (Family family : snapshot.families()) {
-            // A header without series would reveal that another tenant has this metric.
+            // Omit a metric's HELP and TYPE lines if the user can see none of its series. Those lines alone would
+            // reveal that another tenant has this metric.
             if (visible.stream().anyMatch(family.series()::containsKey)) {
                 text.append(family.header());
                 visible.forEach(name -> text.append(family.series().getOrDefault(name, "")));

@@ -19,10 +19,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bearer token that Prometheus and other scrapers send to read {@code /metrics}. Unless it is a
- * {@link ConfiguredScrapeToken}, the token is in the file {@code metrics-token} in the data directory. The store has a
- * copy, from which a missing file is written, so the token survives a restore. To change the token, replace the file's
- * content and restart the gateway. The token is never logged. Thread-safe.
+ * The bearer token that Prometheus and other scrapers send to read {@code /metrics}. The token is never logged.
+ * Thread-safe.
+ *
+ * <p>Unless {@code metrics-token-file} is set (see {@link ConfiguredScrapeToken}), the token is in the file
+ * {@code metrics-token} in the data directory. The store keeps a copy, from which the gateway recreates a missing file,
+ * so the token survives a restore. To change the token, replace the file's content and restart the gateway.
  */
 public final class ScrapeToken {
     private static final int MIN_LENGTH = 16;
@@ -35,7 +37,8 @@ public final class ScrapeToken {
     }
 
     /**
-     * Reads the token from its file or else from the store, or generates one. Afterward, both have the token.
+     * Reads the token from its file or, if there is no file, from the store. If neither has a token, generates one.
+     * Afterward, both the file and the store have the token.
      *
      * @param dataDir the data directory, which is created if it is missing
      * @throws IOException if the file cannot be read or written, or the token in it is too short
@@ -50,7 +53,7 @@ public final class ScrapeToken {
         return new ScrapeToken(() -> token);
     }
 
-    /** Checks the token that an earlier start has generated, if there is one. Changes nothing. */
+    /** Checks that the token file in the data directory is valid, if that file exists. Changes nothing. */
     public static void check(Path dataDir) throws IOException {
         if (Files.exists(dataDir.resolve(DataDirectory.METRICS_TOKEN_FILE))) {
             read(dataDir.resolve(DataDirectory.METRICS_TOKEN_FILE));

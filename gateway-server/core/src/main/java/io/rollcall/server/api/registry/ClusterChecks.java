@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically clears the leader conflicts of clusters without terms. Such a conflict ends when one of the two nodes
- * stops reporting itself, so there is no request that could clear it (L5). Must be used by one thread at a time.
+ * Periodically clears the leader conflicts that are over, in clusters without terms (L5). Such a conflict ends when one
+ * of the two nodes stops reporting itself as the leader. No request announces that, so the gateway has to poll for it.
+ * Must be used by one thread at a time.
  */
 public final class ClusterChecks {
     public static final Duration INTERVAL = Duration.ofMillis(250);
@@ -24,7 +25,10 @@ public final class ClusterChecks {
     private final Registry registry;
     private final SplitDetector splits;
 
-    /** The namespaces whose change is still being committed. Skipping them avoids adding load to a slow store. */
+    /**
+     * The namespaces for which the command that clears the conflict is still being committed. They are skipped, to
+     * avoid adding load to a slow store.
+     */
     private final Set<NamespaceName> pending = ConcurrentHashMap.newKeySet();
 
     public ClusterChecks(Registry registry, SplitDetector splits) {
@@ -49,7 +53,8 @@ public final class ClusterChecks {
         namespace.submit(command).whenComplete((applied, failure) -> {
             pending.remove(namespace.name());
             if (failure != null) {
-                // The store raises its own alarm, so a warning four times per second would add nothing.
+                // Log this only at the debug level. A failing store has its own alarm, and this check runs four times
+                // per second.
                 log.atDebug()
                         .addKeyValue("namespace", namespace.name())
                         .setCause(failure)

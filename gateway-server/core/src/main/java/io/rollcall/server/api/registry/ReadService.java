@@ -15,16 +15,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
-/** Implements the step that all gRPC reads share: waiting for the position in {@code not_before} (R1). */
+/**
+ * Implements the step that all gRPC reads share. A request can name a revision in {@code not_before}, and the read then
+ * waits until this gateway's state has reached that revision (R1).
+ */
 public final class ReadService {
     private ReadService() {}
 
     /**
-     * Returns the revision that a read must include, or 0 if the position belongs to another registry.
+     * Returns the revision that a request's {@code not_before} requires the read to include. Returns 0 if
+     * {@code not_before} has another registry ID, because its revision is then not comparable with this registry's.
      *
-     * <p>The position's branch is ignored. An unknown branch may have been lost in a restore, or may belong to a new
-     * owner whose changes have not arrived yet. Only the store can distinguish these cases, which
-     * {@link ReadBarrier#verifyPositions} does.
+     * <p>The branch in {@code not_before} is ignored. If this gateway does not know the branch, either a restore has
+     * lost it, or it belongs to a new owner whose changes have not arrived yet. Only a read of the store can
+     * distinguish these cases, and {@link ReadBarrier#verifyPositions} performs that read.
      *
      * @throws io.rollcall.server.base.error.RefusedException if the revision is negative
      */
@@ -53,7 +57,7 @@ public final class ReadService {
     }
 
     /**
-     * Replies to the current call from a state that includes the position.
+     * Replies to the current call once this gateway's state has reached the revision in {@code notBefore}.
      *
      * @param deferredExecutor sends the reply if the read had to wait, to keep that work off the writer thread
      */

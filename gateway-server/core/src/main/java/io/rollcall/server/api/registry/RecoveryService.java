@@ -15,8 +15,8 @@ import io.rollcall.v1.RecoverClusterResponse;
 import java.time.Clock;
 
 /**
- * Implements RecoverCluster (S4). This class checks the caller's enrollment, and {@link RecoverCluster} checks its
- * history in the registry. Thread-safe.
+ * Implements the RecoverCluster method (S4). This class checks that the caller is not an ephemeral node, and the
+ * {@link RecoverCluster} command checks that it has been a member. Thread-safe.
  */
 public final class RecoveryService {
     private final Registry registry;
@@ -44,14 +44,16 @@ public final class RecoveryService {
     }
 
     /**
-     * Refuses an ephemeral node. It cannot be a member with a disk, so it could not serve the cluster that it recovers.
+     * Refuses a recovery by an ephemeral node. A recovered cluster keeps its data on disk, and an ephemeral node cannot
+     * be a member with a disk, so the node could not join the cluster that it had recovered.
      */
     private void requireNotEphemeral(Caller.NodeCaller caller) {
         String namespace = caller.namespace().value();
         if (enrollment.namespaces().find(namespace).isEmpty()) {
             return; // Only managed namespaces have ephemeral identities.
         }
-        // Another gateway may have enrolled the node and forwarded its call before this one has received the record.
+        // The identity may be missing here although the node is enrolled. Another gateway may have enrolled the node
+        // and forwarded this call before the identity's record reached this gateway, so ask the caller to retry.
         EnrolledIdentity identity = enrollment
                 .identity(namespace, IdentityName.node(caller.node().value()))
                 .orElseThrow(() -> Refusal.GATEWAY_BEHIND.because(

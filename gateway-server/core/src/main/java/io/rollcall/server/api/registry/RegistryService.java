@@ -225,9 +225,9 @@ public record RegistryService(
     }
 
     /**
-     * Refuses the call at once if the caller has exceeded its write rate. Most commands are still accepted in that case
-     * if they change nothing. Use this method for one that scans all nodes on the shared writer thread, which is
-     * expensive even without a change.
+     * Refuses the call immediately if the caller has exceeded its write rate. Most commands of such a caller still run,
+     * and are refused only if they would change something. Use this stricter check for a command that scans all nodes
+     * on the shared writer thread, because it is expensive even if it changes nothing.
      */
     static void requireWithinRate() {
         DeferredRefusal.current().ifPresent(refusal -> {

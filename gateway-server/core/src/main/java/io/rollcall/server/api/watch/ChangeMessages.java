@@ -17,12 +17,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChangeMessages {
     /**
-     * The cache has room for a whole history. Watchers that have fallen behind read different parts of the history, and
-     * would evict each other's entries from a smaller cache.
+     * The number of cached encodings, which equals the number of changes that a namespace retains for its watchers.
+     * Watchers that have fallen behind read different parts of those changes, and would evict each other's entries from
+     * a smaller cache.
      */
     private static final int CACHE_SIZE = RegistryStore.RETAINED_ENTRIES;
 
-    // Large changes use only the first slots, which bounds the memory of the cache.
+    // A change that is larger than LARGE_BYTES is cached only in the first MAX_LARGE_ENTRIES elements of the array.
+    // This keeps large changes from filling the whole cache, and so bounds its memory.
     private static final int MAX_LARGE_ENTRIES = 1 << 10;
     private static final long LARGE_BYTES = RegistryStore.RETAINED_BYTES / RegistryStore.RETAINED_ENTRIES;
 

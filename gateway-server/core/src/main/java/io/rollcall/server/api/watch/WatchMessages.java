@@ -106,9 +106,9 @@ final class WatchMessages implements WatchSink {
     }
 
     /**
-     * Returns the number of bytes that are available for nodes or changes in the next message. The result is lower
-     * while the namespace's buffers are filling up. All watchers receive a batch at the same time, so full-size
-     * messages could exceed the namespace's quota of buffered bytes, which would close the streams.
+     * Returns the number of bytes that are available for nodes or changes in the next message. The result shrinks as
+     * the namespace approaches its quota of buffered reply bytes. All of its watchers receive a batch of changes at the
+     * same time, so full-size messages could exceed that quota, and the gateway would then close their streams.
      */
     private int maxEntryBytes(int otherBytes) {
         return memory.messageLimit(maxBytes() + otherBytes) - otherBytes;

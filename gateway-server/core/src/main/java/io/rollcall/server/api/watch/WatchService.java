@@ -60,8 +60,9 @@ public record WatchService(
     }
 
     private CompletableFuture<NamespaceState> awaitState(WatchNodesRequest request, NamespaceRegistry namespace) {
-        // Also wait for the current revision. The feed receives each state slightly later than other reads do, so the
-        // watch could otherwise start from an older state than a read has already returned.
+        // Also wait until the watch feed has the namespace's current revision. A new state becomes visible to ordinary
+        // reads slightly before it reaches the feed. Without this wait, a watch could start from an older state than a
+        // read has already returned.
         return ReadService.await(
                 namespace,
                 Longs.max(

@@ -15,8 +15,8 @@ import java.util.function.ToLongFunction;
  * The gateway components that an {@link XdsApi} depends on.
  *
  * @param feed notifies the xDS streams of changes to each namespace's nodes and leader
- * @param requireAnsweredWrites throws a refusal if this gateway has answered a write that has not reached the feed yet,
- *     so that a new stream cannot miss that write (R1)
+ * @param requireAnsweredWrites throws a refusal if this gateway has acknowledged a write that it has not yet passed to
+ *     {@code feed}. A new stream could otherwise start without that write (R1)
  * @param nacks the listener for responses that clients reject
  * @param maxBufferedBytes returns the maximum number of response bytes that may be buffered for a namespace
  * @param timers a scheduler whose tasks must not block
