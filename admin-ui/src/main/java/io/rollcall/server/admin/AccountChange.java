@@ -5,8 +5,9 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * An administrator's change to an account, a team or an API token. The audit log keeps these records in a separate
- * chain, so that a tenant who causes many other events cannot push them out of the log.
+ * An administrator's change to an account, a team or an API token. The audit log has a limited size, and keeps the
+ * records of these changes in a hash chain of their own. A tenant who causes many other events therefore cannot push
+ * them out of the log.
  */
 public enum AccountChange {
     ADD_ACCOUNT,

@@ -283,7 +283,10 @@ public final class AdminConsole implements AutoCloseable {
         });
     }
 
-    /** Imports the configured API token. Blocks on the store, unless that token was the last one to be imported. */
+    /**
+     * Stores the API token whose hash is in {@code admin-token-sha256}. Blocks on the store, unless the hash is the
+     * same as at the previous import.
+     */
     void importToken(GatewayConfig config) throws IOException {
         Optional<String> hash = config.get(Setting.ADMIN_TOKEN_SHA256);
         if (hash.isPresent() && !hash.equals(importedToken)) {
@@ -378,9 +381,11 @@ public final class AdminConsole implements AutoCloseable {
     }
 
     /**
-     * Returns whether the user or API token behind a forwarded action has the operator role in the namespace. The
-     * result is always true for an OIDC user, whose roles are stored only in the session that the forwarding gateway
-     * has checked.
+     * Returns whether a user or API token has the operator role in the namespace. This is checked when another gateway
+     * forwards an action from its console.
+     *
+     * <p>The result is always true for an OIDC user. That user's roles are stored only in the browser session, which
+     * the forwarding gateway has already checked.
      */
     public boolean mayOperate(String user, String namespace) {
         return (Sessions.isOidcUser(user) && !CallerNames.isOwnedToken(user))

@@ -70,7 +70,10 @@ public final class AdminPart implements Reloadable, AutoCloseable {
     private final ConsoleTls tls;
     private final AdminConsole console;
 
-    /** The listeners that must exist before the registry opens, and therefore before the rest of this part. */
+    /**
+     * The console's listeners for changes to the registry. They are created separately, because the registry needs them
+     * when it opens, and the rest of {@link AdminPart} needs the open registry.
+     */
     public record Listeners(
             ConsoleChanges changes, LastHour lastHour, ReplicatedEvents events, IncidentRecorder incidents) {
         public Listeners(BasePart base, ConsoleChanges changes, Cluster cluster, TenantPart tenants) {
@@ -206,8 +209,9 @@ public final class AdminPart implements Reloadable, AutoCloseable {
     }
 
     /**
-     * Raises the alarm while one of the gateway's own API tokens is about to expire, and clears it otherwise. Personal
-     * and team tokens are left to their owners. Never blocks.
+     * Raises an alarm while an API token that belongs to the gateway itself is about to expire, and clears the alarm
+     * when there is no such token. Personal and team tokens raise no alarm, because their owners are responsible for
+     * them. Never blocks.
      */
     private static void reportExpiry(ApiTokens tokens, Alarms alarms) {
         Optional<ApiToken> next = tokens.list(token -> token.owner().isGateway() && tokens.expiresSoon(token)).stream()
@@ -267,7 +271,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
         try {
             console.importToken(changed);
         } catch (IOException e) {
-            // The reloader raises an alarm, and retries.
+            // The code that reloads the configuration turns this exception into an alarm, and retries the reload.
             throw new IllegalArgumentException("admin-token-sha256: cannot store the token: " + e.getMessage(), e);
         }
     }

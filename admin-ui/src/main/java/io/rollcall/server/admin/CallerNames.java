@@ -1,7 +1,7 @@
 package io.rollcall.server.admin;
 
 /**
- * The names under which callers appear in the audit log, in limits and in the records that they create.
+ * The names under which callers appear in the audit log, in rate limits and in the records that they create.
  *
  * <pre>
  *   anna        an account         anna#laptop        its personal token

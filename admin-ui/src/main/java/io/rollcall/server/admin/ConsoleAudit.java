@@ -37,7 +37,8 @@ public record ConsoleAudit(Audit audit, Clock clock) {
      *     namespaces.
      * @param node the id of the node that the action affects, or an empty string if there is none
      * @param details a description of what the action changes; may be empty
-     * @param team the ID of the team whose share of the log holds the record if it has no namespace, or null
+     * @param team the ID of the team to which the record is charged, or null. If the action has no namespace, its
+     *     record goes into that team's audit hash chain.
      */
     public record UserAction(
             String name,
@@ -127,8 +128,9 @@ public record ConsoleAudit(Audit audit, Clock clock) {
     public void actionRefused(String user, String address, UserAction action, RefusalReason reason) {
         AuditRateLimiter.Budget budget = user.isEmpty() ? REFUSAL_BUDGET : USER_BUDGET;
         if (reason == RefusalReason.FAILED) {
-            // The log already shows this action as accepted, so the record of its failure bypasses the rate limit.
-            // These records cannot flood the log, because the console limits the actions themselves.
+            // The audit log already shows this action as accepted, and would be misleading without a record of the
+            // failure. That record therefore bypasses the rate limit for audit records. It cannot flood the log,
+            // because the console limits the rate of the actions themselves.
             audit.trail().enqueue(permitted(user, address, action).refused(reason.name()));
         } else if (audit.limiter()
                 .tryAcquire(
@@ -142,9 +144,12 @@ public record ConsoleAudit(Audit audit, Clock clock) {
     }
 
     /**
-     * Builds the record of an action that the user was permitted to perform, and assigns it to the audit chain for
-     * account changes or to the team's chain, if one applies. Refused requests stay out of those chains, because any
-     * user could fill them with refusals.
+     * Builds the audit record of an action that the user was permitted to perform, and selects its hash chain. An
+     * {@link AccountChange} goes into the chain for account changes, and a team's action without a namespace goes into
+     * the team's chain.
+     *
+     * <p>The records of refused requests never go into these two chains. Any user can cause refusals, and could push
+     * the older records out with them.
      */
     private AuditEvent permitted(String user, String address, UserAction action) {
         AuditEvent event = event(user, address, action);

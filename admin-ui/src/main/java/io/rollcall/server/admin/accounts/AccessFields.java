@@ -17,7 +17,8 @@ import java.util.stream.IntStream;
  * The values of the form fields that select roles, and the teams and namespaces in which they apply. The account form
  * and the API token form share these fields. The values are kept exactly as the user submitted them.
  *
- * @param rows as many rows as there are roles, so that the form can express every combination
+ * @param rows the form's rows, each of which selects one role and where it applies. There are as many rows as roles, so
+ *     that a user can be given each role in different namespaces.
  */
 public record AccessFields(List<Row> rows) {
 
@@ -93,7 +94,10 @@ public record AccessFields(List<Row> rows) {
                 .toList());
     }
 
-    /** Returns the end of the field names in a row, as in {@code role}, {@code role2} and {@code role3}. */
+    /**
+     * Returns the suffix that distinguishes the field names of a row. The rows have the fields {@code role},
+     * {@code role2} and {@code role3}, for example.
+     */
     public static String suffix(int row) {
         return row == 0 ? "" : Integer.toString(row + 1);
     }

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * @param password the password hash, which is either Argon2id or the hash of a {@link OneTimePassword}
  * @param version a random value that is regenerated whenever the account is modified or recreated. A session is valid
  *     only while the account has the version that it had at sign-in.
- * @param editVersion the version that the account had after an administrator last created, changed or reset it.
- *     Administrators' changes are conditional on it, so a user cannot prevent a reset by changing the password
- *     repeatedly.
+ * @param editVersion the version that the account had after an administrator last created, changed or reset it. An
+ *     administrator's change is refused if this value has changed since the account was read. If that check used
+ *     {@code version}, a user could prevent a reset by changing the password repeatedly.
  * @param passwordExpiresAt the time at which the one-time password expires. Null for a user-chosen password.
  * @param passwordLocation the path and host of the file to which a gateway wrote the one-time password. Null if the
  *     password is not in a file.
@@ -28,8 +28,8 @@ public record Account(
         @Nullable String passwordLocation) {
 
     /**
-     * Returns a copy with other roles, for display. The copy must not be stored, because a change of roles needs a new
-     * {@link #version} to end the account's sessions.
+     * Returns a copy with the given roles, for display only. The copy keeps the old {@link #version}, so storing it
+     * would change the roles without ending the account's sessions.
      */
     Account showing(RoleBindings roles) {
         return new Account(name, roles, password, version, editVersion, passwordExpiresAt, passwordLocation);

@@ -55,15 +55,17 @@ public record AccountOperations(Accounts accounts, ApiTokens tokens, AuditedActi
     }
 
     /**
-     * Returns the credentials that the user may still hold after the account is reduced to the {@code remaining} roles,
-     * so that the administrator can revoke them.
+     * Returns the credentials, such as join tokens and API tokens, that the user may know and that keep working after
+     * the account is reduced to the {@code remaining} roles. They are shown to the administrator, who can revoke them.
      */
     List<IssuedCredential> credentials(Context ctx, Account account, RoleBindings remaining) {
         return IssuedCredential.of(
                 account, remaining, tokens.all(), Viewer.of(ctx).facade(), clock.instant());
     }
 
-    /** Replaces the account's roles, and returns its {@link #credentials}. */
+    /**
+     * Replaces the account's roles, and returns the {@link #credentials} that an administrator may now want to revoke.
+     */
     public List<IssuedCredential> changeAccess(Context ctx, Account account, RoleBindings access) {
         actions.requireMayGrantAccess(ctx);
         if (!access.canManageAccounts()) {
@@ -87,7 +89,7 @@ public record AccountOperations(Accounts accounts, ApiTokens tokens, AuditedActi
                 account.name(), actions.execute(ctx, action, () -> accounts.resetPassword(account, conditions(ctx))));
     }
 
-    /** Removes the account, and returns its {@link #credentials}. */
+    /** Removes the account, and returns the {@link #credentials} that an administrator may now want to revoke. */
     public List<IssuedCredential> remove(Context ctx, Account account) {
         requireAnotherManager(account);
         actions.execute(ctx, AccountChange.REMOVE_ACCOUNT.action(account.name()), () -> {

@@ -30,7 +30,8 @@ public final class AdministratorReset {
     private final ConsoleAudit audit;
 
     /**
-     * The password hash of the last request. It keeps a request whose file cannot be deleted from being applied again.
+     * The password hash in the last request that was processed. If the request's file cannot be deleted, the next poll
+     * finds it again. Comparing the hash prevents a second reset.
      */
     private String lastHash = "";
 

@@ -28,7 +28,7 @@ public record ApiToken(
         return owner.isGateway() ? USER_PREFIX + name : qualifiedName();
     }
 
-    /** Returns the name, preceded by that of the user or team that owns the token. */
+    /** Returns the token's name, preceded by the name of the user or team that owns the token. */
     public String qualifiedName() {
         return owner.isGateway() ? name : CallerNames.ofToken(owner.name(), name);
     }

@@ -106,7 +106,8 @@ public final class ApiTokens {
     }
 
     /**
-     * Returns the write conditions that hold until the token with this secret is removed, or its account changes.
+     * Returns the conditions for writes to the store that are made with this token. They make a write fail if the token
+     * has been removed, or its owner's account has changed, since this call.
      *
      * <p>Call this before {@link #find}. In the opposite order, the account could lose a role between the two calls,
      * and a write with the old roles would still satisfy the new conditions.
@@ -197,8 +198,9 @@ public final class ApiTokens {
     }
 
     /**
-     * Removes expired or ended tokens if the new token needs the name of one, or if the owner has reached the maximum.
-     * Returns the current index, after loading all of its tokens into the cache.
+     * Makes room for a new token. If an old token that {@linkplain #hasEnded no longer works} has the same name, or the
+     * owner has reached the maximum number of tokens, this method removes old tokens that no longer work. Returns the
+     * owner's current {@link Index}, after loading all of its tokens into the cache.
      */
     private Index makeRoom(ApiToken token, List<Change> conditions) throws IOException {
         Index index = readIndex(token);
@@ -218,8 +220,11 @@ public final class ApiTokens {
     }
 
     /**
-     * Returns whether a token has expired, or belongs to an earlier version of its owner. The current version is taken
-     * from the token that is being created, whose write conditions verify it. The cached account may be out of date.
+     * Returns whether an old token no longer works, because it has expired or its owner's {@link TokenOwner#version}
+     * has changed, for example with a new password.
+     *
+     * <p>The owner's current version is taken from the token that is being created, because the cached account may be
+     * out of date. If that version is wrong, the write conditions make the creation fail.
      */
     private static boolean hasEnded(ApiToken old, ApiToken newer) {
         return old.isExpired(newer.createdAt())
@@ -237,10 +242,12 @@ public final class ApiTokens {
     }
 
     /**
-     * A stored list of the keys of one user's or team's tokens. Each creation of a token rewrites this record, so
-     * concurrent creations at two gateways conflict. They therefore cannot use the same name or exceed the maximum.
+     * A stored list of the keys of one user's or team's tokens. Creating a token rewrites this record, so if two
+     * gateways create tokens for one owner at the same time, one of the writes fails. That keeps the owner's token
+     * names unique, and their number within the maximum.
      *
-     * <p>The gateway's own tokens have no maximum and only need unique names, so each of their names has its own index.
+     * <p>There is no maximum for the tokens that belong to the gateway itself. Only their names must be unique, so
+     * there is one index for each name.
      */
     private record Index(String name, @Nullable String value) {
         static String nameOf(ApiToken token) {

@@ -43,7 +43,10 @@ final class FirstAdministrator {
     private final Path passwordFile;
     private final Path pendingFile;
 
-    /** Null until {@link #prepare} has finished changing the files. */
+    /**
+     * The accounts, or null until {@link #prepare} has finished with the password files. While this field is null,
+     * {@link #accountChanged} leaves those files alone.
+     */
     private volatile @Nullable Accounts prepared;
 
     /** @param host the host on which the console listens */
@@ -100,7 +103,11 @@ final class FirstAdministrator {
         accounts.create(USER, FULL_ACCESS, OneTimePassword.hash(password), location(), List.of());
     }
 
-    /** Makes the pending file the password file if the store has accepted its password, and deletes it otherwise. */
+    /**
+     * Finds out whether the one-time password in the pending file became the administrator's password. If so, the file
+     * is renamed to the password file. If not, for example because another gateway stored its password first, the file
+     * is deleted.
+     */
     private void settlePendingFile(Accounts accounts) throws IOException {
         if (accounts.isOneTimePassword(USER, readIfExists(pendingFile))) {
             DurableFiles.replace(pendingFile, passwordFile);
@@ -110,7 +117,10 @@ final class FirstAdministrator {
         }
     }
 
-    /** Describes the password file for the other gateways' logs. */
+    /**
+     * Returns the path and host of the password file. They are stored with the account, so that other gateways can log
+     * where the password is.
+     */
     private String location() {
         String machine = host;
         try {
@@ -128,7 +138,10 @@ final class FirstAdministrator {
         return Files.exists(passwordFile) ? Optional.of(passwordFile) : Optional.empty();
     }
 
-    /** Deletes the password file if a change at any gateway has made it obsolete. */
+    /**
+     * Deletes the password file if its one-time password no longer works, because the account was changed at this
+     * gateway or at another one.
+     */
     void accountChanged(Account changed) {
         Accounts accounts = prepared;
         if (accounts == null || !changed.name().equals(USER)) {

@@ -29,9 +29,10 @@ public record IssuedCredential(String name, String access, String createdBy, Str
      * Returns the valid credentials that a user may still hold after losing roles, so that an administrator can revoke
      * them.
      *
-     * <p>The list contains what the user has issued, directly or through API tokens. If the issuing API token has been
-     * removed, its creator is unknown, so the credential is listed too. The list also contains the API tokens and join
-     * tokens of the teams and namespaces in which the user loses a role, because colleagues share those.
+     * <p>The list contains the credentials that the user has issued, directly or through an API token. A credential is
+     * also listed if an API token issued it and has since been removed, because this user may have created that token.
+     * The list also contains the API tokens and join tokens of the teams and namespaces in which the user loses a role,
+     * because the user may have received them from a colleague.
      *
      * <p>Nodes are omitted, because a single join token can enroll a whole cluster. Personal tokens are omitted,
      * because they lose their roles together with the account. Each credential precedes the API token that issued it.
@@ -70,8 +71,9 @@ public record IssuedCredential(String name, String access, String createdBy, Str
     }
 
     /**
-     * Returns whether the issuer is a team's API token, which any member of the team may have used. Only the name is
-     * checked, because the token may since have been revoked or replaced.
+     * Returns whether a credential was issued with a team's API token, which any member of the team may have used. This
+     * method examines only the issuer's name instead of looking up the token, which may have been revoked or replaced
+     * since.
      */
     private static boolean isTeamToken(@Nullable String issuer) {
         return issuer != null && issuer.startsWith(TokenOwner.TEAM_PREFIX);
@@ -84,8 +86,9 @@ public record IssuedCredential(String name, String access, String createdBy, Str
     }
 
     /**
-     * Returns whether the user may be behind the issuer of a credential. If the issuer is an API token, this method
-     * follows the chain of token creators. The chain can contain a cycle if a token's name was reused.
+     * Returns whether the user may have issued a credential, directly or through API tokens. If the issuer is an API
+     * token, this method looks up who created that token, and repeats the step if that is another token. The lookups
+     * can form a cycle if a token's name was reused.
      */
     private static boolean mayBe(String user, String issuer, Map<String, String> creators) {
         Set<String> visited = new HashSet<>();

@@ -16,8 +16,9 @@ import java.util.function.Supplier;
  *
  * <p>Hashing is expensive, so concurrency is limited. Clients that have never signed in may together run two hash
  * computations at a time, with up to 32 more waiting. Clients that have signed in before have a separate limit of one
- * computation, with up to eleven waiting, and that queue is divided among the accounts' namespaces. A flood of sign-ins
- * therefore uses at most 57 MiB and 46 threads, and does not lock out an administrator who has signed in before.
+ * computation, with up to eleven waiting, and the places in that queue are divided among the namespaces in which the
+ * accounts have roles. A flood of sign-ins therefore uses at most 57 MiB and 46 threads, and does not lock out an
+ * administrator who has signed in before.
  */
 public final class PasswordHasher {
 
@@ -42,7 +43,8 @@ public final class PasswordHasher {
      * against a random decoy hash that never matches. The check therefore always takes equally long, and its duration
      * reveals nothing about the account.
      *
-     * @param owner the owner of the account, whose share of the queue a known client uses
+     * @param owner the account's user. If the client has signed in before, the check counts toward this user's share of
+     *     the queue for password checks.
      * @param isKnownClient whether the client has signed in before
      * @throws BusyException if too many password checks are in progress
      */

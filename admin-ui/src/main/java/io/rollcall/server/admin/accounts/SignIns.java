@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The operations on browser sessions that personal tokens need. */
+/** The operations on browser sessions that are needed to create and revoke personal API tokens. */
 public interface SignIns {
     /**
      * The values that a new personal token copies from the session in which it is created.
@@ -20,7 +20,10 @@ public interface SignIns {
      */
     record SignIn(TokenOwner owner, RoleBindings access, Optional<Instant> end, Change condition) {}
 
-    /** Returns the sign-in of a browser's request. Responds with 401 if the session has just ended. */
+    /**
+     * Returns the values for a new personal token from the session of a browser's request. Responds with 401 if the
+     * session has just ended.
+     */
     SignIn of(Context ctx);
 
     /** Ends all sessions of a user, under the given write conditions. */

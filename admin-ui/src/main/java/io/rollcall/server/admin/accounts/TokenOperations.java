@@ -59,8 +59,8 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
     }
 
     /**
-     * Creates a token for the signed-in user. For an OIDC user, the sign-in determines the expiry, not
-     * {@code lifetime}.
+     * Creates a personal token for the signed-in user. For an OIDC user, {@code lifetime} is ignored, because the
+     * token's expiry time follows from the user's sign-in.
      */
     IssuedSecret createPersonal(Context ctx, String name, Duration lifetime) throws ChangeRefusedException {
         SignIns.SignIn signIn = signIns.of(ctx);
@@ -120,8 +120,9 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
         ApiToken token = found.token();
         UserAction action = action(ctx, AccountChange.REVOKE_API_TOKEN, "revoke-own-token", token.qualifiedName());
         actions.execute(ctx, action, () -> {
-            // An administrator who revokes an OIDC user's token has no account to remove, and the user could create
-            // another token from an open session. So also end the user's sessions and other tokens.
+            // An administrator is revoking an OIDC user's token. That user has no account that could be removed, and
+            // could create another token from an open session. So also end the user's sessions, and remove the user's
+            // other tokens.
             if (token.owner().type() == TokenOwner.Type.OIDC_USER
                     && !owner.equals(CallerNames.principal(viewer.name()))) {
                 signIns.endAllOf(owner, viewer.conditions());
@@ -136,8 +137,9 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
     }
 
     /**
-     * Returns the action to audit. It counts as an {@link AccountChange} only for an administrator of all namespaces.
-     * If tenants could write to that audit chain, they could push older records out of it by creating many tokens.
+     * Returns the audit record for creating or revoking a token. It is an {@link AccountChange} only if the user
+     * administers all namespaces. The audit log keeps account changes in a separate hash chain, and if tenants could
+     * write to that chain, they could push older records out of it by creating many tokens.
      */
     private static UserAction action(Context ctx, AccountChange central, String ofTenant, String details) {
         return Viewer.isGlobalAdministrator(ctx) ? central.action(details) : new UserAction(ofTenant, details);

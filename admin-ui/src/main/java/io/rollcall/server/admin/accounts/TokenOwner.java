@@ -30,9 +30,9 @@ public record TokenOwner(Type type, String name, String version, String displayN
     }
 
     /**
-     * Returns the owner of an account's personal tokens. Its version depends on the password, because a user who
-     * suspects a stolen session changes the password, and that must also invalidate any token that the thief has
-     * created.
+     * Returns the owner to record in an account's personal tokens. The owner's version is derived from the password
+     * hash, so changing the password invalidates those tokens. A user who suspects a stolen session changes the
+     * password, and a token that the thief has created must then stop working too.
      */
     public static TokenOwner of(Account account) {
         return new TokenOwner(Type.ACCOUNT, account.name(), Secrets.fingerprint(account.password()), account.name());

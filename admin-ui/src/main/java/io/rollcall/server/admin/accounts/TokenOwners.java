@@ -19,7 +19,10 @@ public final class TokenOwners {
         this.withoutDeletedTeams = withoutDeletedTeams;
     }
 
-    /** Returns a stored token with its current roles, or empty if its owner is gone or has another version. */
+    /**
+     * Returns a stored token with its current roles. Returns empty if the token no longer works, because its owner was
+     * removed or the owner's {@link TokenOwner#version} has changed.
+     */
     Optional<ApiToken> current(ApiToken stored) {
         TokenOwner owner = stored.owner();
         Optional<RoleBindings> own = Optional.of(withoutDeletedTeams.apply(stored.access()));
@@ -33,7 +36,10 @@ public final class TokenOwners {
         return access.map(stored::withAccess);
     }
 
-    /** Returns the write conditions that hold while the owner's account, if there is one, stays as it is now. */
+    /**
+     * Returns the conditions that make a write fail if the owner's account has changed since this call. The list is
+     * empty if the owner is not an account.
+     */
     List<Change> conditions(TokenOwner owner) {
         return owner.type() == TokenOwner.Type.ACCOUNT
                 ? List.of(accounts.hasVersion(

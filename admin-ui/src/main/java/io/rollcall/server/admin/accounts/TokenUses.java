@@ -15,8 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Stores when each API token was last used, and updates that time at most once an hour. Thread-safe.
  *
- * <p>The time is not part of the token's own record. Changes that are made with a token require that record to be
- * unchanged, so updating it would make those changes fail.
+ * <p>The time is not part of the token's own record. A write that is made with a token succeeds only if the token's
+ * record is unchanged, so storing a new time in that record would make concurrent writes fail.
  */
 public final class TokenUses {
     private static final Duration INTERVAL = Duration.ofHours(1);
@@ -53,13 +53,17 @@ public final class TokenUses {
         }
     }
 
-    /** Returns a change for the transaction that removes the token. Call {@link #forget} after that transaction. */
+    /**
+     * Returns the change that deletes a token's time of last use. Add it to the transaction that removes the token, and
+     * call {@link #forget} after that transaction.
+     */
     Change removal(String key) throws IOException {
         return uses.change(key, uses.refresh(key).orElse(null), null);
     }
 
     void forget(String key) throws IOException {
-        // A time that could not be stored exists only in the cache. A refresh keeps it, so remove it explicitly.
+        // If the time of last use could not be stored, it exists only in the cache. Refreshing from the store does not
+        // drop such an entry, so remove it explicitly.
         uses.refresh(key).ifPresent(cached -> uses.replaceBestEffort(key, cached, null, List.of()));
     }
 }

@@ -27,7 +27,12 @@ public record TokensModel(
         @Nullable Issued issued,
         Form submitted) {
 
-    /** @param mayHaveProxy whether the file's URL may be that of a proxy that has its own certificate */
+    /**
+     * A token that was just created, with the {@code admin.json} that the user can download.
+     *
+     * @param mayHaveProxy whether the URL in {@code admin.json} may lead to a proxy that presents its own certificate
+     *     instead of the gateway's
+     */
     public record Issued(IssuedSecret token, AdminJson file, boolean mayHaveProxy) {}
 
     /**

@@ -83,7 +83,8 @@ public record TokensPage(TokenOperations operations, Pages pages, GatewayConfig 
         try {
             return AdminJson.of(Viewer.of(ctx).facade().gateway().console().url(), settings);
         } catch (IllegalArgumentException e) {
-            log.debug("Cannot write an admin.json", e); // The reloader raises an alarm about the file.
+            // The debug level is enough, because the code that reloads tls-ca raises an alarm if that file is unusable.
+            log.debug("Cannot write an admin.json", e);
             throw new ServiceUnavailableResponse(
                     "Nothing was changed: the gateway cannot read its tls-ca file. Contact its administrator.");
         }

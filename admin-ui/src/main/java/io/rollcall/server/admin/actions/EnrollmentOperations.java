@@ -146,7 +146,7 @@ public final class EnrollmentOperations {
                 + (rule == null ? "" : ", " + describe(rule));
     }
 
-    /** Describes whom a rule admits, for the audit log. */
+    /** Describes which pods a Kubernetes rule lets enroll, for the audit log. */
     public static String describe(KubernetesRule rule) {
         return "nodes " + rule.nodeIds() + " for StatefulSet " + rule.namespace() + "/" + rule.statefulSet()
                 + " with service account " + rule.serviceAccount()

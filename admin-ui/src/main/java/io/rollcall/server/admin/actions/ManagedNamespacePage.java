@@ -121,7 +121,8 @@ public record ManagedNamespacePage(Pages pages, AuditedActions actions) {
             if (!version.isEmpty() || !Viewer.of(ctx).access().canCreateNamespaces()) {
                 throw e;
             }
-            // A team's administrator can correct the form, for example by adding the team's prefix to the name.
+            // A team's administrator was refused a new namespace. Show the form again instead of an error page, because
+            // the user can correct it, for example by adding the team's prefix to the name.
             show(ctx.status(HttpStatus.FORBIDDEN), name, fields, version, String.valueOf(e.getMessage()));
         }
     }

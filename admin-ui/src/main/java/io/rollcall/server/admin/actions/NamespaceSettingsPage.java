@@ -67,7 +67,10 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
         routes.post(PATH, this::submit);
     }
 
-    /** Returns a version of the namespace's settings, with which a form that shows outdated settings is refused. */
+    /**
+     * Returns a value that changes with the namespace's settings. The form submits this value, and is refused if
+     * somebody else has changed the settings since it was loaded.
+     */
     public static String version(NamespaceRecord namespace) {
         return namespace.id() + "-"
                 + Integer.toHexString(namespace.settings().toString().hashCode());

@@ -21,7 +21,10 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** An action on the entries of a node list. The pages and the API perform it with {@link NodeActions}. */
+/**
+ * An action on nodes, operators or readers that a user has selected in a namespace's node list. The pages and the API
+ * perform it with {@link NodeActions}.
+ */
 public enum NodeAction {
     /** Ends the session, so that a member leaves its cluster. The node keeps its credentials. */
     EVICT,

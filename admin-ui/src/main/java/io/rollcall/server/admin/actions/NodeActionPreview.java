@@ -117,8 +117,9 @@ final class NodeActionPreview {
     }
 
     /**
-     * Returns whether the node may be a member with a disk. The registry records only whether the cluster has disks, so
-     * this holds for every node of such a cluster, unless the node is ephemeral or not leader-eligible.
+     * Returns whether the node may be a member with a disk. The registry records only whether the cluster has disks,
+     * and not which nodes have one. In a cluster with disks, every node is therefore assumed to have one, unless it is
+     * ephemeral or not leader-eligible.
      */
     private boolean mayHaveDisk(NodeRow row) {
         return namespace.hasDisks()
@@ -128,8 +129,9 @@ final class NodeActionPreview {
     }
 
     /**
-     * Returns whether the node may hold the key of the CA that {@code rollcall run} creates for a cluster. The node's
-     * role and metadata are no evidence, because a stopped node has neither, and a thief can choose both.
+     * Returns whether the node may hold the key of the CA that {@code rollcall run} creates for a cluster. This is
+     * assumed for every node of a cluster with disks. The node's registration cannot narrow it down, because a stopped
+     * node has none, and whoever has stolen a node's credentials can register with any role and metadata.
      */
     private boolean mayHaveClusterCa(NodeRow row) {
         return namespace.hasDisks() && row.identity().nodeId().isPresent();
@@ -143,8 +145,9 @@ final class NodeActionPreview {
     }
 
     /**
-     * Returns a hash of the selected nodes' state, so that the form is refused if a node changes after the preview.
-     * Only an eviction includes the session. If a revocation did, a node could evade it by registering again and again.
+     * Returns a hash of the selected nodes' state, so that the form is refused if a node changes after the preview. The
+     * hash includes the nodes' sessions only for an eviction. If it included them for a revocation, a node could make
+     * the form fail every time by registering again and again.
      */
     private String version() {
         List<String> states = rows.stream()

@@ -38,7 +38,8 @@ public record NodeActions(AuditedActions actions, Ticker ticker, Clock clock) {
     public record Changed(String identity, @Nullable String revokedJoinTokenId) {}
 
     /**
-     * Looks up a selection in the request's namespace. Responds with 400 or 404 unless all of its nodes are listed.
+     * Looks up the selected nodes in the node list of the request's namespace. Responds with 400 if the selection is
+     * empty, too large or malformed, and with 404 if one of its nodes is not in that list.
      *
      * @param selection node ids, or identities such as {@code node/3} and {@code reader/prometheus}
      */

@@ -31,6 +31,8 @@ public record TeamOperations(Accounts accounts, ApiTokens tokens, List<RoleMappi
     public static final String ACTIVITY = "manage teams";
 
     /**
+     * An account, API token or OIDC group that has a role in a team, or in one of the team's namespaces.
+     *
      * @param kind {@code account}, {@code api_token} or {@code oidc_group}
      * @param namespace null for a role in the whole team
      */
@@ -92,8 +94,9 @@ public record TeamOperations(Accounts accounts, ApiTokens tokens, List<RoleMappi
     }
 
     /**
-     * Refuses to delete a team while an account or token has a role in a namespace that has the team's prefix but does
-     * not exist. If a later team of the same name created that namespace, the role would give access to it.
+     * Refuses to delete a team while an account or token has a role in a namespace that does not exist, but whose name
+     * has the team's prefix. A later team of the same name could create that namespace, and the leftover role would
+     * then give access to it.
      */
     private void requireNoWaitingRole(Team team, EnrollmentFacade namespaces) throws ChangeRefusedException {
         String holders = roleHolders(team)

@@ -62,9 +62,10 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
                 Viewer.of(ctx), name, settings(body, IssuanceRules.DEFAULT), own(body), idleTime.orElse(null));
         actions.requireRole(ctx, creation);
         EnrollmentFacade facade = Viewer.of(ctx).facade().enrollment();
-        // Repeating a creation succeeds without a change if the namespace already matches the request. Settings that
-        // the request omits are not compared, because the same script may have configured them afterward. The idle time
-        // is always compared, so that nobody mistakes a throwaway namespace for a permanent one.
+        // If the namespace already exists and matches the request, succeed without a change, so that a script can be
+        // run again. Settings that the request omits are not compared, because the script may have set them in a later
+        // step. The idle time is compared even if it is omitted, so that a request for a permanent namespace is not
+        // satisfied by a throwaway one.
         boolean isNew = !facade.hasSettings(name, own(body), current -> settings(body, current))
                 || !facade.namespace(name).flatMap(ManagedNamespace::idleTime).equals(idleTime);
         if (isNew) {

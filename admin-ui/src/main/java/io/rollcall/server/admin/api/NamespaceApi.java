@@ -128,8 +128,8 @@ public record NamespaceApi(Clock clock) {
      */
     private static void targets(Context ctx) {
         String name = ctx.pathParam("name");
-        // Check for completeness before reading the list. In the opposite order, the list could become complete between
-        // the two steps, and the incomplete copy would be served.
+        // Check whether the node list is complete before reading it. In the opposite order, the list could become
+        // complete between the two steps, and the incomplete copy would be served.
         boolean isComplete = Viewer.of(ctx).facade().hasCompleteNodeList(name);
         NamespaceDetail detail = requestedNamespace(ctx);
         TargetQuery query = TargetQuery.of(ctx.queryParamMap());

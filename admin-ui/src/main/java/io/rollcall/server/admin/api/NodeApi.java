@@ -100,7 +100,10 @@ public record NodeApi(NodeActions actions) {
         json.put("leader_eligible", node.isLeaderEligible());
     }
 
-    /** Rounds to milliseconds, as the clients of the node port do, so that both sources show the same time. */
+    /**
+     * Rounds a time to milliseconds. {@code rollcall} does the same when it reads a node from the node port instead of
+     * this API, so it shows the same time either way.
+     */
     private static Instant rounded(Instant time) {
         return time.plusNanos(500_000).truncatedTo(ChronoUnit.MILLIS);
     }

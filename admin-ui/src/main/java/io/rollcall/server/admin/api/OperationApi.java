@@ -69,7 +69,8 @@ public record OperationApi(AuditedActions actions, boolean isClustered) {
     }
 
     /**
-     * The epoch is required, so that a repeated request cannot reset a cluster that has bootstrapped in the meantime.
+     * Parses a request to reset a cluster. The request must name the epoch to end. Without it, a repeated request could
+     * also reset the new cluster that has formed since the first one.
      */
     private static Operation<Done> resetBootstrap(Context ctx, JsonBody body) {
         return RegistryOperations.resetBootstrap(

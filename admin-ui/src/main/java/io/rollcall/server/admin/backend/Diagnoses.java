@@ -32,19 +32,26 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Determines why a node is not working. The registry alone cannot show the cause, because a node that is locked out
- * looks like a crashed node. In a gateway cluster, every gateway knows the identities and the registry, but only its own
- * refusals and connections. Reads only memory. Thread-safe.
+ * Determines why a node is not working. The registry alone cannot show the cause, because a node that the gateway
+ * refuses looks the same there as a crashed node. This class therefore also examines the enrolled identities, the
+ * recent refusals and the open connections.
+ *
+ * <p>In a gateway cluster, each gateway knows only the refusals and connections that it has handled itself. Reads only
+ * memory. Thread-safe.
  */
 public record Diagnoses(
         NodeViews views, LastRefusals refusals, EnrollmentState enrollment, CertificateBlocklist blocklist) {
     /**
-     * A node counts as seen when its lease starts, which is slightly after the recorded time of its registration. Only
-     * a later time than this margin therefore proves that a heartbeat has arrived.
+     * The time at which a node was last seen is first set when its lease starts, slightly after the recorded time of
+     * its registration. It proves that a heartbeat has arrived only if it follows the registration by more than this
+     * margin.
      */
     private static final Duration REGISTRATION_MARGIN = Duration.ofMillis(250);
 
-    /** A heartbeat that arrives within this time after a refusal may have been sent before that refusal. */
+    /**
+     * A heartbeat that arrives within this time after a refusal may have been sent before that refusal, so it does not
+     * prove that the node has recovered.
+     */
     private static final Duration IN_FLIGHT = Duration.ofSeconds(1);
 
     public MachineNames names() {
@@ -52,8 +59,8 @@ public record Diagnoses(
     }
 
     /**
-     * Diagnoses a node. The possible causes are tried from the most to the least reliable, so that a refusal of a
-     * caller who only claimed to be this node never hides a known cause.
+     * Diagnoses a node. The possible causes are tried from the most to the least reliable. Any client can claim to be
+     * this node and be refused, and that refusal must not hide a cause that the gateway knows for certain.
      */
     public Diagnosis of(NamespaceName namespace, NamespaceState state, NodeId id) {
         NodeCaller caller = new NodeCaller(namespace, id);
@@ -65,8 +72,9 @@ public record Diagnoses(
                         || wasActiveAfter(
                                 namespace, listed, identity.get().enrolledAt().minusMillis(1)));
         Optional<LastRefusal> refusal = unresolved(namespace, id, node);
-        // After a backup is restored, the stored identity may belong to an earlier machine with this ID. The current
-        // machine's key is then unknown, and the stored identity's revocation or expiry is not the cause.
+        // After a backup is restored, the stored identity may belong to an earlier machine with this ID. The gateway
+        // then refuses the current machine because it does not know its key. Report that refusal, even if the stored
+        // identity is revoked or expired.
         boolean hasUnknownKey =
                 refusal.filter(it -> it.cause() == Reason.KEY_NOT_ENROLLED).isPresent();
         return identity.filter(holder -> !hasUnknownKey)
@@ -109,7 +117,10 @@ public record Diagnoses(
                 .findFirst();
     }
 
-    /** Returns the refusal of the node's last credential renewal, if clock skew is the only obstacle to a renewal. */
+    /**
+     * Returns the refusal of the node's last attempt to renew its credentials, if the cause was clock skew. Returns
+     * empty if the node has renewed since, or could not renew anyway because it is revoked or its key has expired.
+     */
     Optional<LastRefusal> clockSkew(NamespaceName namespace, NodeId id) {
         Optional<EnrolledIdentity> identity = identity(new NodeCaller(namespace, id));
         return identity.filter(holder -> lostAccess(holder).isEmpty())

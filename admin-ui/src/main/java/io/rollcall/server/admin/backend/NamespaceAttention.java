@@ -28,14 +28,16 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds a namespace's issues: those of {@link ClusterIssues}, and those that only administrators may see. The result is
- * cached for each snapshot, because finding it may require scanning every node. Thread-safe.
+ * Finds a namespace's issues, which are the problems that the console shows with advice. They comprise the issues from
+ * {@link ClusterIssues}, and further ones that only administrators may see. Finding them may require scanning every
+ * node, so the result is cached for each snapshot of the namespace. Thread-safe.
  */
 public final class NamespaceAttention {
 
     /**
-     * How long issues are cached while a node is not ready or is refused. Their advice then depends on the time, on
-     * refusals and on connections, all of which can change without a new snapshot.
+     * How long a namespace's issues are cached while a node is not ready or is refused. In that situation, the advice
+     * depends on the time, on refusals and on connections, which can all change while the namespace's state stays the
+     * same.
      */
     private static final Duration MAX_ADVICE_AGE = Duration.ofSeconds(1);
 
@@ -84,11 +86,11 @@ public final class NamespaceAttention {
         return cached.issues();
     }
 
-    /** Returns only the issues for which a cluster is down or degraded. The result is not cached. */
+    /** Returns only the issues that explain why a cluster is down or degraded. The result is not cached. */
     public List<Issue> causesOf(NamespaceName name, ClusterHealth cluster) {
         return ofCluster(name, cluster, views.clock().instant()).stream()
                 .filter(issue -> !issue.cause().equals(DuplicateAddresses.CAUSE))
-                // Refusing a node that the cluster does not expect does not affect the cluster's health.
+                // A refused node affects the cluster's health only if the cluster expects that node.
                 .filter(issue -> !issue.cause().equals("refused")
                         || issue.nodes().stream()
                                 .anyMatch(id -> cluster.node(id).isPresent()))
@@ -97,8 +99,8 @@ public final class NamespaceAttention {
     }
 
     /**
-     * Returns the issues of {@link ClusterIssues}. A node that is silent because this gateway refuses it is reported as
-     * refused, and not also as silent.
+     * Returns the issues from {@link ClusterIssues}, and the nodes that this gateway refuses. A refused node sends no
+     * heartbeats, but it is reported only as refused, and not a second time for its missing heartbeats.
      */
     private List<Issue> ofCluster(NamespaceName name, ClusterHealth cluster, Instant now) {
         var rules = new ClusterIssues(

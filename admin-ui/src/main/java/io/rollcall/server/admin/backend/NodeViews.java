@@ -77,7 +77,8 @@ public record NodeViews(
     /** Returns the first of the nodes that is connected to this gateway from another machine. */
     Optional<Node> firstRemote(NamespaceName namespace, List<Node> nodes) {
         LocalNetwork network = new LocalNetwork();
-        Set<String> checked = new HashSet<>(); // Each check lists the network interfaces.
+        // Check each host only once, because a check lists this machine's network interfaces, which is slow.
+        Set<String> checked = new HashSet<>();
         return nodes.stream()
                 .filter(node -> connections.of(new NodeCaller(namespace, node.id())).stream()
                         .map(connection ->

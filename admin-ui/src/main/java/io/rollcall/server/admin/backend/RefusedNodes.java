@@ -23,12 +23,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The nodes of one snapshot that are absent because this gateway refuses them, grouped by the cause. */
+/** Finds the nodes that are missing from a cluster because this gateway refuses them, and groups them by the cause. */
 final class RefusedNodes {
 
     /**
-     * The refusals that follow from an administrator's revocation or block. They are intended, so they are an issue
-     * only while the cluster still expects the node.
+     * The refusal reasons that result from an administrator revoking a node or blocking its certificate. These refusals
+     * are intended, so they are reported as an issue only while the cluster still expects the node.
      */
     private static final Set<Enum<?>> INTENDED = Set.of(
             Reason.KEY_REVOKED,
@@ -97,8 +97,9 @@ final class RefusedNodes {
     }
 
     /**
-     * Returns a suffix for the summary if clock skew has caused the node's credentials to expire. Nodes with the same
-     * summary are shown with one remedy, and these nodes need a different remedy than other expired ones.
+     * Returns a suffix for the issue's summary if the node's credentials have expired because of clock skew, or else an
+     * empty string. Nodes with the same summary are grouped under one remedy, so the suffix separates the nodes whose
+     * clocks need fixing from those whose credentials expired for other reasons.
      */
     private String origin(NodeId id, Enum<?> cause) {
         return diagnoses.isDueToClockSkew(namespace, id, cause) ? ", because of clock skew" : "";
@@ -125,8 +126,8 @@ final class RefusedNodes {
         List<Integer> ids = findings.stream().map(Finding::node).toList();
         Optional<Problem> problem =
                 diagnoses.of(namespace, cluster.state(), NodeId.of(ids.get(0))).problem();
-        // If the caller used another key, identify it by its address. The node's name is that of the enrolled machine,
-        // and would send the operator to the wrong machine.
+        // A caller whose key is not the one enrolled for this node ID may be a different machine, so identify it by its
+        // address. The machine name that belongs to the ID would send the operator to the wrong machine.
         String source = findings.get(0).source().replaceFirst(":\\d+$", "");
         String others = ids.size() > 1 ? ", and " + (ids.size() - 1) + " more" : "";
         String subject = source.isEmpty() ? Issue.naming(ids) : "ID " + ids.get(0) + " from " + source + others;

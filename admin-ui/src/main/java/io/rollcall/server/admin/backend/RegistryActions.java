@@ -33,7 +33,8 @@ import java.util.function.Predicate;
  *
  * @param remote forwards actions for namespaces that another gateway owns
  * @param noOwnerRetry the retry policy for namespaces that currently have no owner
- * @param hasNoEnrolledKey tests whether a node is revoked, is forgotten or has an external CA
+ * @param hasNoEnrolledKey tests whether a node has no enrolled key, because its identity was revoked or deleted, or
+ *     because its namespace has an external CA
  */
 public record RegistryActions(
         Registry registry,

@@ -10,16 +10,18 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A namespace's last day as one bar. Positions are percentages of the bar's width.
+ * A bar that shows a namespace's incidents of the last 24 hours. Positions are percentages of the bar's width.
  *
  * @param recordedFrom the position before which nothing was recorded
- * @param marks in the order of drawing, so that a short outage is not hidden by a neighbor
+ * @param marks the colored sections of the bar, in an order of drawing in which a neighbor does not hide a short outage
  */
 public record IncidentStrip(TimeAxis axis, double recordedFrom, List<Mark> marks) {
     /** The period that the strip and the overview's list of incidents cover. */
     public static final Duration LENGTH = Duration.ofHours(24);
 
-    /** The axis advances in steps, so that a refresh usually finds the strip unchanged. */
+    /**
+     * The time axis advances in steps of this length, so that the strip usually stays the same when the page refreshes.
+     */
     private static final Duration STEP = Duration.ofMinutes(5);
 
     private static final Duration TICK_INTERVAL = Duration.ofHours(6);
@@ -29,7 +31,9 @@ public record IncidentStrip(TimeAxis axis, double recordedFrom, List<Mark> marks
      */
     private static final double MIN_WIDTH = 0.6;
 
-    /** A label that is closer than this to an end of the axis would be cut off. */
+    /**
+     * The distance from each end of the axis, in percent, within which no label is drawn, because it would be cut off.
+     */
     private static final double LABEL_MARGIN = 6;
 
     public record Mark(IncidentReport.Period period, double x, double width) {}

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The model of the page that follows a join token's holder, from using the token to sending heartbeats. For a token
- * with several uses, the page follows the node that enrolled last.
+ * The model of the "Connect a node" page after a join token was created. The page shows the progress of the machine
+ * that uses the token, from its enrollment to its first heartbeat. For a token with several uses, the page shows the
+ * node that enrolled last.
  */
 public record JoinTokenModel(JoinTokenRecord token, List<JoinStep> steps, Instant now) {
     static JoinTokenModel of(AdminFacade facade, JoinTokenRecord token, Instant now) {

@@ -28,7 +28,8 @@ public record JoinTokensPage(Pages pages, Clock clock) {
     private static final int MAX_ROWS = 100;
 
     /**
-     * @param tokens the first matching tokens. Usable tokens come first, because only they can still do harm.
+     * @param tokens as many of the matching tokens as the page shows. Tokens that can still enroll a node come first,
+     *     because only they can do harm if they leak.
      * @param found the number of matching tokens
      * @param podToken the join token for pods, which has no secret, or empty if there is no Kubernetes rule
      */

@@ -31,7 +31,10 @@ public record EventsModel(
         return query.before().isEmpty();
     }
 
-    /** Returns whether any listed event needs the explanation of how events differ between gateways. */
+    /**
+     * Returns whether the page must explain that gateways list different events. That is the case if an event on the
+     * page is known only to this gateway, or comes from the replicated state instead of the audit log.
+     */
     public boolean hasClusterEvents() {
         return page.rows().stream().anyMatch(row -> row.newest().origin() != EventOrigin.AUDIT_LOG);
     }
@@ -55,7 +58,8 @@ public record EventsModel(
     }
 
     /**
-     * Returns the time back to which events were searched, or empty if the search reached the selected period's start.
+     * Returns how far back in time the search reached, if it stopped before the start of the selected period. Returns
+     * empty if it covered the whole period.
      */
     public Optional<Instant> cutOff() {
         return page.since().filter(since -> query.period().from().stream().allMatch(since::isAfter));

@@ -128,7 +128,8 @@ public final class ChangeBroadcaster implements AutoCloseable {
             long current = tick.incrementAndGet();
             names.forEach(name -> lastChangeTicks.put(name, current));
             if (isAgeRefreshDue) {
-                // These entries no longer affect any result, and their namespaces may have been deleted.
+                // tick() never returns less than lastAgeRefreshTick, so entries up to that tick have no effect. Remove
+                // them, so that the map does not keep the names of deleted namespaces.
                 lastChangeTicks.values().removeIf(changedAt -> changedAt <= lastAgeRefreshTick);
                 lastAgeRefreshTick = current;
             }

@@ -37,7 +37,10 @@ final class StreamGroup {
     private long nextEventTime;
     private long revision;
     private long nodeCount;
-    /** Whether the group's pages may show the banner about stale state, which a refresh must update or remove. */
+    /**
+     * Whether the group's pages may be showing the warning that the gateway's state is stale. If so, they need a
+     * refresh to update or remove that warning.
+     */
     private boolean hasBanner;
 
     /**

@@ -65,7 +65,7 @@ public record NamespaceModel(
                 isManaged ? Role.ADMINISTRATOR : Role.OPERATOR, summary().name());
     }
 
-    /** Returns the number of listed nodes and missing members. */
+    /** Returns the number of nodes in the registry, plus the absent members that the cluster still expects. */
     public int total() {
         return summary().nodes();
     }

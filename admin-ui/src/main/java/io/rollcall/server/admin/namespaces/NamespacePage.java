@@ -27,7 +27,10 @@ import java.util.List;
 public record NamespacePage(Pages pages, Clock clock) {
     private static final int MAX_CHANGES = 5;
 
-    /** A limit that is high enough for all stored incidents of a namespace, and all stored gaps in the recording. */
+    /**
+     * The maximum number of incidents and recording gaps that the page requests. It is high enough to include all that
+     * are stored for one namespace.
+     */
     private static final int MAX_PERIODS = 100;
 
     public void register(RoutesConfig routes) {

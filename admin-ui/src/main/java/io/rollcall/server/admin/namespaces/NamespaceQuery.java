@@ -59,7 +59,7 @@ public record NamespaceQuery(String text, Show show, NamespaceOrder order, int p
     /**
      * Returns all matching namespaces in order, without pagination.
      *
-     * @param ofMachine the namespaces that have a node on the machine that the text names
+     * @param ofMachine the namespaces that have a node on a machine whose name is the search text
      */
     public List<NamespaceSummary> select(List<NamespaceSummary> all, Set<String> ofMachine) {
         return all.stream()

@@ -25,7 +25,10 @@ public final class NodeCsv {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String FORMULA_PREFIXES = "=+-@\t\r";
 
-    /** A possible separator, any spaces and quotes, and a formula character, which may be in its full-width form. */
+    /**
+     * Matches a place inside a value where a spreadsheet could see the start of a formula: a possible cell separator,
+     * any spaces and quotes, and then a character such as "=" in its ASCII or full-width form.
+     */
     private static final Pattern EMBEDDED_FORMULA =
             Pattern.compile("([,;\\t\\v][\\p{Zs}\"]*+)([-=+@\\uFF0D\\uFF1D\\uFF0B\\uFF20])");
 

@@ -121,23 +121,26 @@ public record NodeModel(
     }
 
     /**
-     * Returns the issues that concern this node. An address that it shares with another node is listed even if it is
-     * ready.
+     * Returns the issues that concern this node. Most issues are returned only while the node is not ready, but the
+     * warning that another node has the same address is always included.
      */
     public List<Issue> issues() {
         List<Issue> others = cluster.issues().stream()
                 .filter(issue -> !issue.cause().equals(DuplicateAddresses.CAUSE))
                 .toList();
         List<Issue> issues = new ArrayList<>(explain(others));
-        if (others.size() < cluster.issues().size()) { // The namespace's warning names only a few of the nodes.
+        if (others.size() < cluster.issues().size()) {
+            // The namespace's warning about duplicate addresses names only a few nodes, so look up this node
+            // separately.
             DuplicateAddresses.findFor(id, cluster.cluster().state()).ifPresent(issues::add);
         }
         return issues;
     }
 
     /**
-     * Returns the issues that explain why this node is not ready. If no issue names this node or its reason, returns
-     * the issues of the other nodes, which may be what this node is waiting for.
+     * Returns the issues that explain why this node is not ready. These are the issues that name the node, or whose
+     * cause is the node's reason for not being ready. If there are none, returns the issues of the other nodes, because
+     * this node may be waiting for them.
      */
     private List<Issue> explain(List<Issue> candidates) {
         Optional<NodeHealth> health = row.flatMap(NodeRow::notReady);

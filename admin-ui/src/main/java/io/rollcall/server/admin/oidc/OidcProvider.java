@@ -90,9 +90,12 @@ final class OidcProvider {
     }
 
     /**
-     * Exchanges an authorization code for tokens. The metadata lists the authentication methods of the provider, but
-     * not the method for which this client is registered. If the provider refuses the client's credentials, the request
-     * is therefore repeated with the other method, which is used from then on if it works.
+     * Exchanges an authorization code for tokens.
+     *
+     * <p>A provider expects the client secret either in the {@code Authorization} header or in the request body. Its
+     * metadata may allow both, and does not reveal which of the two this client was registered with. If the provider
+     * refuses the secret in one place, the request is repeated with the secret in the other place. Later requests use
+     * the place that worked.
      */
     OIDCTokens exchange(AuthorizationCodeGrant grant) throws IOException, ParseException, OidcSignInException {
         String secret = settings.clientSecret().get();
@@ -147,7 +150,8 @@ final class OidcProvider {
             throws BadJOSEException, JOSEException, OidcSignInException {
         IDTokenClaimsSet token = validator.validate(idToken, new Nonce(nonce));
         Map<String, Object> claims = token.toJSONObject();
-        // Nimbus checks azp only if the token has both that claim and several audiences.
+        // The claim azp (authorized party) names the client to which the token was issued. The Nimbus library checks it
+        // only if the token has both that claim and several audiences, so check the remaining cases here.
         Object party = claims.get("azp");
         if (party == null ? token.getAudience().size() > 1 : !party.equals(settings.clientId())) {
             throw new OidcSignInException("the ID token's azp claim does not name the client " + clientId);

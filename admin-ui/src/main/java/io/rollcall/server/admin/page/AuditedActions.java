@@ -77,13 +77,16 @@ public final class AuditedActions {
         requireRole(ctx, operation);
         Viewer viewer = Viewer.of(ctx);
         Team team = operation.delegation().team();
-        if (team != null) { // Each deleted name leaves a record, so more users must not give a team a higher rate.
+        if (team != null) {
+            // Limit the rate for the whole team as well as for the user. Each deleted namespace leaves a stored record,
+            // so a team must not be able to raise its rate by adding users.
             limitRate(ctx, viewer.name(), recorded(viewer, operation, reason), "team " + team.id(), "your team has");
         }
         UserAction charged = recorded(viewer, operation, reason).chargedTo(team == null ? mainTeam(viewer) : team.id());
         return execute(ctx, viewer.name(), charged, () -> {
-            // Check the session or token again, because it may have been revoked while the audit record was being
-            // written. Changes to the registry do not check the actor's write conditions, so they would not notice.
+            // Check the session or API token again, because it may have been revoked while the audit record was being
+            // written. A write to the RecordStore would detect that through the actor's write conditions, but a change
+            // to the registry has no such conditions.
             if (!viewer.isValid().getAsBoolean()) {
                 throw new WriteConflictException();
             }
@@ -94,8 +97,9 @@ public final class AuditedActions {
     }
 
     /**
-     * Returns an operation's audit record. The record belongs to no namespace unless the user can see the operation's
-     * namespace, so that users cannot add events to other tenants' audit logs.
+     * Returns an operation's audit record. The record is assigned to the operation's namespace only if the user can see
+     * that namespace. Without this rule, a user could add events to another tenant's audit log by naming that tenant's
+     * namespace in a request.
      */
     private static UserAction recorded(Viewer viewer, Operation<?> operation, String reason) {
         UserAction action = operation.action();
@@ -155,7 +159,7 @@ public final class AuditedActions {
     }
 
     /**
-     * Returns the ID of the team whose share of the audit log holds the user's records: the team in which the user has
+     * Returns the ID of the team to which the user's audit records are charged, which is the team in which the user has
      * the highest role. Returns null for an administrator of all namespaces, and for a user without a team.
      */
     private static @Nullable String mainTeam(Viewer viewer) {

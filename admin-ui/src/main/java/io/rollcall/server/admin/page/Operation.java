@@ -10,12 +10,13 @@ import io.rollcall.server.tenant.state.ChangeRefusedException;
 import java.io.IOException;
 
 /**
- * A change that a user can request on a page or through the API. Both execute the same instance with
+ * A change that a user can request on a page or through the API. The page and the API route both pass this record to
  * {@link AuditedActions#perform}, so they require the same role and write the same audit record.
  *
  * @param action the content of the audit record
  * @param scope the namespace in which the user needs the role, or {@link NamespaceName#GATEWAY} for all namespaces
- * @param delegation can permit the operation to a team's administrator who lacks the role in the scope
+ * @param delegation whether a user who lacks the role in {@code scope} may still perform the operation, as an
+ *     administrator of the namespace's team
  * @param <T> the type of the result
  */
 public record Operation<T>(UserAction action, Role role, String scope, Delegation delegation, Effect<T> effect) {

@@ -77,7 +77,8 @@ public final class Pages {
             RefreshHandler.RenderKey key = refreshes.key(ctx);
             View page = view.get();
             RenderedView rendered = render(Viewer.of(ctx).facade(), page);
-            // The response to a form can contain the user's input, so it must not be shared.
+            // Cache only the result of a GET request. The response to a submitted form can contain the user's input,
+            // and the cache is shared with other users.
             if (ctx.method().equals(HandlerType.GET)) {
                 refreshes.cache(key, rendered);
             }
@@ -159,8 +160,8 @@ public final class Pages {
     }
 
     /**
-     * Renders the warning that the gateway's state is stale. A gateway that knows that others have newer state serves
-     * only an error page, so it shows no banner.
+     * Renders the banner that warns that the gateway's state is stale. The banner is empty if another gateway is known
+     * to have newer state, because {@link StaleStateFilter} then replaces every page with an error page.
      */
     private RenderedPart banner() {
         return render(new Part("stale", "part/stale.jte", freshness.isBehind() ? Duration.ZERO : freshness.age()));

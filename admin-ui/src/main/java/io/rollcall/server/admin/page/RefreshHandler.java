@@ -71,8 +71,8 @@ final class RefreshHandler {
     private record ResponseKey(RenderKey renderKey, List<String> hashes) {}
 
     /**
-     * Returns a cache builder whose entries expire soon. An entry is useless after the next tick, and would otherwise
-     * occupy memory until the cache is full.
+     * Returns a builder for a cache whose entries expire soon. Once pages have been signaled to refresh again, the
+     * older entries are never read, and would occupy memory until the cache is full.
      */
     private static Caffeine<Object, Object> newCache() {
         return Caffeine.newBuilder()
@@ -87,8 +87,9 @@ final class RefreshHandler {
     }
 
     /**
-     * Returns the cache key of the requested page. Call this before reading the page's data. In the opposite order,
-     * data from before a change could be cached under the tick that announces the change.
+     * Returns the cache key of the requested page, which includes the current count of refresh signals. Call this
+     * before reading the page's data. In the opposite order, data from before a change could be cached under the count
+     * that follows the change, and browsers would receive the outdated page.
      */
     RenderKey key(Context ctx) {
         RoleBindings access = Viewer.of(ctx).access();
@@ -96,8 +97,9 @@ final class RefreshHandler {
     }
 
     /**
-     * Caches the rendering of a full page load. Every page refreshes as soon as its event stream opens, and that
-     * refresh should neither render the page again nor return an older rendering.
+     * Caches the rendering of a full page load. The browser requests a refresh as soon as the page has opened its event
+     * stream. With this entry, that refresh needs no second rendering, and cannot return an older one than the browser
+     * already shows.
      */
     void cache(RenderKey key, RenderedView view) {
         rendered.put(key, view);

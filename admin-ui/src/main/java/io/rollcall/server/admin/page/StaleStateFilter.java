@@ -16,8 +16,8 @@ import java.util.List;
  * {@code Age} header (RFC 9111 §5.1).
  *
  * <p>If another gateway is known to have newer state, this gateway is "behind", and may have missed the removal of an
- * account or an API token (I2). For that case, this filter runs before authentication and responds with 503. Only
- * assets and monitoring endpoints stay available.
+ * account or an API token (I2). This filter then responds with 503, before the request is authenticated. Only assets
+ * and monitoring endpoints stay available.
  */
 public record StaleStateFilter(Freshness freshness, Pages pages, List<MonitoringEndpoint> monitoring) {
     private static final String RETRY_SECONDS = "5";

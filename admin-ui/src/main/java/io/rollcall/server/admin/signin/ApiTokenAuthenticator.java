@@ -63,7 +63,8 @@ public final class ApiTokenAuthenticator {
                                     ? token.owner().displayName()
                                     : null,
                             facades.forRoles(token.access()),
-                            // Any change of the token's roles must close its event streams.
+                            // The viewer stays valid only while the token is unchanged, so a change of roles closes its
+                            // event streams.
                             () -> tokens.find(secret).equals(found),
                             conditions)
                     .attachTo(ctx);

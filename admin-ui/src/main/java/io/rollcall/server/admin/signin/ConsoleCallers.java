@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 public record ConsoleCallers(Sessions sessions, ApiTokens tokens, List<MonitoringEndpoint> monitoring, Tenants tenants)
         implements CallerIdentifier {
     /**
-     * The body limit for applying a namespace. It fits the largest trust bundle, CRL and key set, encoded in base64.
+     * The maximum size of a request from {@code rollcall namespace apply}. It fits the largest trust bundle, CRL and
+     * key set, encoded in base64.
      */
     private static final int MAX_DEFINITION_BYTES = 9 << 20;
 

@@ -35,7 +35,10 @@ public record ConsoleOrigin(Optional<URI> external) {
                 || external.filter(url -> url.toString().equals(origin)).isPresent();
     }
 
-    /** Returns whether the request names another host than the external URL. A proxy may have replaced the host. */
+    /**
+     * Returns whether {@code console-url} is set, and the request names a different host or port. Either the browser
+     * has used another address, or a proxy has replaced the {@code Host} header.
+     */
     boolean differsFromRequest(Context ctx) {
         return external.filter(url -> !url.toString().equals(requested(ctx))).isPresent();
     }

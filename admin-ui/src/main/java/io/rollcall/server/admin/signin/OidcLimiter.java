@@ -48,7 +48,7 @@ final class OidcLimiter {
         return false;
     }
 
-    /** Returns the permit of a request that has succeeded. Earlier failures still count. */
+    /** Stops counting a request as a failure, because it has succeeded. The network's earlier failures still count. */
     synchronized void refund(String network) {
         bucket(network).addTokens(1);
         if (!isKnown(network)) {
@@ -56,7 +56,10 @@ final class OidcLimiter {
         }
     }
 
-    /** Same as {@link #refund}, but also exempts the network from the combined limit. */
+    /**
+     * Same as {@link #refund}, for a completed sign-in. From then on, the network is exempt from the limit that all
+     * networks without a sign-in share.
+     */
     synchronized void signedIn(String network) {
         refund(network);
         knownNetworks.put(network, true);

@@ -86,9 +86,10 @@ public final class OidcSignInPage {
         if (sessions.peek(SessionCookie.read(ctx)).isPresent()) {
             ctx.redirect(next, HttpStatus.SEE_OTHER); // The user has signed in from another tab in the meantime.
         } else if (origin.differsFromRequest(ctx) && ctx.queryParam("redirected") == null) {
-            // The browser came to another host than console-url, to which the provider will send it back. Redirect to
-            // console-url first, so that the attempt's cookie is set for that host. The parameter "redirected" prevents
-            // a loop behind a proxy that replaces the Host header.
+            // The browser has used a different host name than the one in console-url, but the provider will send it
+            // back to console-url. Redirect there first, so that the sign-in attempt's cookie is set for the right
+            // host. A proxy may replace the Host header, so the parameter "redirected" prevents an endless loop of
+            // redirects.
             URI external = origin.resolve(ctx, NextPage.withNext(PATH, next) + "&redirected=true");
             ctx.redirect(external.toString(), HttpStatus.SEE_OTHER);
         } else {

@@ -143,7 +143,7 @@ public final class Sessions implements SignIns {
                 : Optional.empty();
     }
 
-    /** Returns the write conditions that hold as long as the user's account is the same as at sign-in. */
+    /** Returns the conditions that make a write to the store fail if the user's account has changed since sign-in. */
     List<Change> conditions(BrowserSession session) {
         return session.hasPassword() ? List.of(accounts.hasVersion(session.user(), session.version())) : List.of();
     }
@@ -198,9 +198,10 @@ public final class Sessions implements SignIns {
     }
 
     /**
-     * Removes every session's role in a deleted namespace. The sessions stay open. An OIDC user receives the role again
-     * at each sign-in, so ending them would let a team sign that user out repeatedly, by creating and deleting the
-     * namespace.
+     * Removes every session's role in a deleted namespace, but keeps the sessions open.
+     *
+     * <p>An OIDC user receives the role again at each sign-in, even while the namespace does not exist. If removing the
+     * role ended the session, a team could sign that user out again and again by creating and deleting the namespace.
      */
     public void removeRoles(String namespace, List<Change> conditions) throws IOException {
         for (StoredSession stored : sessions.matching(
@@ -269,8 +270,9 @@ public final class Sessions implements SignIns {
 
     /**
      * Frees capacity before a new session is created for {@code user}. Removes all expired sessions, and evicts the
-     * least recently used session if the per-user or total limit has been reached. A session with an unknown account
-     * version is kept, because this gateway may not have received the account's latest change yet.
+     * least recently used session if the per-user or total limit has been reached. A session is not removed merely
+     * because its version differs from that of its account, because this gateway may not have received the account's
+     * latest change yet.
      */
     private synchronized void evict(String user) {
         sessions.matching(this::isExpired).values().forEach(this::remove);
@@ -290,9 +292,10 @@ public final class Sessions implements SignIns {
     }
 
     /**
-     * Orders sessions so that those of the group with the most sessions come first, and are evicted first. A tenant
-     * with many users therefore evicts only its own sessions (I4). A user in several groups is ranked by the group that
-     * has the fewest sessions.
+     * Returns the order in which sessions are evicted when there are too many. Sessions are counted by {@code group},
+     * such as the tenant, and those of the group with the most sessions come first. A tenant with many users therefore
+     * evicts only its own sessions (I4). If a user belongs to several groups, the group with the fewest sessions
+     * counts.
      */
     private Comparator<StoredSession> busiestFirst(List<StoredSession> all, Function<Payer, Object> group) {
         Multiset<Object> counts = HashMultiset.create();

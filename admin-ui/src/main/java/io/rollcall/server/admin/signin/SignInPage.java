@@ -74,9 +74,9 @@ public record SignInPage(
         }
         Optional<Account> account;
         try {
-            // An attempt with a one-time password bypasses the limiter, so its holder could flood the queue that all
-            // unknown clients share. Use the queue for known clients instead, in which each account has a limited
-            // share.
+            // Password checks wait in one of two queues, for known and for unknown clients. A correct one-time password
+            // bypasses the limit on attempts, so its holder could flood the queue that all unknown clients share. Use
+            // the queue for known clients instead, in which each account has a limited number of places.
             account = accounts.verify(user, password, hasOneTimePassword || limiter.isKnown(client));
         } catch (PasswordHasher.BusyException e) {
             if (!hasOneTimePassword) {

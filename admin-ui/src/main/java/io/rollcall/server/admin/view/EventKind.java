@@ -23,6 +23,9 @@ public enum EventKind {
 
     public static final Set<EventKind> ALL = Set.of(values());
 
-    /** The changes and actions, which pages list by default. The other kinds only admit or refuse a caller. */
+    /**
+     * The kinds that pages list by default, which record that something was changed. The remaining kinds mainly record
+     * that a caller was admitted or refused.
+     */
     public static final Set<EventKind> ACTIVITY = Set.of(CHANGE, ACTION, ENROLLMENT, CONFIGURATION, GATEWAY);
 }

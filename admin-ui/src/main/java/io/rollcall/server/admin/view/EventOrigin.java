@@ -1,11 +1,14 @@
 package io.rollcall.server.admin.view;
 
-/** Where an event is recorded, and so whether other gateways list it too. */
+/** The source from which this gateway knows an event. It determines whether other gateways list the event too. */
 public enum EventOrigin {
-    /** This gateway's audit log. In a gateway cluster, the event is a change that the other gateways replicate. */
+    /**
+     * The event is in this gateway's audit log. If this gateway is part of a gateway cluster, the event is a change to
+     * the shared state, so the other gateways list it too.
+     */
     AUDIT_LOG,
-    /** This gateway's audit log, and no other gateway of its gateway cluster lists the event. */
+    /** The event is in this gateway's audit log, and the other gateways of the gateway cluster do not list it. */
     LOCAL,
-    /** The replicated state of a gateway cluster, which does not identify callers. */
+    /** The event was derived from the state that the gateway cluster shares, which does not record the caller. */
     REPLICATED
 }

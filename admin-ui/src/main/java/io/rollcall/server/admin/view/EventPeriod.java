@@ -31,7 +31,9 @@ public record EventPeriod(Optional<Instant> from, Optional<Instant> to) {
                 .orElse(0L);
     }
 
-    /** Returns the lowest ID that follows the period. */
+    /**
+     * Returns an event ID that is higher than the IDs of all events in the period, but not higher than any later ID.
+     */
     EventId end() {
         return new EventId(
                 "",

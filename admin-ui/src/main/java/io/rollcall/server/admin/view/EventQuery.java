@@ -80,7 +80,7 @@ public record EventQuery(
         return new EventQuery(visible, namespace, kinds, node, reason, text, period, before, maxEvents);
     }
 
-    /** Returns the position from which a search goes back in time. All matching events have lower IDs. */
+    /** Returns the event ID at which the search starts, going back in time. All matching events have lower IDs. */
     public EventId end() {
         return before.filter(id -> id.compareTo(period.end()) < 0).orElse(period.end());
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * The incidents of one or several namespaces, together with the times at which no gateway could record any (H5).
  *
- * @param periods the ongoing ones first, and then those that ended last
+ * @param periods the incidents and the gaps in recording. Ongoing ones come first, followed by the most recently ended.
  * @param hasOlder whether further periods match, which the limit has excluded
  * @param recordedSince the time at which recording began; earlier incidents are unknown
  */

@@ -33,7 +33,10 @@ public record NodeRow(
         return identity + name().map(name -> " (" + name + ")").orElse("");
     }
 
-    /** Returns a node's state. Operators and readers never register, so their state is their kind. */
+    /**
+     * Returns the text for the state column. For a node, that is its state. Operators and readers never register and
+     * have no state, so the text is "operator" or "reader".
+     */
     public String state() {
         return identity.nodeId().isPresent()
                 ? health.map(NodeHealth::state).orElse(NodeState.OFFLINE).label()

@@ -52,7 +52,8 @@ public final class AdminFacade {
     private final RoleBindings access;
 
     /**
-     * Resolves each role in a team to the same role in each of the team's current namespaces. No other code does this.
+     * Creates the facade for a user with the given stored roles. A role in a team is expanded here into the same role
+     * in each namespace that the team currently owns. No other code performs this expansion.
      */
     private AdminFacade(Backend backend, RoleBindings granted) {
         this.backend = backend;
@@ -81,7 +82,10 @@ public final class AdminFacade {
         return access;
     }
 
-    /** Returns a facade for the same user that has the teams' current namespaces, such as one that was just created. */
+    /**
+     * Returns a new facade for the same user, in which the team roles are expanded again. It includes a namespace that
+     * one of the user's teams has created since this facade was built.
+     */
     public AdminFacade refreshed() {
         return new AdminFacade(backend, granted);
     }
@@ -230,8 +234,8 @@ public final class AdminFacade {
     }
 
     /**
-     * Returns the user's namespaces that have a node on a machine. The nodes of an external CA have no machine names,
-     * so this also compares the hosts that the nodes advertise.
+     * Returns the user's namespaces that have a node on the given machine. Only enrolled nodes have a machine name, so
+     * this method also compares the host that each node advertises, which finds nodes with an external CA.
      *
      * @param machine a whole machine name, host name or IP address, in any case
      */
@@ -292,8 +296,9 @@ public final class AdminFacade {
         Predicate<EnrolledIdentity> outdated = enrollment().outdated(name, now);
         for (EnrolledIdentity identity : identities) {
             Optional<NodeRow> node = Optional.ofNullable(rows.get(identity.name()));
-            // Renewals are written to the store at most every ten minutes. The time of the last one is therefore exact
-            // only if this gateway has served it since it started, and no other gateway can have served a later one.
+            // The time of an identity's last renewal is written to the store at most every ten minutes, so a restart or
+            // another gateway may hide a later renewal. The time is certain only if this is the only gateway, and the
+            // renewal happened since it started.
             boolean isExact = !isClustered && !identity.renewedAt().isBefore(backend.startedAt());
             IdentityRow enrolled = new IdentityRow(identity, identity.state(now), outdated.test(identity), isExact);
             rows.put(

@@ -32,8 +32,8 @@ public final class AdmissionFacade {
     static final int MAX_BLOCKS = 1_000;
 
     /**
-     * The number of blocks that a namespace may add even if its memory budget is exhausted. If the budget has refused
-     * the namespace's CRL, blocking is the remaining way to lock out a certificate.
+     * The number of certificates that a namespace may block even if its memory budget is exhausted. A namespace whose
+     * CRL does not fit into the budget must still be able to lock out a certificate.
      */
     static final int GUARANTEED_BLOCKS = 100;
 

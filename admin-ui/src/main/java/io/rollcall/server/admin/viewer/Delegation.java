@@ -76,8 +76,9 @@ public record Delegation(@Nullable Team team, String hint) {
     }
 
     /**
-     * Returns the fields that a change sets. Fields are compared with {@code previous}, so the caller must store the
-     * change only if the record still equals {@code previous}.
+     * Returns the names of the fields that a change to a namespace sets. The issuance rules count only where they
+     * differ from {@code previous}. The result is therefore valid only for that record, and the caller must not store
+     * the change if the record has changed since.
      */
     public static List<String> fields(
             NamespaceRecord previous, NamespaceSettings changes, @Nullable IssuanceRules issuing) {
@@ -90,8 +91,9 @@ public record Delegation(@Nullable Team team, String hint) {
     }
 
     /**
-     * Returns the fields that applying a definition sets. A field counts even if it already has the given value,
-     * because writing that value could undo a concurrent change by an administrator of all namespaces.
+     * Returns the names of the fields that applying a definition sets. A field counts even if it already has the given
+     * value. An administrator of all namespaces could change the field at the same time, and writing the old value
+     * would then undo that change.
      */
     public static List<String> fields(NamespaceDefinition definition) {
         if (!(definition instanceof Managed managed)) {

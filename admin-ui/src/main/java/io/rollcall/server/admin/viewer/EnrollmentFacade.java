@@ -76,7 +76,10 @@ public final class EnrollmentFacade {
         return enrollment.editor().defaults();
     }
 
-    /** Returns the settings that a new namespace of the same kind gets. */
+    /**
+     * Returns the settings that a new namespace would get by default if it were of the same kind as this one: managed,
+     * or with an external CA.
+     */
     public Settings defaultsFor(NamespaceRecord namespace) {
         return namespace.issued() == null
                 ? defaults()
@@ -93,7 +96,10 @@ public final class EnrollmentFacade {
         return namespaces().records().find(name).filter(record -> access.canView(name) && record.isServed());
     }
 
-    /** Returns whether the store has a served namespace, which another gateway may just have created. Blocks. */
+    /**
+     * Returns whether the namespace exists and is served. Blocks, because it reads the store instead of the cache, in
+     * case another gateway has just created the namespace.
+     */
     public boolean exists(String name) throws IOException {
         return access.canView(name)
                 && namespaces()
@@ -159,10 +165,12 @@ public final class EnrollmentFacade {
     }
 
     /**
-     * Checks that the user is an administrator of the scope, or may make the change as a team's administrator.
+     * Checks that the user either has the administrator role in {@code scope}, or may make the change as an
+     * administrator of the namespace's team.
      *
-     * <p>In the second case, the write also requires that the team still exists. A gateway with an outdated cache could
-     * otherwise let a deleted team's administrator change the namespaces of a new team with the same name.
+     * <p>For a team's administrator, the result adds a write condition that the team still exists. Without it, a
+     * gateway with an outdated cache could let a deleted team's administrator change the namespaces of a new team with
+     * the same name.
      */
     private Administrator authorize(Actor actor, String scope, Supplier<Delegation> delegation)
             throws ChangeRefusedException {
@@ -206,9 +214,11 @@ public final class EnrollmentFacade {
     }
 
     /**
-     * Returns the scope in which a change requires the administrator role: the namespace itself, or all namespaces. The
-     * latter applies to quotas, which divide the gateway's capacity, and to the issuance rules, because the gateway
-     * fetches the URL in a Kubernetes rule.
+     * Returns where a user needs the administrator role to make this change: in the namespace itself, or in all
+     * namespaces ({@code NamespaceName.GATEWAY}).
+     *
+     * <p>Quotas need the role in all namespaces, because they divide the gateway's capacity. So do the issuance rules,
+     * because a Kubernetes rule contains a URL that the gateway fetches.
      */
     public static String scope(NamespaceRecord namespace, NamespaceSettings changes, @Nullable IssuanceRules issuing) {
         return issuing != null
@@ -280,9 +290,10 @@ public final class EnrollmentFacade {
     }
 
     /**
-     * Returns the namespaces that have data but are not served, ordered by name. Never blocks. The list is empty unless
-     * the user may view all namespaces. A role for one of these names is not enough, because it may be meant for a
-     * future namespace of that name, and the data may be another tenant's.
+     * Returns the namespaces that have data but are not served, ordered by name. Never blocks.
+     *
+     * <p>The list is empty unless the user may view all namespaces. A role in one of these namespaces is not enough. It
+     * may have been granted for a future namespace of that name, while the leftover data belongs to another tenant.
      */
     public List<NamespaceDeleter.Unserved> unserved() {
         return access.canViewAll() ? deleter.unserved() : List.of();
@@ -300,8 +311,8 @@ public final class EnrollmentFacade {
             throws IOException, ChangeRefusedException {
         Administrator by = authorize(actor, NamespaceName.GATEWAY, () -> delegation(namespace, List.of()));
         if (!access.allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY)) {
-            // The deleter discards a damaged record without checking any write condition, which a team must not be able
-            // to do. Reading the record here throws if it is damaged.
+            // A team's administrator must not delete a namespace whose record is damaged, because the deleter discards
+            // a damaged record without checking any write condition. Reading the record here throws if it is damaged.
             ManagedNamespace seen = requireManaged(namespace);
             by = by.requiring(namespaces().records().condition(seen.ref()));
         }
@@ -313,7 +324,10 @@ public final class EnrollmentFacade {
         return deleter.delete(by, parse(namespace));
     }
 
-    /** Names the members with disks that a team's namespace still expects, or returns empty if there are none. */
+    /**
+     * Returns a warning if a team's namespace still expects members with disks, or may do so because its state is
+     * unknown. Returns empty if it expects none, or if the namespace has no team.
+     */
     public Optional<String> deletionWarning(String namespace) {
         if (record(namespace).map(NamespaceRecord::team).isEmpty()) {
             return Optional.empty();

@@ -28,8 +28,8 @@ public final class IncidentFacade {
     }
 
     /**
-     * Returns the newest incidents of the user's namespaces, and the gaps in their recording, that had not ended by the
-     * given time.
+     * Returns the newest incidents of the user's namespaces, and the gaps in which no incidents could be recorded.
+     * Those that ended before {@code from} are omitted.
      */
     public IncidentReport ofAll(Instant from, int limit) {
         Stream<IncidentLog> logs = backend.registry().all().stream()

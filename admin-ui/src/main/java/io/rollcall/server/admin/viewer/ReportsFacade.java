@@ -75,7 +75,10 @@ public final class ReportsFacade {
         return id < 0 ? Optional.empty() : Optional.of(NodeId.of(id));
     }
 
-    /** Returns this gateway's recent refusal of a join token, unless its node has received credentials since then. */
+    /**
+     * Returns why this gateway recently refused an enrollment with the join token. Returns empty if there was no
+     * refusal, or if the token's node has received credentials since then.
+     */
     public Optional<Problem> lastRefusal(JoinTokenRecord token) {
         return access.canView(token.namespace().name()) ? backend.diagnoses().of(token) : Optional.empty();
     }
@@ -101,9 +104,9 @@ public final class ReportsFacade {
     }
 
     /**
-     * Returns the head of the audit log's latest checkpoint, in the form that {@code audit verify --head} accepts, or
-     * empty if the user may not see it. All tenants share the checkpoints, so their number would reveal when other
-     * tenants are active.
+     * Returns the head of the audit log's latest checkpoint, in the form that {@code audit verify --head} accepts.
+     * Returns empty unless the user may view all namespaces. The checkpoints cover the records of all tenants, so their
+     * count would reveal when other tenants are active.
      */
     public Optional<String> auditHead() {
         return access.canViewAll() ? Optional.of(backend.audit().head()) : Optional.empty();
@@ -154,8 +157,8 @@ public final class ReportsFacade {
     }
 
     private GatewayMemberView view(ClusterStatus status, Member member, GatewayState state) {
-        // When a gateway stops, its membership record disappears slightly before its claims on slots. List no
-        // namespaces for it during that time.
+        // When a gateway stops, its membership record disappears slightly before it gives up its slots (the groups of
+        // namespaces that it owns). Do not show a stopped gateway as the owner of namespaces during that moment.
         boolean isRunning = state == GatewayState.RUNNING;
         return new GatewayMemberView(
                 member.id(),

@@ -210,7 +210,7 @@ public record RoleBindings(
         return everywhere == Role.ADMINISTRATOR;
     }
 
-    /** Returns the party whose limits apply to the requests of a user or API token that has these roles. */
+    /** Returns the user and the tenants whose limits apply to requests from a user or API token with these roles. */
     public Requester caller(String name, Tenants tenants) {
         String user = CallerNames.principal(name);
         if (canManageAccounts()) {

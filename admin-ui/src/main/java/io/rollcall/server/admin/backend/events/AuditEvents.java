@@ -57,9 +57,9 @@ public record AuditEvents(
             return logged;
         }
         if (logged.hasOlder() && !logged.events().isEmpty()) {
-            // The audit log has more events than fit on this page. Drop the replicated events that are older than the
-            // last logged one. The next page starts after this page's last event, and would skip logged events in
-            // between.
+            // The audit log has more matching events than fit on this page. Drop the replicated events that are older
+            // than the oldest audit record that was read. If one of them ended this page, the next page would continue
+            // from there, and would skip the unread audit records in between.
             EventId last = logged.events().get(logged.events().size() - 1).id();
             merged.removeIf(event -> event.id().compareTo(last) < 0);
         }
@@ -111,7 +111,8 @@ public record AuditEvents(
     /**
      * Adds the newest matching events to {@code found}, at most one more than the query's limit.
      *
-     * @return the number of the last examined record if the scan was cut short, or empty otherwise
+     * @return the number of the last examined record if the scan stopped at its limit of records or bytes, or empty
+     *     otherwise
      */
     private OptionalLong scan(
             EventQuery query, Scopes scopes, Set<Category> categories, int maxRecords, List<GatewayEvent> found)
@@ -141,7 +142,10 @@ public record AuditEvents(
         }
     }
 
-    /** Excludes most records that do not match, which is much cheaper than parsing and describing them. */
+    /**
+     * Tests a record's raw text against the query. Returns false only if the record cannot match. This rules out most
+     * records much more cheaply than parsing and describing them.
+     */
     private static boolean mayMatch(EventQuery query, String text) {
         return text.contains(query.reason())
                 && query.node().stream().allMatch(node -> EventDescriber.mayConcern(text, node));

@@ -74,7 +74,10 @@ final class ChangeDescriber {
         this.clauses = clauses;
     }
 
-    /** Adds a node's request for the cluster's CA, which the changes do not show. */
+    /**
+     * Adds the statement that a node has requested its supervised cluster's CA. The registry changes in the audit
+     * record do not reveal that request.
+     */
     ChangeDescriber withCaRequestOf(@Nullable Object node) {
         return with(Clause.ofNode(node, "requested the cluster's CA"));
     }
@@ -108,7 +111,8 @@ final class ChangeDescriber {
      * Returns a single sentence that summarizes all changes, such as "node 3 registered and became the leader". Nodes
      * that had the same change are listed together.
      *
-     * @param focus a node that the sentence names even if it only counts the other nodes with the same change
+     * @param focus a node that the sentence always names. If many nodes had the same change, the sentence gives only
+     *     the number of the others.
      */
     String summary(OptionalInt focus) {
         Map<String, List<Integer>> nodesByPredicate = new LinkedHashMap<>();

@@ -68,8 +68,9 @@ final class EventDescriber {
         String cause = describer.textOr("cause", "reason");
         Optional<ChangeDescriber> changes = describer.changes();
         Instant at = time.isEmpty() ? Instant.ofEpochMilli(record.number() / 1_000) : Instant.parse(time);
-        // Add machine names to the node IDs, except in the record of a request for credentials. That record already has
-        // the requester's name, and the requester may not be the machine that is enrolled with this ID.
+        // Add machine names to the node IDs, except in the record of an enrollment or renewal request. That record
+        // already names the machine that sent the request, which may differ from the machine that is enrolled with this
+        // ID.
         UnaryOperator<String> named =
                 text -> describer.fields.containsKey("key") ? text : names.addTo(text, describer.namespace, at);
         return new GatewayEvent(
@@ -223,7 +224,8 @@ final class EventDescriber {
     }
 
     /**
-     * Returns the nodes that a record without registry changes concerns: those that it names, or else the calling node.
+     * Returns the IDs of the nodes that a record concerns, for a record that contains no registry changes. These are
+     * the nodes in its field {@code nodes} or {@code node}. If it has neither field, the result is the calling node.
      */
     private List<Integer> nodes() {
         if (namespace.isEmpty()) {
@@ -240,7 +242,10 @@ final class EventDescriber {
         return id == null ? List.of() : List.of(id);
     }
 
-    /** Tests the unparsed text of a record. False means that the record does not concern the node; true that it may. */
+    /**
+     * Returns whether an audit record may concern the node, judging by its unparsed text. The result can be a false
+     * positive, but never a false negative.
+     */
     static boolean mayConcern(String record, int node) {
         return record.contains("/" + node + "\"")
                 || record.contains("\"nodes\":[")

@@ -14,7 +14,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The latest changes of a namespace that are in this gateway's audit log, which must not be listed a second time.
+ * The recent changes to a namespace that this gateway's audit log already contains. The replicated history contains the
+ * same changes, and the Events page must not list them twice.
  *
  * <p>Changes are compared by all their fields, not only by revision. A gateway may log a revision and crash before
  * committing it, and the next owner then commits a different change under the same revision.
@@ -24,7 +25,8 @@ final class LoggedChanges {
 
     /** Reads enough records to cover a history of the given length. */
     LoggedChanges(Audit audit, NamespaceName namespace, int historyLength) throws IOException {
-        // Each change has at most one record. The margin is for summaries, and for changes that failed to commit.
+        // Each change has at most one audit record. Read more records than that, because the log also holds summary
+        // records, and records of changes that failed to commit.
         int limit = 2 * historyLength + 100;
         for (ListedRecord record : audit.reader()
                 .listedBefore(0, Long.MAX_VALUE, "", List.of(namespace.value()), Set.of(Category.CHANGE), limit)) {
@@ -39,7 +41,10 @@ final class LoggedChanges {
         return changes.contains(key(ChangeFields.of(entry)));
     }
 
-    /** Compares the fields as text, because a number that was parsed from JSON may have another type. */
+    /**
+     * Returns a change's fields as text, for comparison. Comparing the maps would fail if a number that was parsed from
+     * JSON has another Java type than the original.
+     */
     private static String key(Map<?, ?> fields) {
         return new TreeMap<Object, Object>(fields).toString();
     }

@@ -42,7 +42,10 @@ public record MachineNames(BiFunction<String, IdentityName, Optional<EnrolledIde
                         : ID.matcher(match.group()).replaceAll(id -> id.group() + suffix(id.group(), namespace, time)));
     }
 
-    /** Returns the name of the machine that had a node's ID at the given time, if it still has that ID. */
+    /**
+     * Returns the name of the machine that is enrolled with a node ID. Returns empty if that machine enrolled after the
+     * given time, because the ID did not belong to it then.
+     */
     public Optional<String> of(String namespace, int id, Instant time) {
         return identities
                 .apply(namespace, IdentityName.node(id))

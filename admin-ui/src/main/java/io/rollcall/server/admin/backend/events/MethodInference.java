@@ -66,7 +66,9 @@ final class MethodInference {
             }
         }
         if (before == null && node.status() == NodeStatus.ACTIVE && node.role().isUnready()) {
-            return "ReportReady"; // No node registers as unready, so its registration precedes the retained history.
+            // A node cannot register as unready. It must have registered before the retained history begins, and this
+            // change is a later report.
+            return "ReportReady";
         }
         return node.statusSince().equals(node.joinedAt()) ? "RegisterNode" : "";
     }

@@ -17,14 +17,16 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The {@linkplain ReplicatedEvent replicated events} of one namespace. It retains a log entry only as long as the watch
- * history does, so the entries need no extra memory. Thread-safe; readers take no lock.
+ * The {@linkplain ReplicatedEvent replicated events} of one namespace. An event refers to a {@link LogEntry} only for
+ * as long as the history for resuming watches retains that entry too, so the entries need no extra memory. Thread-safe;
+ * readers take no lock.
  */
 final class NamespaceTimeline {
     private static final int MAX_TAKEOVERS = 100;
 
-    // The number in an event's ID is its time in microseconds. The audit log numbers its records upward from the start
-    // of each millisecond. Replicated events start at these offsets, so that their IDs do not collide with those.
+    // The number in an event's ID is its time in microseconds. The audit log numbers the records within a millisecond
+    // upward from microsecond 0. Takeovers and replicated changes start at these later microseconds, so that their IDs
+    // do not collide with those of audit records.
     private static final int TAKEOVER_MICROS = 400;
     private static final int CHANGE_MICROS = 500;
 
@@ -63,8 +65,9 @@ final class NamespaceTimeline {
         if (entries.isEmpty()) {
             return;
         }
-        // Entries have no time of their own, so use the time of the status or leader change that they contain. An
-        // update of a node's details still carries the time of an earlier change, so ignore times that are not new.
+        // A log entry has no timestamp, so use the time of the node status or leader change that it contains. An entry
+        // that only updates a node's details repeats the time of an earlier change, so ignore any time that is not
+        // later than the previous event's.
         Instant before = latestTime;
         Instant time = times(entries).filter(before::isBefore).findFirst().orElse(estimate);
         for (LogEntry entry : entries) {
@@ -93,7 +96,10 @@ final class NamespaceTimeline {
         }
     }
 
-    /** Returns the events that are older than the ID, as sequences that each start with the newest event. */
+    /**
+     * Returns the events that precede the given ID, as one iterator for registry changes and one for takeovers. Each
+     * iterator starts with its newest event.
+     */
     Stream<Iterator<? extends ReplicatedEvent>> before(EventId id) {
         return Stream.of(changes, takeovers)
                 .map(events ->

@@ -71,8 +71,8 @@ public final class Remedies {
     /** Returns the remedy for a node whose credentials the gateway issues. */
     public static String ofEnrolledNode(Enum<?> reason) {
         if (isExpiry(reason)) {
-            // The clock comes first. A node whose clock is off by days rejects the gateway's certificate, so its
-            // renewal never reaches the gateway, which cannot report the skew.
+            // Advise checking the clock first. A node whose clock is off by days rejects the gateway's certificate. Its
+            // renewal request then never reaches the gateway, so the gateway cannot detect the skew and report it.
             return "check the node's clock, and " + DOCTOR + " to find out why it has not renewed; unless"
                     + " it uses one of Rollcall's clients, run 'rollcall enroll --keep --credentials DIR' to renew its credentials";
         }

@@ -37,8 +37,8 @@ sealed interface ReplicatedEvent {
         }
 
         /**
-         * Describes the change. The node's explanation is quoted for the same methods for which the owner's audit log
-         * has it, so that all gateways show the same sentence.
+         * Describes the change. If the node has explained why it is not ready, the explanation is quoted for the same
+         * gRPC methods as in the audit log of the namespace's owner. Every gateway therefore shows the same sentence.
          */
         private ChangeDescriber describer() {
             ChangeDescriber describer = new ChangeDescriber(method, List.of(ChangeFields.of(entry)));

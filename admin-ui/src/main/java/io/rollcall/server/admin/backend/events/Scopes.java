@@ -23,7 +23,8 @@ import java.util.stream.Collectors;
  * <p>A namespace can be deleted, and its name reused by another tenant. The new tenant must not see the earlier events,
  * nor be able to infer them from the duration or the paging of a query (I1).
  *
- * @param byStart the scopes, grouped by the record number after which they are visible
+ * @param byStart the scopes, keyed by the number of the last record that must be hidden from the user. The key is 0
+ *     unless the namespace's name has been reused.
  */
 record Scopes(AuditReader reader, Map<Long, List<String>> byStart) {
 
@@ -59,7 +60,10 @@ record Scopes(AuditReader reader, Map<Long, List<String>> byStart) {
         return time.toEpochMilli() * 1_000 + 999;
     }
 
-    /** Returns the newest records that precede a position, and whose number is at least {@code first}. */
+    /**
+     * Returns the newest audit records that precede the event ID {@code position}, and whose record number is at least
+     * {@code first}.
+     */
     List<ListedRecord> between(long first, EventId position, Set<Category> categories, int limit) throws IOException {
         List<ListedRecord> found = new ArrayList<>();
         for (Map.Entry<Long, List<String>> group : byStart.entrySet()) {

@@ -59,7 +59,10 @@ final class NamespaceHour {
         addLeaders(entries);
     }
 
-    /** Returns whether the change removes a member whose session had already ended. Its departure was counted then. */
+    /**
+     * Returns whether the change removes a member whose session ended earlier. That member was counted as having left
+     * when its session ended, and must not be counted again.
+     */
     private boolean isRetirement(Change change) {
         return change instanceof Change.NodeRemoved removal
                 && state.endedSessions().of(removal.node()).stream().anyMatch(end -> end.incarnation()
