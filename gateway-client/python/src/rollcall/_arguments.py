@@ -39,7 +39,10 @@ def text(name: str, value: object) -> str:
 
 
 def callback(name: str, value: object) -> None:
-    """Refuses a coroutine function, because its body would never run."""
+    """Requires a callable that is not ``async``.
+
+    The client calls a callback without awaiting it, so the body of a coroutine function would never run.
+    """
     if not callable(value):
         raise wrong_type(name, value, "a function")
     # The exact type is checked because inspect mistakes a method of mock.create_autospec for a coroutine function.

@@ -12,8 +12,8 @@ Failure = Union[GatewayError, CredentialsError]
 jitter = random.SystemRandom()
 
 INITIAL_BACKOFF = 0.25
-# The longest delay after a failure that needs intervention. It is short because the fix may happen at the gateway,
-# where the client cannot observe it.
+# The longest delay, in seconds, after a failure that persists until someone fixes it, such as refused credentials. The
+# delay is fairly short, because the fix may be made at the gateway, and the client notices that only by retrying.
 _LONG_BACKOFF = 30.0
 _MIN_RETRIES_PER_LEASE = 5
 
@@ -28,8 +28,8 @@ def retry_delay(failure: Failure, failures: int, max_backoff: float, lease: floa
     """Returns the seconds to wait before a retry, which are never fewer than the gateway requested.
 
     After a transient failure, the delay doubles with each of the earlier ``failures``, up to ``max_backoff``. After a
-    failure that needs intervention, the delay leaves time for several retries within the ``lease``. Jitter shortens
-    either delay by up to half.
+    failure that persists until someone fixes it, the delay is constant, and short enough for several retries within
+    ``lease`` seconds. Jitter shortens either delay by up to half.
     """
     if needs_intervention(failure):
         delay = min(_LONG_BACKOFF, lease / _MIN_RETRIES_PER_LEASE)

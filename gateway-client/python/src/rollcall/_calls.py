@@ -22,16 +22,19 @@ _log = logging.getLogger("rollcall")
 _SERVICE = "/rollcall.v1.GatewayService/"
 _HEALTH_CHECK_TIMEOUT = 2.0
 _MAX_MISSED_DEADLINES = 2
-# For at most this many seconds, a new connection is kept although its calls time out, because its handshake may be
-# waiting at a busy gateway. gRPC does not reveal whether TCP has connected at all. If it has not, TCP retries only
-# rarely after this time, so a new connection is faster.
+# If calls on a new connection time out, its TLS handshake may be waiting at a busy gateway, so the connection is kept
+# for up to this many seconds. It is not kept longer, because TCP may not have connected at all, which gRPC does not
+# reveal. By then, TCP retries so rarely that a new connection is faster.
 _HANDSHAKE_TIMEOUT = 15.0
-# A new connection that fails after this many seconds counts as a timeout. The gateway is probably overloaded.
+# If a new connection fails only after this many seconds, the gateway is probably overloaded, so the failure is treated
+# like a timeout.
 _SLOW_HANDSHAKE = 6.0
-# How long a refused stream waits for the renewal of its credentials before it reports an outage, in seconds.
+# If the gateway refuses a stream's credentials, the client waits this many seconds for their renewal before it reports
+# an outage.
 _STREAM_RENEWAL_TIMEOUT = 3.0
 _REFUSED_CREDENTIALS = ("UNAUTHENTICATED", "UNAVAILABLE")  # A refused TLS handshake is a permanent UNAVAILABLE.
-# A call divides its remaining time among the addresses that it has not tried, but into at most this many shares.
+# A call divides its remaining time among the addresses that it has not tried yet. The time is divided into at most this
+# many parts, so that each attempt gets a useful amount even if there are many addresses.
 MAX_SHARES = 3
 
 
@@ -83,7 +86,10 @@ class Attempts:
         self.in_flight += 1
 
     def await_next(self, limit: Optional[float]) -> Tuple[Connection, Any]:
-        """Returns the next attempt to complete. Raises queue.Empty when ``time.monotonic`` reaches a given limit."""
+        """Waits until one of the attempts completes, and returns it.
+
+        ``limit`` is a ``time.monotonic`` value at which queue.Empty is raised, or None to wait without a limit.
+        """
         attempt = self._completed.get(timeout=None if limit is None else max(0.0, limit - time.monotonic()))
         self.in_flight -= 1
         return attempt
@@ -119,7 +125,10 @@ class Calls:
             self._observers.remove(observer)
 
     def connection(self, timeout: float) -> Connection:
-        """Like :meth:`Connections.preferred`, but first waits up to ``timeout`` seconds for an overdue renewal."""
+        """Returns the connection for the next call, like :meth:`Connections.preferred`.
+
+        If enrolled credentials have expired, this method first waits up to ``timeout`` seconds for their renewal.
+        """
         if self._renewal is not None:
             self.connections.require_own_process()
             self._renewal.await_valid_credentials(timeout)
@@ -128,8 +137,9 @@ class Calls:
     def call(self, method: Method, request: Any, timeout: Optional[float] = None) -> Any:
         """Makes a unary call and returns the reply. Raises GatewayError.
 
-        Tries each address until one responds, so the request must be safe to repeat. An attempt that exceeds its share
-        of the deadline keeps running beside the next attempt, because its gateway may only be slow.
+        Tries each address until one responds, so the request must be safe to repeat. If an address has not responded
+        within its share of the timeout, the next address is tried too. The earlier attempt keeps running, because its
+        gateway may only be slow.
         """
         return self.exchange(method, request, time.monotonic() + (self.timeout if timeout is None else timeout))[1]
 
@@ -294,8 +304,9 @@ class Calls:
         so timeouts may be the only sign that the connection is broken.
         """
         connection.missed_deadlines += 1
-        # A new connection is kept for a third of the outage's duration so far. The client thus leaves a frozen gateway
-        # behind a load balancer quickly, but becomes more patient if the gateways are overloaded.
+        # A connection that has never responded may still be in its handshake. Keep it for a third of the time that the
+        # outage has lasted so far. Early in an outage, the client thus leaves a frozen gateway behind a load balancer
+        # quickly. If the outage continues, as when all gateways are overloaded, it gives each handshake more time.
         grace_period = min(_HANDSHAKE_TIMEOUT, self._record_outage() / 3)
         is_new = not connection.has_responded and connection.age < grace_period
         is_dead = connection.missed_deadlines >= _MAX_MISSED_DEADLINES and not is_new

@@ -48,24 +48,25 @@ class GatewayClient:
     When the client is used as a context manager, leaving the block calls :meth:`close`, or :meth:`fail` after an
     exception.
 
-    ``targets`` are one or more ``host:port`` addresses of gateways that serve the same registry. The client derives an
-    order of preference from its identity, and fails over to the next address when one fails. About five minutes after a
-    failover, the client returns to its first address if that address is healthy again.
+    ``targets`` are one or more ``host:port`` addresses of gateways that serve the same registry. Each client orders the
+    addresses by a hash of its identity, which spreads the clients over the gateways. It uses the first address, and
+    fails over to the next when one fails. About five minutes after a failover, the client returns to its first address
+    if that address is healthy again.
 
     ``credentials`` is a directory with ``cert.pem``, ``key.pem``, ``ca.pem`` and ``token.jwt``, or a
     :class:`NodeCredentials` object. The files are reloaded when they change. ``server_name`` is the name in the
     gateway's certificate, and is needed only if that name differs from the target's host. ``timeout`` is the deadline
-    of each call in seconds (0.1 to 300), including failover. If an address does not respond within its share of that
-    time, the next address is tried too.
+    of each call in seconds (0.1 to 300), including failover. That time is divided among the addresses. If one does not
+    respond within its share, the next address is tried too.
 
     Without ``credentials``, the client uses the directory in the environment variable ``ROLLCALL_CREDENTIALS``. If
     ``ROLLCALL_JOIN_TOKEN`` is set too, the constructor first calls :func:`enroll`, which can block for ``timeout``.
 
-    If the directory is enrolled (see :func:`enroll`), the client follows the gateways' addresses unless given targets,
-    and a background thread renews the credentials until :meth:`close`. A call with expired credentials waits for their
-    renewal. If the directory is read-only, the client only reloads it, and another process must renew it. The
-    constructor repairs a copied or damaged directory, which blocks for about ``timeout``. It raises
-    :class:`EnrollmentError` if the files remain unusable.
+    If the directory is enrolled (see :func:`enroll`), a background thread renews the credentials until :meth:`close`.
+    Without ``targets``, the client uses the gateway addresses that are stored in the directory, which each renewal
+    updates. A call with expired credentials waits for their renewal. If the directory is read-only, the client only
+    reloads it, and another process must renew it. The constructor repairs a copied or damaged directory, which blocks
+    for about ``timeout``. It raises :class:`EnrollmentError` if the files remain unusable.
 
     A read includes every change that this client has already seen, even at another gateway (R1). If a gateway has lost
     contact with etcd, the client moves to a gateway with fresher state. If there is none, results report their ``age``
@@ -156,14 +157,15 @@ class GatewayClient:
         listener: Optional[SessionListener] = None,
         timeout: float = _DEFAULT_REGISTER_TIMEOUT,
     ) -> NodeSession:
-        """Lists the node that the client's certificate identifies, until the session is closed.
+        """Registers the node that the client's certificate names, and keeps it listed until the session is closed.
 
         ``host`` and ``port`` are the node's own address. The registration ends any earlier session of the same node.
         The node is not leader-eligible, so it never receives or confirms a bootstrap grant (B8). To form a cluster, use
         :meth:`join`.
 
         Transient failures are retried for up to ``timeout`` seconds, after which the last failure is raised. All other
-        failures are raised immediately. If the node may have been registered nevertheless, it is removed first.
+        failures are raised immediately. A failed call may still have registered the node, for example if its reply was
+        lost. In that case, this method deregisters the node before it raises.
         """
         description = NodeDescription.of((host, port), capabilities, metadata, leader_eligible=False)
         return self._register(description, listener, timeout, threading.Event())
@@ -193,7 +195,7 @@ class GatewayClient:
         member_of_epoch: int = 0,
         lists_nodes: bool = True,
     ) -> NodeSession:
-        """Stops retrying when ``canceled`` is set, as if the timeout had elapsed."""
+        """Implements :meth:`register`. If ``canceled`` is set, stops retrying as if the timeout had elapsed."""
         self._connections.require_own_process()
         loop: SessionLoop = SessionLoop(
             self._calls,
@@ -268,7 +270,10 @@ class GatewayClient:
     def _adopt(
         self, resource: Union[SessionLoop, ClusterMember, ClusterWatch], start: Callable[[], None] = lambda: None
     ) -> None:
-        """Makes :meth:`close` close the resource, and calls ``start`` unless the client has been closed already."""
+        """Adds the resource to those that :meth:`close` closes, and calls ``start``.
+
+        If the client is already closed or ``start`` raises, the resource is closed immediately.
+        """
         try:
             with self._lock:
                 if self._is_closed:

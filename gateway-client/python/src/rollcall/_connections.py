@@ -77,7 +77,7 @@ class Connection:
 
     @property
     def age(self) -> float:
-        """The seconds since the first call, which has opened the TCP connection."""
+        """The seconds since the first call on this channel. gRPC opens the TCP connection only at that call."""
         return 0.0 if self._first_call_at is None else time.monotonic() - self._first_call_at
 
     def prepare_call(self, needs_token: bool) -> Tuple[Tuple[str, str], ...]:
@@ -105,7 +105,10 @@ class Connection:
             self.channel.close()
 
     def track_stream(self, stream: grpc.Call, moved: Optional[threading.Event] = None) -> None:
-        """Registers a stream so that :meth:`retire` cancels it. A watch passes ``moved``; see :meth:`move_watches`."""
+        """Registers a stream so that :meth:`retire` cancels it.
+
+        For a watch stream, pass the event ``moved``, which :meth:`move_watches` sets before it cancels the stream.
+        """
         with self._lock:
             self._streams[stream] = moved
             retired = self._is_retired
@@ -117,7 +120,10 @@ class Connection:
             self._streams.pop(stream, None)
 
     def move_watches(self) -> None:
-        """Sets each watch's event and cancels its stream, so that the watch resumes on the preferred connection."""
+        """Cancels the watch streams, so that the watches resume on the preferred connection.
+
+        Each stream's ``moved`` event is set first, so that its watch knows why the stream has ended.
+        """
         with self._lock:
             streams = list(self._streams.items())
         for stream, moved in streams:
@@ -150,15 +156,16 @@ class Connections:
         self._is_enrolled = credentials._enrolled_directory() is not None
         self._token = Token(files.token)
         self._token.header()
-        # The gateway decides whether the credentials have expired, because this machine's clock may be wrong.
+        # Accept a certificate that appears to have expired. This machine's clock may be wrong, so the gateway decides.
         self._material = files._read(may_be_expired=True)
         self._targets = preference_order(targets, self._material.identity.uri)
         self._lock = threading.Lock()
         self._hosts = {target: _host(target) for target in targets}
         self._open: Dict[Endpoint, Connection] = {}
         self._preferred = 0
-        # The IP addresses of the preferred host name that have not failed yet. The list is empty until a timeout makes
-        # the client try them one by one. It starts with the last, because gRPC was most likely waiting for the first.
+        # If the preferred target is a host name with several IP addresses, a timeout makes the client try them one by
+        # one. This list holds the addresses that remain to be tried, and is empty before such a timeout. They are tried
+        # from last to first, because the attempt that timed out most likely went to the first.
         self._alternatives: List[Endpoint] = []
         self._reported_stamp: Optional[object] = None
         self._failback_timer: Optional[threading.Timer] = None
@@ -326,7 +333,8 @@ class Connections:
     def fail_over_from(self, connection: Connection, is_dead: bool, try_each_address: bool = False) -> None:
         """Switches to the next address, unless another caller has already failed over from this connection.
 
-        If ``try_each_address`` is true, the IP addresses of a host name with several come before the next target.
+        If ``try_each_address`` is true and the failed target is a host name with several IP addresses, the client tries
+        each of those addresses before it moves to the next target.
 
         If ``is_dead`` is true, the connection is also discarded, so that the next call to its address opens a new
         channel. Reusing the channel would be slow, because grpcio 1.51 takes many seconds to reconnect, whatever the
@@ -351,9 +359,9 @@ class Connections:
             connection.retire()
 
     def discard_unanswered(self) -> None:
-        """Closes the connections that the client has left after a timeout, and that have never responded.
+        """Closes the connections that have timed out without ever responding, except for the preferred one.
 
-        gRPC would otherwise keep trying to connect them.
+        The client no longer uses them, but gRPC would keep trying to connect them.
         """
         with self._lock:
             others = [each for each in self._open.values() if each.endpoint != self._preferred_endpoint()]
@@ -377,9 +385,10 @@ class Connections:
             other.move_watches()
 
     def dial_alternatives_to(self, connection: Connection) -> List[Connection]:
-        """Creates a connection to each other address. The caller must retire each or pass it to :meth:`switch_to`.
+        """Creates a new connection to each address other than that of ``connection``.
 
-        If there is no other address, the new connection leads to the same address, which may be a load balancer.
+        The caller must either retire each new connection or pass it to :meth:`switch_to`. If there is only one address,
+        the new connection leads to that address again, because it may be a load balancer that selects another gateway.
         """
         with self._lock:
             if self._open.get(connection.endpoint) is not connection:
@@ -432,8 +441,9 @@ class Connections:
                     self._preferred, self._alternatives = 0, []
             else:
                 if self._preferred != 0:
-                    # Use a new connection for the next check. This one may be dead, and grpcio would not notice,
-                    # because it sends no pings on an idle connection.
+                    # The first-choice address has failed its health check. Discard the connection, so that the next
+                    # check opens a new one. This one may be dead without grpcio noticing, because grpcio sends no pings
+                    # on an idle connection.
                     previous = self._open.pop(primary.endpoint, None)
                 self._schedule_failback()
         if previous is not None:

@@ -113,10 +113,11 @@ class NodeCredentials:
         return base if (self.certificate, self.key, self.token) == standard and is_enrolled(base) else None
 
     def _resolved(self) -> "NodeCredentials":
-        """Returns the paths of the certificate and the token within the latest ``issued-…`` directory, if enrolled.
+        """Returns these credentials with the certificate and token paths resolved to the latest ``issued-…`` directory.
 
-        A renewal between two reads then cannot pair the old certificate with the new token, which is bound to the new
-        one.
+        In an enrolled directory, both files are links that a renewal redirects, and each token is bound to one
+        certificate. Without resolving them first, a renewal between two reads could pair the old certificate with the
+        new token. Credentials that are not enrolled are returned unchanged.
         """
         base = self._enrolled_directory()
         issued = base and current_issue(base)
@@ -141,7 +142,10 @@ class NodeCredentials:
         return TlsMaterial(identity_of(self.certificate, leaf), certificate, key, ca_certificates, validity)
 
     def _load_into(self, context: ssl.SSLContext) -> None:
-        """Reads the certificate and the key again, because ``ssl`` accepts only paths. Raises OSError or ValueError."""
+        """Loads the certificate and the key into the context. Raises OSError or ValueError.
+
+        The files are read from disk again, because the module ``ssl`` accepts only paths.
+        """
         with _root_guard.pinned(self.certificate) as certificate, _root_guard.pinned(self.key) as key:
             context.load_cert_chain(certificate, key, _reject_encrypted_key)
 
@@ -203,9 +207,10 @@ class Token:
 
 
 def read_ca_certificates(path: Path) -> str:
-    """Returns the PEM text that every connection trusts. Raises CredentialsError.
+    """Returns the PEM text of the CAs with which a connection verifies the gateway. Raises CredentialsError.
 
-    Only OpenSSL parses the certificates, because a system's bundle has old roots that cryptography objects to.
+    The certificates are validated with OpenSSL instead of the package ``cryptography``. The file may be the system's CA
+    bundle, which has old root certificates that ``cryptography`` objects to.
     """
     pem = "".join(_read_pem(path, pem_blocks))
     try:
@@ -274,7 +279,10 @@ def identity_of(path: Path, certificate: Certificate) -> Identity:
 
 
 def node_dns_name(namespace: str, node_id: int) -> str:
-    """Returns the name in a node's certificate for TLS libraries that cannot check a URI. It need not resolve."""
+    """Returns the DNS name that a node's certificate contains in addition to its SPIFFE ID.
+
+    The name is for TLS libraries that can verify a host name but not a URI. It does not have to exist in DNS.
+    """
     return f"node-{node_id}.{namespace}.rollcall.internal"
 
 

@@ -1,4 +1,4 @@
-"""Tracks which details a node must publish, and which details the gateway has."""
+"""Tracks a node's details (address, capabilities and metadata): the latest ones, and those that the gateway has."""
 
 import contextlib
 import dataclasses
@@ -26,13 +26,16 @@ class Details:
         self._accepted = description
         self._attempted = description
         self._is_in_doubt = False  # Whether a failed attempt may have replaced the accepted details.
-        self._has_changed = False  # Whether a restore can bring back other details.
+        # Whether the details have ever changed. If not, a restored backup cannot bring back outdated ones.
+        self._has_changed = False
         self.accepted_at: Optional[Revision] = None
 
     def on_heartbeat(self, current: Revision, known: Optional[Revision]) -> bool:
         """Returns whether the details must be sent again, because the gateway may have lost the last update.
 
-        ``known`` is the value that ``accepted_at`` had when the heartbeat was sent.
+        The update may be lost if the heartbeat's revision, ``current``, is from another registry or branch, or is older
+        than the revision at which the update was accepted. That happens when a backup is restored. ``known`` is the
+        value that ``accepted_at`` had when the heartbeat was sent.
         """
         with self._lock:
             if known is None or known is not self.accepted_at or not self._has_changed:
@@ -64,7 +67,10 @@ class Details:
             self._replace(changed, self.latest.metadata.get(_UNREADY_REASON_KEY, ""))
 
     def set_unready_reason(self, reason: str) -> bool:
-        """Replaces the reason, which later changes of the metadata keep. Returns whether the details have changed."""
+        """Sets the text that explains why the node is unready, and returns whether the details have changed.
+
+        The text is published as metadata, and is kept when the application later replaces its own metadata.
+        """
         with self._lock:
             previous = self.latest
             self._replace(previous, printable_message(reason))
@@ -76,7 +82,10 @@ class Details:
 
     @contextlib.contextmanager
     def sending(self) -> Iterator[NodeDescription]:
-        """Yields the details to send, and records the outcome of the block. Blocks must not overlap."""
+        """Yields the latest details to a ``with`` block that sends them, and records whether the gateway accepted them.
+
+        Only one such block may run at a time.
+        """
         sent = self._attempted = self.latest
         try:
             yield sent
@@ -93,7 +102,10 @@ class Details:
             self._accepted, self._is_in_doubt = sent, False
 
     def has_alternative_after(self, error: GatewayError) -> bool:
-        """Returns whether the gateway refused details that have since been replaced, so that a retry may succeed."""
+        """Returns whether a registration that failed with ``error`` is worth retrying with other details.
+
+        That is the case if the gateway refused the details that were sent, and the node now has different ones.
+        """
         return refuses_details(error) and self.latest != self._attempted
 
 

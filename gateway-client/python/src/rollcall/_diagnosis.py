@@ -46,7 +46,8 @@ def diagnose(endpoint: Endpoint, credentials: NodeCredentials, server_name: Opti
         credentials._load_into(context)
     except (CredentialsError, OSError, ValueError) as e:
         return Fault(f"gateway {target} is unreachable, and the credential files have become unusable: {e}", True)
-    is_authenticated = False  # An alert during the handshake may not be the gateway's.
+    # Until the handshake has verified the server, a TLS alert could come from an impostor instead of the gateway.
+    is_authenticated = False
     try:
         with _handshake(endpoint, context, name, deadline) as tls:
             is_authenticated = True
@@ -71,7 +72,10 @@ def diagnose(endpoint: Endpoint, credentials: NodeCredentials, server_name: Opti
 
 
 def accepts_connections(target: str, canceled: threading.Event) -> bool:
-    """Returns whether a TCP connection succeeds. gRPC reports a slow server and dropped packets alike."""
+    """Returns whether a TCP connection to the target succeeds.
+
+    This distinguishes a slow server from a network that drops packets, which gRPC reports in the same way.
+    """
     try:
         with connect(target, proxy_for(target), Deadline(_TIMEOUT, canceled)):
             return True

@@ -34,14 +34,18 @@ from ._node_key import NodeKey, base64url
 
 _LINKED_FILES = ("cert.pem", "token.jwt", "ca.pem", "bundle.pem", ENROLLMENT_STATE)
 _RESERVED_NAMES = (*_LINKED_FILES, "current", "tls.crt", "tls.key")
-# Kubernetes sets these bits on a volume with an fsGroup, through which containers of different users share files.
+# The mode bits of a directory that is shared with its group. Kubernetes sets them on a volume if the pod has an
+# fsGroup, which lets containers with different users share files.
 _SHARED_WITH_GROUP = stat.S_ISGID | stat.S_IXGRP
 # An issued-… directory that is younger than this many seconds is kept, because another process may be writing it.
 _MIN_AGE_TO_DELETE = 60.0
 
 
 class Damage(NamedTuple):
-    """A fault that a renewal repairs. ``is_usable`` is true if a client can connect in the meantime."""
+    """A problem with the directory's files that renewing the credentials repairs.
+
+    ``is_usable`` is true if a client can still connect with the present files.
+    """
 
     description: str
     is_usable: bool
@@ -55,7 +59,10 @@ class EnrolledDirectory:
         self.key = path / "key.pem"
 
     def current(self) -> Optional[Path]:
-        """Returns None if the directory is not enrolled. Raises CredentialsError if it has lost its state."""
+        """Returns the directory that holds the current credentials, or None if this directory is not enrolled.
+
+        Raises CredentialsError if the directory was enrolled, but no readable ``enrollment.json`` is left.
+        """
         return self.require_current() if is_enrolled(self.path) else None
 
     def require_current(self) -> Path:
@@ -67,7 +74,8 @@ class EnrolledDirectory:
     def gateway_ca(self) -> Path:
         """Returns the file with the gateway's CAs. Raises CredentialsError.
 
-        It prefers the top-level ``ca.pem``, which connections use and an operator may have replaced.
+        The top-level ``ca.pem`` takes precedence over the copies in the ``issued-…`` directories, because connections
+        use that file, and an operator may have replaced it.
         """
         file = first_readable((each / "ca.pem" for each in (self.path, *sources(self.path))), read_ca_certificates)
         if file is None:
@@ -75,10 +83,11 @@ class EnrolledDirectory:
         return file
 
     def signing_key(self) -> NodeKey:
-        """Returns the key for a request. Raises CredentialsError.
+        """Returns the node's key, which signs enrollment and renewal requests. Raises CredentialsError.
 
-        The directory's files determine where the request goes, and which file is sent as a pod's token. Their owner
-        could therefore make root send any file anywhere, so root is refused another user's directory.
+        This method fails if the process runs as root and the directory belongs to another user. The directory's files
+        determine where a request goes, and which file is sent as a pod's token, so their owner could make root send any
+        file to any server.
         """
         with self._writing():
             if not _root_guard.check(self.key):
@@ -101,7 +110,10 @@ class EnrolledDirectory:
         return current_target(self.path), [file_stamp(self.path / name) for name in (*_LINKED_FILES, "key.pem")]
 
     def damage(self) -> Optional[Damage]:
-        """Returns None if the directory is intact. Raises CredentialsError if it has lost its state."""
+        """Returns what is wrong with the directory, or None if it is intact.
+
+        Raises CredentialsError if no readable ``enrollment.json`` is left, because a renewal is then impossible.
+        """
         issued, is_usable = self.require_current(), False
         try:
             self._check_credentials(issued)
@@ -129,7 +141,8 @@ class EnrolledDirectory:
     def _check_owner(self) -> None:
         """Raises PermissionError if this process runs as root, and another user controls the directory.
 
-        Checking only the directory is not enough: a pod's shared volume belongs to root, but its files to the sidecar.
+        The files are checked as well as the directory. In a pod, a shared volume belongs to root, but the files in it
+        belong to the user of the sidecar container that wrote them.
         """
         _root_guard.check(self.key)
         for source in sources(self.path):
@@ -157,7 +170,8 @@ class EnrolledDirectory:
             self.path.mkdir(0o700, parents=True, exist_ok=True)
             if not _root_guard.check(self.path):  # Another user may have created the directory first.
                 raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT))
-            # Write the file even if a key exists, so that an unwritable directory fails before the token is used.
+            # Write a new key even if one exists. If the directory is not writable, the enrollment then fails here,
+            # before it has used up the join token.
             temporary = self.path / f".key-{secrets.token_hex(8)}"
             try:
                 _write(temporary, generate_key(), 0o600 | self._group_permission(stat.S_IRGRP))
@@ -174,9 +188,10 @@ class EnrolledDirectory:
         with self._writing():
             try:
                 issued.mkdir()
-                # The files must stay readable for the key's owner if another user of its group renews them.
+                # Set the mode regardless of the umask. Another user of the group may be renewing the credentials, and
+                # the user who owns the key must still be able to read the new files.
                 issued.chmod(0o755 | self._group_permission(stat.S_IWGRP))
-                # The state comes last, so a directory with a readable state is complete.
+                # Write enrollment.json last. If that file is readable, the other files are then known to be complete.
                 for name, text in {**files, ENROLLMENT_STATE: state.to_json()}.items():
                     _write(issued / name, text.encode(), 0o644)
                 sync_directory(issued)
@@ -200,7 +215,11 @@ class EnrolledDirectory:
         os.replace(link, self.path / name)
 
     def discard(self) -> None:
-        """Deletes the enrollment. The state and the key come last, so that a crash leaves a repairable directory."""
+        """Deletes the credentials, ``enrollment.json`` and the key, so that the directory is no longer enrolled.
+
+        The ``issued-…`` directories and the key are deleted last. If the process crashes before that, a renewal can
+        still repair the directory.
+        """
         with self._writing():
             for path in (*(self.path / name for name in (*_LINKED_FILES, "current")), *self.path.glob("issued-*")):
                 shutil.rmtree(path, ignore_errors=True)
@@ -208,7 +227,10 @@ class EnrolledDirectory:
             self.key.unlink(missing_ok=True)
 
     def _group_permission(self, permission: int) -> int:
-        """Returns the permission if the directory is shared with its group and grants it, and otherwise 0."""
+        """Returns a group permission bit for a new file, such as ``stat.S_IRGRP``, or 0 if the file must not have it.
+
+        The bit is returned only if this directory is shared with its group, and has that bit itself.
+        """
         mode = self.path.stat().st_mode
         return mode & permission if mode & _SHARED_WITH_GROUP == _SHARED_WITH_GROUP else 0
 

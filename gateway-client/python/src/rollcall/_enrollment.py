@@ -26,12 +26,13 @@ from ._join_token import JoinToken
 _log = logging.getLogger("rollcall")
 MAX_REQUEST_TIMEOUT = 10.0
 _MAX_BACKOFF = 5.0
-# How often to try to verify an enrolled directory. A retry helps because a load balancer may send it to another
-# gateway, but each one delays the node's start while all gateways are down.
+# If the directory is already enrolled, enroll() checks with a renewal request that its key still works. This is the
+# maximum number of attempts. A retry may reach another gateway through a load balancer, but while all gateways are
+# down, each retry delays the node's start.
 _MAX_VERIFY_ATTEMPTS = 3
 _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,252}")
-# If a renewal is refused with one of these reasons, the directory enrolls again with the join token. An impostor cannot
-# cause that, because a renewal is sent only to a verified gateway.
+# If a renewal is refused with one of these reasons, the directory enrolls again with the join token. A server that
+# impersonates the gateway cannot obtain the token that way, because renewals go only to a verified gateway.
 _NEEDS_TOKEN = ("not_enrolled", "key_expired")
 # The failures that concern one address, so that another address may succeed.
 _ADDRESS_FAULTS = ("unreachable", "wrong_port", "untrusted_server", "wrong_host_name", "invalid_reply")
@@ -53,11 +54,13 @@ def enroll(
 
     An application can pass the same token at every start. Once the directory is enrolled, the token is used again only
     if the gateway no longer knows the node's key, or the key has expired. The node keeps its key and its identity in
-    that case. The gateway refuses this new enrollment if the key or the identity was revoked, or if the key was
-    replaced. If another key holds the identity by now, the token must have been created for exactly that identity.
+    that case. The gateway refuses this second enrollment if the key or the identity was revoked, or if the key was
+    replaced. If another machine has enrolled with the same identity in the meantime, the node regains it only with a
+    token that was created for exactly that identity.
 
-    While the gateways are down, an enrolled directory is used with a warning. Credentials from a gateway with another
-    CA, as after a reinstallation, are replaced only if ``replace`` is true.
+    If the directory is enrolled and no gateway is reachable, this function logs a warning and returns the existing
+    credentials. If the token is for a gateway with a different CA, as after a reinstallation, the existing credentials
+    are replaced only if ``replace`` is true.
 
     ``machine_name`` defaults to the host name. Several processes may enroll one directory concurrently.
     A pod passes the namespace's join token for Kubernetes, and the path of its service account token.
@@ -94,7 +97,10 @@ def enroll(
 
 
 def enroll_as(node_id: int, join_token: str, directory: Path, timeout: float) -> NodeCredentials:
-    """Like :func:`enroll`, but a new directory requests this id (E1). An enrolled directory keeps its identity."""
+    """Like :func:`enroll`, but requests a specific node id, which the join token must permit (E1).
+
+    If the directory is already enrolled, it keeps its identity, and ``node_id`` is ignored.
+    """
     files, token = EnrolledDirectory(directory.absolute()), JoinToken.parse(join_token)
     if files.current() is not None or token.secret is None:
         return enroll(join_token, directory, timeout=timeout)
@@ -114,7 +120,10 @@ def enroll_as(node_id: int, join_token: str, directory: Path, timeout: float) ->
 
 
 def require_gateway(token: JoinToken, timeout: float) -> None:
-    """Raises EnrollmentError unless one of the token's addresses serves its CA. Does not use the token."""
+    """Raises EnrollmentError unless a gateway at one of the token's addresses has the CA that the token pins.
+
+    The token's secret is not sent, so the check does not use up the token.
+    """
     failures = []
     for target in token.addresses:
         try:
@@ -126,10 +135,11 @@ def require_gateway(token: JoinToken, timeout: float) -> None:
 
 
 def enroll_with_any_id(join_token: str, directory: Path, timeout: float) -> NodeCredentials:
-    """Like :func:`enroll`, but an ephemeral directory whose id has passed to another machine gets a new key and id.
+    """Like :func:`enroll`, but an ephemeral node whose id now belongs to another machine enrolls with a new key and id.
 
-    Starting over with a new key is safe only for an ephemeral node. An administrator can lock out any other node by
-    replacing its key, but cannot replace an ephemeral node's key.
+    Other nodes must not start over like this. An administrator can lock one of them out by enrolling another key for
+    its id, and a new enrollment would undo that. An ephemeral node's key cannot be replaced in that way, so no lockout
+    is undone.
     """
     files = EnrolledDirectory(directory)
     try:
@@ -151,11 +161,15 @@ def _needs_token(
     replace: bool,
     timeout: float,
 ) -> bool:
-    """Returns whether an enrolled directory must enroll again. Raises if it can neither renew nor use the token."""
+    """Returns whether a directory that is already enrolled must enroll again with the join token.
+
+    Raises EnrollmentError if the gateway refuses a renewal and the token cannot help, or if the token is for another
+    namespace or gateway.
+    """
     state = EnrollmentState.read(issued)
     enrolled = f"{directory.path} is enrolled as {state.identity} of namespace {state.namespace}"
-    # A directory keeps its key, so it must not move to another namespace. That namespace would accept the key even if
-    # this one has revoked it.
+    # Refuse to move the directory to another namespace. It would keep its key, and the new namespace would accept that
+    # key even if the old namespace has revoked it.
     if state.namespace != token.namespace:
         raise EnrollmentError(
             f"{enrolled}, but the join token is for {token.namespace}; choose an empty directory", "directory_in_use"
@@ -186,7 +200,10 @@ def _needs_token(
 
 
 def _verify(directory: EnrolledDirectory, state: EnrollmentState, fallbacks: Sequence[str], timeout: float) -> Issued:
-    """Requests a renewal, and retries it for at most as long as one unresponsive address could take."""
+    """Checks that the gateway still accepts the directory's key, by requesting a renewal. Returns the new credentials.
+
+    Transient failures are retried, but in total for no longer than the timeout of a single request.
+    """
     give_up_at = time.monotonic() + min(timeout, MAX_REQUEST_TIMEOUT)
     failures = 0
     while True:
@@ -207,8 +224,9 @@ def _is_for_another_gateway(
 ) -> bool:
     """Returns whether the token is for another gateway than the directory, as after a reinstallation.
 
-    It is not enough that the token pins an unknown CA, because an old token may pin a CA that has since been retired,
-    and must not prevent a restart. The token's addresses must also lead to a gateway that has the pinned CA.
+    A token contains the fingerprint of the gateway's CA. A fingerprint that the directory does not know is not proof of
+    another gateway, because the token may simply predate a CA rotation, and an old token must not prevent a restart.
+    This function therefore also checks that a gateway with that CA responds at the token's addresses.
     """
     is_own_token = token.id is not None and token.id == state.join_token_id
     if is_own_token or pinned_ca(read_certificates(directory.gateway_ca()), token.pin):
@@ -230,7 +248,8 @@ def _use_token(
 ) -> None:
     """Enrolls with the join token, and retries until the timeout.
 
-    An existing key is kept, so a single rename replaces old credentials, and the request can be repeated after a crash.
+    If the directory already has a key, the request uses that key. The request can therefore be repeated after a crash,
+    and old credentials can be replaced with a single rename.
     """
     directory.prepare(_node_key.generate_key)
     give_up_at = time.monotonic() + timeout
@@ -262,9 +281,10 @@ def renew(directory: EnrolledDirectory, state: EnrollmentState, timeout: float, 
 
 
 def with_renewal_addresses(state: EnrollmentState, given: Sequence[str], targets: Sequence[str]) -> EnrollmentState:
-    """Returns the state with the enrollment ports to try.
+    """Returns a copy of the state with all enrollment addresses that a renewal should try.
 
-    These include the hosts of a client's explicit targets, in case the stored addresses no longer exist.
+    These are the ``given`` addresses, or the stored ones if none are given. The hosts of the client's ``targets`` are
+    added with the enrollment port, in case the stored addresses no longer exist.
     """
     port = address(state.enroll_addresses[0])[1]
     addresses = {*(given or state.enroll_addresses), *(join_address(address(each)[0], port) for each in targets)}
@@ -303,15 +323,20 @@ def _request(
     ``token`` is None for a renewal. The addresses are tried in random order, which spreads the load, and then
     the ``fallbacks``.
 
-    ``pinned_cas`` caches the CA that was downloaded from each address. If every attempt opened two connections, a
-    round-robin load balancer with two gateways would send every request to the same gateway. Each address gets its own
-    download, because the token pins only the CA's key, and a server could alter the rest of the certificate.
+    An enrollment with a token first downloads the gateway's CA, and ``pinned_cas`` caches that CA between attempts.
+    Without the cache, each attempt would open two connections. A round-robin load balancer with two gateways would then
+    send every download to one gateway, and every request to the other, even if that one keeps failing.
+
+    The cache has an entry for each address. The token pins only the CA's key, so one server could alter the rest of the
+    certificate, and its copy must not be used for other addresses.
     """
     pinned_cas = {} if pinned_cas is None else pinned_cas
     key = directory.signing_key()
     proof, secret = _proof(state, token)
     if token is None:
-        proof["installed_version"] = state.version  # The gateway must not assume that its reply gets installed.
+        # Send the version of the gateway addresses and CAs that the directory holds. The gateway cannot infer it,
+        # because its earlier replies may not have been installed.
+        proof["installed_version"] = state.version
     elif _NAME.fullmatch(name):  # An unusual host name must not prevent the enrollment.
         proof["name"] = name
     failures: List[EnrollmentError] = []
@@ -349,7 +374,8 @@ def _request(
         and failure.reason in _ADDRESS_FAULTS
         and all(map(is_loopback, token.addresses))
     ):
-        # A transient failure stays transient, because a gateway on this machine may still be starting.
+        # Keep is_transient, so that the caller still retries. The token may be meant for a gateway on this machine that
+        # is still starting.
         raise EnrollmentError(
             "the join token has only loopback addresses, so it works only on the gateway's machine. For another"
             " machine, add the gateway's host name to public-addresses in gateway.yaml (and to enroll-addresses, if"
@@ -372,7 +398,11 @@ def _combine(failures: List[EnrollmentError]) -> EnrollmentError:
 
 
 def _proof(state: EnrollmentState, token: Optional[JoinToken]) -> Tuple[Dict[str, Any], Optional[str]]:
-    """Returns the claim that proves the right to the credentials, and the secret in that claim."""
+    """Returns the claim with which a request proves that it may receive credentials, and the secret in that claim.
+
+    The claim holds a pod's service account token or the join token. For a renewal by any other node, it holds only the
+    identity, because the signature with the enrolled key is the proof.
+    """
     if state.kubernetes_token_file is not None:
         pod_token = read_file(Path(state.kubernetes_token_file)).decode("ascii", "replace").strip()
         return {"kubernetes_token": pod_token}, pod_token

@@ -36,7 +36,11 @@ class EnrollmentPort:
         self._deadline = deadline
 
     def fetch_ca(self, pin: str) -> str:
-        """Returns only the CA certificate that matches the pin, because the server may add its own CA (E3)."""
+        """Downloads the gateway's CA certificates, and returns the one that matches the join token's pin.
+
+        The download is not authenticated, so an impostor could send its own CA beside the real one. The other
+        certificates are therefore discarded (E3).
+        """
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.check_hostname = False
         context.verify_mode = ssl.CERT_NONE  # This request carries no secret, and the pin verifies the response.

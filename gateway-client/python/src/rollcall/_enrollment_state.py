@@ -15,7 +15,10 @@ ENROLLMENT_STATE = "enrollment.json"
 
 
 class _UnknownFieldError(CredentialsError):
-    """The state has a field that another release may have written. It is not repaired, which would drop the field."""
+    """``enrollment.json`` has an unknown field, which another release may have written.
+
+    The file is not treated as damaged, because a repair would rewrite it without that field.
+    """
 
 
 @dataclass(frozen=True)
@@ -61,18 +64,19 @@ class EnrollmentState:
 def is_enrolled(directory: Path) -> bool:
     """Returns whether the directory has been enrolled.
 
-    That includes one whose state is damaged or a dangling link, so that its node is not mistaken for a new one.
+    The result is true even if ``enrollment.json`` is damaged or is a dangling link, so that the node is not mistaken
+    for a new one.
     """
     return os.path.lexists(directory / ENROLLMENT_STATE) or current_issue(directory) is not None
 
 
 def current_issue(directory: Path) -> Optional[Path]:
-    """Returns the directory with the latest readable state and its credentials, or None if there is none."""
+    """Returns the first of the :func:`sources` that has a readable ``enrollment.json``, or None if there is none."""
     return first_readable(sources(directory), EnrollmentState.read)
 
 
 def sources(directory: Path) -> Iterator[Path]:
-    """Yields the directories that may hold issued files, in order of preference."""
+    """Yields the directories that may hold the issued credentials and ``enrollment.json``, in order of preference."""
     yield current_target(directory)
     yield directory
     with contextlib.suppress(OSError):  # Reading a file in the directory reports the cause.
@@ -83,7 +87,8 @@ def sources(directory: Path) -> Iterator[Path]:
 def current_target(directory: Path) -> Path:
     """Returns the target of the link ``current``, or the directory itself if there is no such link.
 
-    A link that may lead out of the directory is returned unresolved, so that _root_guard decides whether to follow it.
+    If the target is absolute or contains "..", it may lie outside the directory. The link itself is then returned, so
+    that ``_root_guard`` can decide whether a process that runs as root may follow it.
     """
     target = link_target(directory / "current") or ""
     return directory / ("current" if os.path.isabs(target) or ".." in target else target)

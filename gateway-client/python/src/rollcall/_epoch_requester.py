@@ -1,4 +1,7 @@
-"""Requests the next epoch while a joining node has no member to join, and probes the expired members (B4)."""
+"""Requests a new epoch from the gateway while a joining node has no member through which it could join (B4).
+
+Members whose leases have expired may still be running. The gateway therefore has this node probe their ports first.
+"""
 
 import errno
 import logging
@@ -25,7 +28,7 @@ LOCAL_ERRORS = (errno.EMFILE, errno.ENFILE, errno.ENOBUFS, errno.ENOMEM)
 
 
 class _Wait(NamedTuple):
-    """The situation in which the node waits. If any part of it changes, a new request is sent immediately."""
+    """The circumstances in which the node waits. If one changes, the next request for an epoch is sent immediately."""
 
     incarnation: int
     has_live_member: bool
@@ -92,7 +95,7 @@ class EpochRequester:
                     self._changed.wait(min(self._pause, response.time_left_ms / 1000 or math.inf))
 
     def _try_request(self, wait: _Wait) -> pb.RequestEpochResponse:
-        """Returns an empty response after a failure."""
+        """Requests the next epoch. If the request fails, logs the error and returns an empty response."""
         try:
             return self._request(wait)
         except (GatewayError, CredentialsError) as e:
@@ -118,8 +121,9 @@ class EpochRequester:
                 )
             if running or wait != self._wait:
                 return response
-        # Report the members as gone only after their probes have failed for a whole node timeout. A long outage
-        # involves thousands of probes, and one brief network fault must not end the epoch.
+        # No expired member has accepted a connection. Report them as gone only when a whole node timeout has passed
+        # since the last probe that succeeded. Members that are running but cut off from the gateway may be probed
+        # thousands of times, and one brief network fault must not end their epoch.
         response.time_left_ms = int((self._presumed_running_until - time.monotonic()) * 1000)
         return response if response.time_left_ms > 0 else self._send(wait, response.probe_id)
 

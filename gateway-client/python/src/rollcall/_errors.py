@@ -10,7 +10,7 @@ from .v1 import refusal_pb2
 
 CLOCK_SKEW = "clock_skew"
 REVOKED = "certificate_revoked"
-# The refusals of a renewal which prove that the key never works again.
+# If a renewal is refused with one of these reasons, the gateway will never accept the node's key again.
 LOCKED_OUT = ("identity_revoked", "key_replaced")
 _TRANSIENT = {"UNAVAILABLE", "DEADLINE_EXCEEDED", "RESOURCE_EXHAUSTED", "ABORTED"}
 # An error with one of these status codes is permanent, unless it is marked as transient. A permanent error persists

@@ -7,8 +7,9 @@ from ._backoff import jitter
 from ._model import Revision, age_of
 from .v1 import gateway_pb2 as pb
 
-# At the same revision, a gateway counts as fresher only if its state is younger by this many seconds. Gateways that
-# lose etcd together report slightly different ages, which must not attract all clients to one of them.
+# If two gateways have the same revision, a client switches only to one whose state is younger by this many seconds.
+# Gateways that lose etcd at the same time report slightly different ages, and without this margin, all clients would
+# move to one of them.
 _MIN_AGE_DIFFERENCE = 5.0
 _MIN_SEARCH_INTERVAL = 1.0
 _MAX_SEARCH_INTERVAL = 30.0
@@ -17,9 +18,9 @@ _MAX_SEARCH_INTERVAL = 30.0
 class ReadPosition:
     """The highest revision that a client has seen in any reply. Thread-safe.
 
-    A reply with a lower revision does not reset the position, even if it is from another branch. That need not mean a
-    restored backup: every change of the namespace's owner starts a new branch, and a lagging gateway still replies from
-    the previous one. Only a gateway can distinguish the two cases.
+    A reply with a lower revision does not lower this value, even if the reply is from another branch. Such a reply may
+    come from a restored backup, but it may also come from a gateway that is merely lagging, because every change of the
+    namespace's owner starts a new branch. Only a gateway can distinguish the two cases.
     """
 
     def __init__(self) -> None:
@@ -27,7 +28,10 @@ class ReadPosition:
         self.highest: Optional[Revision] = None
 
     def advance(self, revision: Revision) -> Optional[Revision]:
-        """Records a reply's revision, and returns the previous position. A different registry replaces the position."""
+        """Records a reply's revision, and returns the highest revision that was known before.
+
+        A revision with a different registry ID always replaces the recorded one, because the two are not comparable.
+        """
         with self._lock:
             previous = self.highest
             if not is_before(revision, previous):
@@ -35,7 +39,10 @@ class ReadPosition:
             return previous
 
     def rewind(self, lost: Revision, revision: Revision) -> None:
-        """Moves the position back to ``revision`` after a restore, but only if it still equals ``lost``."""
+        """Lowers the recorded revision to ``revision``, because a restored backup lacks the revision ``lost``.
+
+        Does nothing if another reply has changed the recorded revision since the caller read ``lost``.
+        """
         with self._lock:
             if self.highest == lost:
                 self.highest = revision
@@ -105,7 +112,10 @@ class SearchSchedule:
             self._interval = min(self._interval, _MIN_SEARCH_INTERVAL)
 
     def begin_if_due(self) -> bool:
-        """Returns whether the caller must search, and then call :meth:`finish`."""
+        """Returns whether a search for a fresher gateway is due, and none is running.
+
+        If so, the caller must perform the search, and then call :meth:`finish`.
+        """
         with self._lock:
             if self._is_searching or self._clock() - self._last_search_at < self._interval * self._jitter:
                 return False

@@ -145,8 +145,8 @@ class HeartbeatSender:
     def _present_token_if_needed(self, request: pb.HeartbeatRequest, timeout: float) -> None:
         """Sends an additional unary heartbeat if the token has changed or expires soon.
 
-        An open stream carries no tokens, so the gateway could not otherwise distinguish a renewed token from one that
-        is about to expire.
+        A stream sends its token only when it opens. Without this call, the gateway would not see a renewed token, and
+        could not tell whether the node's token is really about to expire.
         """
         token = self._calls.connections.token.validity()
         presented = self._previous_token

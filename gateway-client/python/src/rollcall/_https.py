@@ -34,7 +34,7 @@ class Deadline:
         self._canceled = canceled
 
     def share(self, count: int) -> "Deadline":
-        """Returns the deadline for the first of ``count`` attempts that divide the remaining time."""
+        """Divides the remaining time equally among ``count`` attempts, and returns the deadline for the first one."""
         return Deadline((self._expires_at - time.monotonic()) / count, self._canceled)
 
     def run(self, operation: Callable[[], T]) -> T:

@@ -13,8 +13,9 @@ from ._errors import CredentialsError, EnrollmentError, clock_error
 from ._files import read_file
 from ._hosts import address_list
 
-# If this machine's clock is ahead, the credentials seem to expire sooner than the gateway assumes. They are therefore
-# renewed after at most this share of the time that remains on this clock.
+# If this machine's clock is ahead, the credentials seem to expire sooner than the gateway assumes, perhaps before the
+# renewal time that it has set. They are therefore renewed at the latest after this fraction of the lifetime that
+# remains according to this machine's clock.
 _MAX_SHARE_BEFORE_RENEWAL = 0.75
 
 
@@ -70,13 +71,16 @@ class Issued:
         return cls(files, state)
 
     def supersedes(self, issued: Path) -> bool:
-        """Returns whether the credentials in an ``issued-…`` directory are due or outdated."""
+        """Returns whether these new credentials should replace the ones in the directory ``issued``.
+
+        That is the case if the old ones are due for renewal, or have outdated gateway addresses, CAs or settings.
+        """
         state, leaf = EnrollmentState.read(issued), read_certificates(issued / "cert.pem")[0]
         return (
             not leaf.not_before.timestamp() <= time.time() < min(state.renew_at, leaf.not_after.timestamp())
             or (state.version, state.kubernetes_token_file) != (self.state.version, self.state.kubernetes_token_file)
-            # If the reply to a new enrollment was lost, the version can be unchanged although the node has become
-            # ephemeral or the namespace was recreated with another CA.
+            # Comparing the versions is not enough. If the node enrolled again and the reply was lost, the version can
+            # be the same although the node has become ephemeral, or the namespace was recreated with another CA.
             or leaf.is_ephemeral != certificates(self.files["cert.pem"])[0].is_ephemeral
             or read_file(issued / "bundle.pem") != self.files["bundle.pem"].encode()
         )

@@ -86,11 +86,12 @@ class ClusterMember:
         )
         self._loop = SessionLoop(calls, node_id, description, listener, self._on_session_event, self._on_session_end)
         self._reports = MemberReports(calls, self._loop, self._wakeups.notify)
-        # The requester gets the view with the nodes of all runs. While another run has ready members, which self.view
-        # omits, it is pointless to request the next epoch.
+        # self.view omits the nodes of other runs, so give the requester the unfiltered view. It must see the ready
+        # members of another run, because it is pointless to request the next epoch while there are any.
         self._requester = EpochRequester(calls, self._loop, lambda: self._stream.unfiltered_view)
         self._lock = threading.Lock()  # Guards the fields below.
-        self._stored: Optional[ClusterStart] = None  # The start that the epoch file records.
+        # The cluster that the epoch file records, from which the node must restart.
+        self._stored: Optional[ClusterStart] = None
         self._latest: Optional[ClusterStart] = None
         self._has_been_ready = False
         self._loop.lists_nodes = False
@@ -187,15 +188,16 @@ class ClusterMember:
         return self._wakeups.run(self._wait_for_start(timeout))
 
     def has_ended(self, start: ClusterStart) -> bool:
-        """Returns whether the node must give up the cluster of this start, because its epoch or the session has ended.
+        """Returns whether the node must stop creating or joining the cluster that ``start`` describes.
 
-        Check this while waiting for the cluster to admit the node.
+        That is the case if the cluster's epoch or this node's session has ended. Call this method regularly while
+        waiting for the cluster to admit the node, so that the node does not wait for a cluster that has been replaced.
         """
         _arguments.instance("start", start, ClusterStart)
         if self.state.is_terminal:
             return True
         registration = self._loop.latest
-        # Any other epoch ends the start, even a lower one, which means that the gateway has lost its data.
+        # A lower epoch counts too. It means that the gateway has lost its data, and no longer knows the cluster.
         is_other_epoch = registration is not None and registration.revision.epoch != start.epoch
         return not self._has_been_ready and (is_other_epoch or self._reports.is_refused(start))
 
@@ -352,7 +354,10 @@ class ClusterMember:
         self._on_change()
 
     def _on_change(self) -> None:
-        """Called after each change of the session or the view, because either can be the first to show an event."""
+        """Called after each change of the session or of the view.
+
+        The two are updated independently, so either of them can be the first to reveal an event such as a new epoch.
+        """
         registration, view = self._loop.latest, self.view
         if registration and view and self._loop.notifier.outage is None and is_outdated(registration, view):
             self._loop.send_heartbeat_soon()  # The response states why the session has ended.
@@ -371,8 +376,9 @@ class ClusterMember:
         is_bootstrapping = content.state == "bootstrapping"
         self._stored = ClusterStart(content.epoch, is_bootstrapping, is_restart=True, members=())
         self._has_been_ready = content.state == "ready"
-        # A gateway that has lost its state takes over the epoch that a member reports (B7). Report none during a
-        # bootstrap, because the cluster does not exist until the gateway has confirmed it.
+        # A member sends its epoch with each registration, and a gateway that has lost its data adopts that epoch (B7).
+        # A node that was still bootstrapping sends none, because its cluster does not count as created until the
+        # gateway has acknowledged the ready report.
         if not is_bootstrapping:
             self._loop.member_of_epoch = content.epoch
 
@@ -386,8 +392,9 @@ class ClusterMember:
         if registration is None or self.state is SessionState.REJOINING:
             return None
         start = find_start(registration, self.view, self._has_been_ready)
-        # Skip a start whose ready report was refused because its epoch has ended. That refusal can arrive before the
-        # session or the watch has noticed the new epoch.
+        # If the gateway has refused the ready report for this cluster because its epoch has ended, do not tell the
+        # application to create or join it again. The refusal can arrive before the session or the watch has noticed the
+        # new epoch.
         return None if start is None or self._reports.is_refused(start) else start
 
     def _describe_wait(self) -> str:

@@ -38,7 +38,7 @@ class _Leader(NamedTuple):
     is_withdrawn: bool = False
 
     def is_undone_in(self, view: ClusterView, own_id: int) -> bool:
-        """Returns whether the view lacks the effect of this report.
+        """Returns whether the view shows that the gateway no longer reflects this leader report, so it must be resent.
 
         An operator may have cleared the leader (L1), or an older request of this node may have arrived late.
         """
@@ -63,8 +63,9 @@ class MemberReports:
         self._lock = threading.Lock()  # Never held during a call.
         self._ready: Optional[ReadyReport] = None
         self._leader: Optional[_Leader] = None
-        # The registration during which the leader report was settled, so that it need not be repeated. After a new
-        # registration, it is due again, because the gateway forgets the leader when the leader's session ends (L3).
+        # The registration during which the gateway gave its final answer to the leader report. The report is not
+        # repeated while that registration lasts. After a new registration it is sent again, because the gateway forgets
+        # the leader when the leader's session ends (L3).
         self._settled_in: Optional[Registration] = None
         self._answered_at = 0  # The revision in the reply that settled the leader report.
         self._undone_at = 0  # The revision of the latest view that has contradicted that report since it was sent.
@@ -97,7 +98,10 @@ class MemberReports:
             self.send_soon()
 
     def is_refused(self, start: ClusterStart) -> bool:
-        """Returns whether the gateway has refused this start with EPOCH_ENDED since the latest registration."""
+        """Returns whether the gateway has refused the ready report for ``start`` because its epoch has ended.
+
+        A refusal from before the latest registration does not count.
+        """
         report = self._ready
         if report is None or report.refusal is None or report.refused_in is None:
             return False
@@ -124,7 +128,7 @@ class MemberReports:
             self._leader = None
 
     def on_view(self, view: ClusterView) -> None:
-        """Repeats a report if the view shows that it has been undone."""
+        """Sends the ready or leader report again if the view shows that the gateway no longer reflects it."""
         node = view.all_nodes.get(self._loop.node_id)
         with self._lock:
             if node is not None and node.is_live and node.unready != self._loop.is_unready:
@@ -139,7 +143,7 @@ class MemberReports:
             self.send_soon()
 
     def send_soon(self) -> None:
-        """Makes the thread check what is due. Must also be called after each registration."""
+        """Wakes the thread, so that it sends any report that is due. Must also be called after each registration."""
         self._has_news.set()
 
     def close(self) -> None:
@@ -187,11 +191,13 @@ class MemberReports:
             self._calls.call(REPORT_READY, request)
         except GatewayError as e:
             if e.reason != "EPOCH_ENDED" or report.has_been_ready:
-                # Nobody waits for the report of a node that has been ready, so it is retried until the session ends.
+                # Raising makes the thread retry the report. If the node has been ready before, even EPOCH_ENDED is
+                # retried until the session ends, because no caller is waiting to receive that refusal.
                 raise
             report.refused_in, report.refusal = registration, e
         else:
-            # If the node has begun a new session in the meantime, that session is joining and must report again.
+            # The node may have registered with a new session while this call was in flight. That session is still
+            # listed as joining, so mark_ready returns False, and the report is sent again.
             report.is_acknowledged = self._loop.mark_ready(registration.incarnation, report.start.epoch)
         self._on_result()
 
@@ -215,13 +221,15 @@ class MemberReports:
         with self._lock:
             if self._leader is leader:
                 self._settled_in, self._answered_at = registration, reply.revision
-                self._repeat_if_undone()  # The watch may have been faster than the reply.
+                # The watch may already have shown a later change that undid this report, before this reply arrived.
+                self._repeat_if_undone()
         return False
 
 
 def is_same_cluster(first: ClusterStart, second: ClusterStart) -> bool:
-    """Returns whether both starts concern the same cluster.
+    """Returns whether two :class:`ClusterStart` values refer to the same cluster.
 
-    Equal epochs are not enough, because the gateway can cancel a bootstrap grant without changing the epoch (B7).
+    Equal epochs are not enough. The gateway can cancel a bootstrap grant without changing the epoch (B7), and the
+    cluster that the node must then join is not the one that it was told to create.
     """
     return (first.epoch, first.is_bootstrap) == (second.epoch, second.is_bootstrap)

@@ -36,7 +36,10 @@ class Revision:
 
 
 class NodeStatus(str, enum.Enum):
-    """The status of a node, which equals and prints as its value. OTHER is any status that this client lacks."""
+    """The status of a node. Each constant compares equal to its string value, and prints as that value.
+
+    OTHER stands for any status that this version of the client does not know.
+    """
 
     ACTIVE = "active"
     SUSPECTED = "suspected"
@@ -104,7 +107,10 @@ class Node:
         return [cls._of(node) for node in nodes]
 
     def _is_visible_to(self, run: Optional[str]) -> bool:
-        """Returns whether a member of the run may see this node (B10). A service without a run serves every run."""
+        """Returns whether this node appears in the view of a member of the given run (B10).
+
+        A node that is not leader-eligible and names no run, such as a dashboard, is visible to every run.
+        """
         return self.run == run or (self.run is None and not self.leader_eligible)
 
     @property
@@ -299,7 +305,7 @@ class Registration:
 
 @dataclass(frozen=True)
 class ClusterStart:
-    """Specifies how a node must start its part of the cluster of ``epoch``. See :class:`ClusterMember`.
+    """Tells a node whether to create the cluster of ``epoch``, join it, or restart. See :class:`ClusterMember`.
 
     If ``is_restart`` is true, the node must start from its storage, because its :class:`EpochFile` names this epoch.
     ``is_bootstrap`` then means that the node created the cluster, but stopped before its ready report was acknowledged.

@@ -43,7 +43,10 @@ class PeerFiles:
         self._snapshot = self._read(may_be_expired=True)  # A renewal may be in progress.
 
     def with_alpn(self, alpn: Tuple[str, ...]) -> "PeerFiles":
-        """Each list of protocols needs its own contexts, because ``ssl`` cannot set ALPN for a single connection."""
+        """Returns a variant whose contexts offer the given ALPN protocols.
+
+        Each list of protocols needs its own contexts, because ``ssl`` cannot set ALPN for a single connection.
+        """
         with self._lock:
             if alpn not in self._variants:
                 self._variants[alpn] = PeerFiles(self._credentials, self.identity, alpn)

@@ -75,8 +75,8 @@ class PeerInterceptor(grpc.ServerInterceptor):
                 context.abort(grpc.StatusCode.UNIMPLEMENTED, "the method requires exactly one request message")
             return behavior(request, context, *rest)
 
-        # Declare each request as a stream. For a unary request, grpcio would receive and deserialize the message of an
-        # unauthorized caller before the check runs.
+        # Register every method as if its requests were streamed. For a unary request, grpcio would receive and
+        # deserialize the message before it runs the check, even if the caller is not authorized.
         is_stream = handler.response_streaming
         create = grpc.stream_stream_rpc_method_handler if is_stream else grpc.stream_unary_rpc_method_handler
         return create(checked, handler.request_deserializer, handler.response_serializer)

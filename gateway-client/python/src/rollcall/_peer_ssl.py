@@ -56,7 +56,11 @@ class PeerContext(ssl.SSLContext):
 
 
 class _CheckedObject(ssl.SSLObject):
-    """Also checks the peer in ``read`` and ``write``, in which OpenSSL would otherwise complete the handshake."""
+    """An SSLObject that checks the peer's identity after the handshake, before any data is read or written.
+
+    If the caller skips ``do_handshake``, OpenSSL performs the handshake within ``read`` or ``write``, which would
+    bypass the check. Both methods therefore call ``do_handshake`` first.
+    """
 
     pending_check: Optional[Callable[[Any], object]]
 

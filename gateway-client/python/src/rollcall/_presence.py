@@ -99,7 +99,10 @@ class Prober:
         self._thread.start()
 
     def remaining(self, peers: Iterable[Peer]) -> List[int]:
-        """Selects the peers to probe, and returns the ids of those that are not known to have left. Never blocks."""
+        """Sets the peers to probe in the background, and returns the ids of those that may still be in the round.
+
+        A peer is included until a probe has shown that it has left. Never blocks.
+        """
         previous, self._peers = self._peers, frozenset(peers)
         if self._peers != previous:
             self._wake.set()

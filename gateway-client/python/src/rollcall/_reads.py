@@ -24,10 +24,11 @@ class Reads:
         self._schedule = SearchSchedule(time.monotonic)
 
     def read(self, method: Method, request: Any) -> Any:
-        """Returns the reply, which is stale if no gateway is known to be fresher. Raises GatewayError.
+        """Makes a read, and returns the reply. It is stale only if no fresher gateway is known. Raises GatewayError.
 
-        A reply can be older than the requested position if the registry was restored. The read is then repeated at
-        the next address. If the last reply is still older, the client continues from that reply.
+        Each request names the highest revision that this client has seen. If a backup was restored, the reply can be
+        older than that revision, and the read is then repeated at the next address. If the last attempt is also older,
+        the client accepts that the newer changes are lost, and continues from the reply's revision.
         """
         deadline = time.monotonic() + self._calls.timeout
         position = self._calls.position.highest if accepts_position(request) else None

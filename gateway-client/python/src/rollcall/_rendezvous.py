@@ -91,7 +91,10 @@ def await_local_address(client: GatewayClient, timeout: float) -> str:
 
 
 def _register(client: GatewayClient, address: Tuple[str, int], timeout: float) -> EligibleSession:
-    """Warns if the gateway is unreachable, because the client logs its retries at a level that torchrun hides."""
+    """Registers the agent, and logs a warning if the gateway is unreachable at first.
+
+    The client logs its retries too, but at a level that torchrun hides, so the agent would seem to hang.
+    """
     register = functools.partial(client._register_eligible, *address, ["torchrun"], lists_nodes=False)
     try:
         return register(timeout=min(timeout, _FIRST_LOG_DELAY))
@@ -161,7 +164,8 @@ class Rendezvous:
         """Returns the number of agents that have left the current round or could enlarge it. Never blocks.
 
         torchrun restarts the workers if the result is not 0. A member whose lease has expired and that answers no probe
-        may still return with its workers, so it counts only if there are enough agents for a new round without it.
+        is counted only if enough agents remain for a new round without it. If too few remain, a restart would not help,
+        and the member may still return with its workers.
 
         Raises ClosedError if the session has ended, because the agent then no longer holds the round.
         """
@@ -183,8 +187,9 @@ class Rendezvous:
             return 0
         self._silent_members = []
         if absent or len(active) < len(current.members):
-            # A member that still answers probes has only lost the gateway, and could not enter a new round. It
-            # therefore does not count, and waiting agents do not cause a restart until it returns.
+            # Do not count the members whose leases have expired but that still answer probes. They have only lost the
+            # gateway, and could not enter a new round. For the same reason, waiting agents cause no restart until those
+            # members have reached the gateway again.
             return len(absent) - len(cut_off)
         return min(self._job.max_agents - len(current.members), len(waiting))
 
@@ -216,7 +221,8 @@ class Rendezvous:
             try:
                 return self._inspect_changes()
             except (GatewayError, CredentialsError):
-                # The gateway has accepted the registration, so the watch may recover. _repeat reports the cause.
+                # Keep trying. The gateway has accepted this agent's registration, so the watch's failure may be
+                # temporary. _repeat includes the cause in its messages while the agent waits.
                 time.sleep(_POLL_INTERVAL)
 
     def _inspect_changes(self) -> None:
@@ -228,7 +234,8 @@ class Rendezvous:
                 self._view = self._watch.view or view
 
     def _inspect_node(self, before: Optional[Node], after: Optional[Node]) -> None:
-        # A finished agent deregisters immediately, so every change must be inspected, not only the latest view.
+        # An agent publishes that its job has finished, and then deregisters immediately. The latest view may never show
+        # that state, so this method inspects every single change.
         state = AgentState.of(after) if after and after.status == "active" else None
         if state is not None and (state.job, state.phase) == (self._job.id, FINISHED):
             self._is_job_finished = True
@@ -267,8 +274,9 @@ class Rendezvous:
         """Returns None if the round forms without this agent, or is abandoned before it starts."""
         self._last_call_ends, self._claimed_members, self._key = math.inf, (), secrets.token_hex(8)
         self._last_leader = None
-        # An agent that has never run takes over its job's latest round from the other agents. If all members are then
-        # lost, the job still has precedence over other jobs in the namespace.
+        # Adopt the number of the job's latest round from the other agents, even if this agent has never run. The job
+        # that ran most recently has precedence in the namespace, and this agent must be able to claim that precedence
+        # if all members of the round are lost.
         self._last_round = max(self._last_round, self._repeat(lambda view: last_round_of(view, self._job.id)))
         self._publish(AgentState(self._job.id, WAITING, number))
         announced = self._repeat(lambda view: self._find_round(view, number))
@@ -315,7 +323,8 @@ class Rendezvous:
             return _Pending(f"more agents ({present}), until the last call of {job.last_call_timeout:g} s ends")
         if waiting[0] == self.node_id:
             self._claimed_members = tuple(waiting[: job.max_agents])
-            # The view will show the outcome, even if the reply is lost. A repeated report changes nothing.
+            # Ignore the result of the report. The view shows which agent has won the term, even if the reply is lost,
+            # and repeating the report is harmless.
             self._session.report_leader(self.node_id, view.term + 1)
             self._changed.wait(_RETRY_DELAY)
         return _Pending(f"node {waiting[0]} to begin round {view.term + 1}")
@@ -332,7 +341,10 @@ class Rendezvous:
         return [Peer(reply.elected.node_id, reply.elected.host, reply.elected.port, reply.term)]
 
     def _extend_deadline(self) -> None:
-        """Restarts ``join_timeout`` while another agent holds a round, unless the view may be stale."""
+        """Restarts ``join_timeout``, because the time that other agents spend in a round does not count.
+
+        Does nothing while the watch is disconnected, because the view may then show a round that has already ended.
+        """
         if self._watch.outage is None:
             self._deadline = self._clock() + self._job.join_timeout
 
@@ -354,7 +366,8 @@ class Rendezvous:
 
     def _publish_once(self, state: AgentState) -> None:
         if state.phase == RUNNING:
-            # Set the answer before publishing the state. From then on, the lease could expire, and others would probe.
+            # Set the answer to probes before publishing the state. Once the state is published, this agent's lease
+            # could expire at any time, and other agents would then probe whether it is still in the round.
             self._responder.answer = answer_of(self.node_id, state.round)
             self._last_round = state.round
         if state != self._published:
@@ -370,7 +383,9 @@ class Rendezvous:
         while True:
             self._changed.clear()
             self._require_session()
-            view = self._view  # Read first, because the watcher sets the flag before the view.
+            # Read the view before _is_job_finished. The watch's thread sets that flag first, so the flag is then at
+            # least as recent as the view.
+            view = self._view
             if self._is_job_finished:
                 raise ClosedError(f"job {self._job.id} has finished")
             try:

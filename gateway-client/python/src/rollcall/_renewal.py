@@ -20,7 +20,10 @@ _MIN_REQUEST_TIMEOUT = 3.0
 
 
 class Renewal:
-    """Runs a thread until :meth:`close`. If this process cannot renew, the thread only reloads. Thread-safe."""
+    """Renews an enrolled directory's credentials on a thread that runs until :meth:`close`. Thread-safe.
+
+    If this process cannot write to the directory, the thread only reloads the credentials that another process renews.
+    """
 
     def __init__(self, directory: EnrolledDirectory, connections: Connections, has_explicit_targets: bool) -> None:
         self._has_explicit_targets = has_explicit_targets
@@ -67,9 +70,10 @@ class Renewal:
             self._wake()
 
     def await_renewal_after(self, refusal: GatewayError, timeout: float) -> GatewayError:
-        """Waits up to ``timeout`` seconds for a due renewal, and returns the refusal with any failure of that renewal.
+        """Waits up to ``timeout`` seconds for a due renewal, after the gateway has refused the credentials.
 
-        The result is transient for as long as a renewal may fix the refusal.
+        Returns the error to report, which is ``refusal`` together with the renewal's failure, if it failed. That error
+        is transient for as long as a renewal may still fix the refusal.
         """
         if not self.is_possible():
             return refusal
@@ -82,8 +86,8 @@ class Renewal:
             return GatewayError(message, refusal.code, is_transient=True)
         if failure is None:
             return refusal
-        # The renewal's failure can also prove a revocation. That matters if the certificate is from a retired CA,
-        # because the node port refuses it without checking whether it is revoked.
+        # If the renewal was refused because the node is locked out, report the node as revoked. The original refusal
+        # may not show that: the node port rejects a certificate from a retired CA without checking for a revocation.
         is_revoked = isinstance(failure, EnrollmentError) and failure.reason in LOCKED_OUT
         return GatewayError(
             f"{refusal}; the renewal failed: {failure}",

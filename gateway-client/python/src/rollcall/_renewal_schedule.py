@@ -8,11 +8,12 @@ from ._credentials import Validity
 _MAX_RETRY_DELAY = 55.0  # Together with the poll interval, this stays below the minute that the protocol allows.
 _MIN_RETRY_DELAY = 1.0
 _MIN_RETRIES_BEFORE_EXPIRY = 4
-# The minimum number of seconds between two renewals that are caused by refusals, in case new credentials do not help.
+# When a gateway refuses the credentials, the client renews them early. In case new credentials do not help, it does so
+# at most once in this many seconds.
 _MIN_REFUSAL_INTERVAL = 30.0
-# For how many seconds a refusal may be blamed on an outdated gateway. A load balancer stops using a gateway that has
-# lost etcd within this time. It is shorter than _MIN_REFUSAL_INTERVAL, so that a lasting refusal is eventually
-# reported.
+# If a gateway still refuses the certificate after a renewal, that gateway may have lost etcd and be out of date. For
+# this many seconds, the refusal therefore counts as transient. A load balancer stops using such a gateway within this
+# time. The value is below _MIN_REFUSAL_INTERVAL, so that a lasting refusal is reported before the next renewal.
 _MAX_GATEWAY_LAG = 20.0
 
 
@@ -42,7 +43,10 @@ class RenewalSchedule:
         return self._wall_clock() >= self._due_at or self._monotonic() >= self._due_at_monotonic
 
     def record_failure(self, is_transient: bool) -> None:
-        """Schedules a retry. After the expiry, the client's calls cause further retries through :meth:`hurry`."""
+        """Schedules the retry of a failed renewal.
+
+        Once the credentials have expired, the client's calls also trigger retries, through :meth:`hurry`.
+        """
         delay = min(_MAX_RETRY_DELAY, _MIN_RETRY_DELAY * 2 ** min(self._failures, 20))
         remaining = self._expires_at - self._wall_clock()
         if remaining > 0:

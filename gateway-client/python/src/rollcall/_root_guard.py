@@ -86,7 +86,8 @@ class _ResolvedPath:
             try:
                 self._examine(self._real)
             except OSError as e:
-                # Continue, because ".." can lead from a directory that is yet to be created to one that exists.
+                # Record the error, but continue. The missing directory may be created later, and a following ".." can
+                # lead from it to an existing directory, whose owner must be checked.
                 self.failure = self.failure or e
 
     def _examine(self, entry: Path) -> None:
@@ -99,7 +100,8 @@ class _ResolvedPath:
             self.first_of_other_user = self.first_of_other_user or (entry, status.st_uid)
             self._link_of_other_user = entry if is_link else self._link_of_other_user
         elif self._link_of_other_user:
-            # Another user's link leads to one of root's files. In /tmp, even a link within the directory can do that.
+            # A link that another user owns has led to a file that root owns. Even a link that stays within its
+            # directory can do that, if the directory is shared like /tmp.
             self._unsafe_link = self._link_of_other_user
         if not is_roots or (not is_link and status.st_mode & (stat.S_IWGRP | stat.S_IWOTH)):
             self.is_exposed = True

@@ -112,7 +112,10 @@ def phase_in(view: ClusterView, node_id: int, number: int) -> Optional[str]:
 
 
 def holders(view: ClusterView) -> List[int]:
-    """Returns the agents of any job that prevent a new round. A suspected agent may still run workers, so it counts."""
+    """Returns the agents of any job that may be running workers, and so prevent a new round.
+
+    Suspected agents are included, because they may only have lost their connection to the gateway.
+    """
     return [
         node_id
         for node_id, node in sorted(view.nodes.items())
@@ -128,7 +131,10 @@ def last_round_of(view: ClusterView, job: str) -> int:
 
 
 def incumbents(view: ClusterView, job: str) -> List[int]:
-    """Returns the waiting agents of the jobs that have run more recently than this job, including suspected agents."""
+    """Returns the waiting agents of other jobs that have run more recently than this job.
+
+    Those jobs are between two rounds, and have precedence for the next one. Suspected agents are included.
+    """
     own = last_round_of(view, job)
     return [
         node_id
@@ -138,7 +144,10 @@ def incumbents(view: ClusterView, job: str) -> List[int]:
 
 
 def expired_holders(view: ClusterView) -> List[Peer]:
-    """Returns the expired nodes that may be in the current round. They hold the round if they answer."""
+    """Returns the agents that were running in the current round when their leases expired.
+
+    They may still be running workers, so each one prevents a new round for as long as it answers probes.
+    """
     return [
         Peer(node.id, node.host, node.port, view.term)
         for node in view.all_nodes.values()
@@ -149,7 +158,8 @@ def expired_holders(view: ClusterView) -> List[Peer]:
 def queue(view: ClusterView, job: str) -> List[int]:
     """Returns the job's agents that wait for the next round and are not suspected.
 
-    The oldest come first, so that a new agent neither displaces a member nor becomes rank 0 without the model's state.
+    The agents that registered first come first. A new agent therefore does not take the place of a member of the
+    previous round, and does not become rank 0 while it lacks the model's state.
     """
     waiting = [
         (state.since, node.id)

@@ -40,7 +40,7 @@ def local_address(targets: Sequence[str], timeout: float) -> str:
 class AdvertisedAddress:
     """Detects that the machine has lost the IP address that a node advertises, as when a laptop changes networks.
 
-    An address that the machine has never had, such as that of a NAT router, is no loss. Not thread-safe.
+    Nothing is reported for an address that the machine has never had, such as that of a NAT router. Not thread-safe.
     """
 
     def __init__(self) -> None:

@@ -78,7 +78,7 @@ class SessionLoop:
         self.failure = ""
         """The failure that the deregistration reports, or an empty string for an orderly stop (H2)."""
         self.lists_nodes = True
-        """Whether registrations request the other nodes. A node that watches its namespace already has them."""
+        """Whether a registration's reply should list the other nodes. A node that has a watch does not need them."""
         self.latest: Optional[Registration] = None
         """The most recent successful registration, or None before the first one."""
         self.latest_revision: Optional[Revision] = None
@@ -105,7 +105,8 @@ class SessionLoop:
         # The highest epoch of each registry that any reply has carried since the last heartbeat was scheduled.
         self._seen_epochs: Dict[str, int] = {}
         self._call_lock = threading.RLock()  # Serializes the session's registrations and heartbeats across threads.
-        # Prevents an update from overtaking a later registration. Never acquire _call_lock while holding this lock.
+        # Held while a registration or an update is sent, so that an older update cannot reach the gateway after a newer
+        # registration. Never acquire _call_lock while holding this lock.
         self._register_lock = threading.RLock()
 
     @property
@@ -178,7 +179,8 @@ class SessionLoop:
     def mark_ready(self, incarnation: int, epoch: int) -> bool:
         """Makes later registrations declare that the node is a ready member of the epoch.
 
-        Changes nothing and returns False if ``incarnation``, which reported ready, is no longer the current session.
+        ``incarnation`` is the session that sent the ready report. If a new session has begun since, this method changes
+        nothing and returns False.
         """
         with self._wake:
             if incarnation != self.incarnation:
@@ -205,7 +207,10 @@ class SessionLoop:
             self._updater.wake()
 
     def _send_update(self) -> Optional[float]:
-        """The updater's task. During an outage, it sends nothing until a heartbeat has succeeded."""
+        """Sends the node's latest details, on the thread for updates.
+
+        During an outage, it sends nothing until a heartbeat has succeeded.
+        """
         with self._register_lock:
             if self.state is not SessionState.REGISTERED or not self._details.is_pending:
                 self._is_throttled = False
@@ -214,10 +219,13 @@ class SessionLoop:
                 self._update_replies.append(self._send_registration(self._calls.timeout, self.registration.incarnation))
             except GatewayError as e:
                 if e.code == "FAILED_PRECONDITION" or self._details.refusals:
-                    self.send_heartbeat_soon()  # That step learns why the session has ended, or reports the refusal.
+                    # The session's thread then learns why the session has ended, or passes the refusal to the listener.
+                    self.send_heartbeat_soon()
                 self._is_throttled |= e.code == "RESOURCE_EXHAUSTED"
                 raise
-        self.send_heartbeat_soon()  # A broken stream shows a crash only if it carried the last lease renewal.
+        # The update has renewed the lease. The gateway treats a broken heartbeat stream as a crash only if that stream
+        # carried the last renewal, so send a heartbeat on it again.
+        self.send_heartbeat_soon()
         return _THROTTLED_UPDATE_INTERVAL if self._is_throttled else None
 
     def update_now(
@@ -249,12 +257,16 @@ class SessionLoop:
         return updated
 
     def _on_updated(self, updated: Registration) -> None:
-        """Handles an update that the gateway has counted as a registration, as it does in a new epoch or registry."""
+        """Handles the reply to an update of the node's details.
+
+        An update uses the same call as a registration. If the gateway no longer knew the session, or a new epoch has
+        begun, the update has registered the node again, and is handled like any other registration.
+        """
         known = self.registration
         if updated.incarnation != self.incarnation:
             return
-        # If the update has reached a new epoch, leave it to the next heartbeat to start a new session. The exception is
-        # an update that has received the bootstrap grant, which a new session would lose.
+        # A higher epoch in the reply normally requires a new session, which the next heartbeat starts. The exception is
+        # a reply that gives this session the bootstrap grant, because a new session would lose the grant.
         if updated.epoch > known.epoch and not updated.is_bootstrap:
             return
         is_registered = self._state is SessionState.REGISTERED
@@ -297,7 +309,8 @@ class SessionLoop:
         self._updater.close()
         if was_open and remove:
             timeout = min(self._calls.timeout, _LEAVE_TIMEOUT)
-            # If the node was between two sessions, as after a new epoch, the previous one may still be listed.
+            # The node may have chosen a new incarnation without having registered it yet, for example after a new epoch
+            # began. The gateway then still lists the previous session, so remove that one too.
             if self._leave(self.incarnation, timeout) and self.latest and self.latest.incarnation != self.incarnation:
                 self._leave(self.latest.incarnation, timeout)
         self._on_end()
@@ -370,11 +383,13 @@ class SessionLoop:
             self.notifier.update_refused(self._details.refusals.popleft())
 
     def _is_revoked(self, failure: Failure, stamp_before_call: object) -> bool:
-        """Returns whether a refusal ends the session as revoked.
+        """Returns whether a failed call shows that the node was revoked, so that its session must end.
 
-        It does not for a node that has never registered or been a member, whose caller receives an exception instead.
-        Nor does it if the credential files changed during the call, because only the previous certificate may be
-        revoked. If the credentials have expired, the refusal comes from their renewal, with a reason in LOCKED_OUT.
+        The refusal comes from the call itself, or from the attempt to renew expired credentials (see LOCKED_OUT).
+
+        It does not end the session of a node that has never registered or been a member, because the caller receives an
+        exception instead. It is also ignored if the credential files changed during the call, because it may apply only
+        to the previous certificate.
         """
         return (
             isinstance(failure, GatewayError)
@@ -403,7 +418,9 @@ class SessionLoop:
         else:
             self._awaits_first_heartbeat = False
             if self._details.on_heartbeat(Revision._of(reply), accepted_at):
-                self._is_throttled = True  # Gateways that disagree must not cause a busy loop.
+                # Send the details again, but slowly. If gateways with different histories answer in turn, every
+                # heartbeat could suggest a lost update, which must not cause a busy loop.
+                self._is_throttled = True
                 self._updater.start()
             self._schedule_heartbeat()
             self._updater.wake()
@@ -423,8 +440,9 @@ class SessionLoop:
         elif cause == pb.SESSION_END_REMOVED:
             self._end(SessionState.EVICTED)
         elif cause == pb.SESSION_END_RESET and self.member_of_epoch != 0:
-            # A member must stop after RESET. The gateway can cancel a bootstrap grant without changing the epoch, and
-            # would then accept the member's next registration.
+            # A member must not register again after RESET, because its cluster has ended. It cannot rely on the gateway
+            # to refuse it: the gateway can cancel a bootstrap grant without changing the epoch, and would then accept
+            # the registration.
             self._end(SessionState.EPOCH_ENDED)
         return self._state.is_terminal
 
@@ -523,16 +541,21 @@ class SessionLoop:
         self._on_response()
         self._updater.wake()
         self.notifier.registered(registration)
-        # Send the first heartbeat at once, because it opens the stream by which the gateway detects a crash. Wait an
-        # interval only if the previous session ended at its first heartbeat. Two gateways with different registries
-        # could otherwise make the node register in a busy loop.
+        # Send the first heartbeat immediately, because it opens the stream whose closing tells the gateway that this
+        # process has crashed. But if the previous session already ended at its first heartbeat, wait for a normal
+        # interval. The address may lead to two gateways with different registries, each of which refuses the other's
+        # session, and the node would then register in a busy loop.
         if not self._awaits_first_heartbeat:
             self._is_heartbeat_due = True
         self._awaits_first_heartbeat = True
         self._schedule_heartbeat()
 
     def _schedule_heartbeat(self) -> None:
-        """Schedules the next heartbeat, at once if one was requested or a higher epoch seen during the last call."""
+        """Schedules the next heartbeat after the normal interval.
+
+        It is sent immediately instead if :meth:`send_heartbeat_soon` was called, or if a reply has shown a higher epoch
+        in the meantime.
+        """
         known = self.registration.revision
         with self._wake:
             has_epoch_ended = self._seen_epochs.get(known.registry_id, 0) > known.epoch

@@ -1,4 +1,4 @@
-"""Derives from a joining node's registration and its view of the namespace how the node must start (B3)."""
+"""Decides from a joining node's registration and view whether it must create the cluster, join it or wait (B3)."""
 
 from typing import Optional
 
@@ -7,7 +7,10 @@ from ._view import ClusterView
 
 
 def find_start(registration: Registration, view: Optional[ClusterView], is_ready: bool) -> Optional[ClusterStart]:
-    """Returns the start, or None if the node must wait. A node that ``is_ready`` has used its bootstrap grant."""
+    """Returns whether the node must create or join the cluster, or None if it must keep waiting.
+
+    ``is_ready`` is true if the node has already been ready. It is then never told to bootstrap again.
+    """
     if view is not None and not _includes(view, registration):
         view = None
     if view is not None and is_outdated(registration, view):
@@ -27,9 +30,10 @@ def is_outdated(registration: Registration, view: ClusterView) -> bool:
 
 
 def is_stalled(registration: Registration, view: ClusterView) -> bool:
-    """Returns whether a joining node cannot proceed in this epoch.
+    """Returns whether a joining node has no way to become a member in this epoch, so it should request the next one.
 
-    That is the case for a leader-eligible node if no member is ready, or if the bootstrap node is suspected.
+    This applies only to a leader-eligible node. It is the case if the cluster has formed but has no ready member, or if
+    the node that holds the unconfirmed bootstrap grant is suspected.
     """
     if not _includes(view, registration) or is_outdated(registration, view):
         return False

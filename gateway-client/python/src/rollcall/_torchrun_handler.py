@@ -72,8 +72,9 @@ class RollcallHandler(RendezvousHandler):
                 store = _call_store(functools.partial(TCPStore, current.host, current.port, timeout=_STORE_TIMEOUT))
                 return _call_store(functools.partial(self._meet_members, current, PrefixStore(current.key, store)))
             except DistError as e:
-                # Count only the rounds in which this agent itself could not connect. If the other members counted that
-                # round too, one misconfigured agent would make them all give up.
+                # This agent gives up after several failed rounds, but counts only those in which it could not connect
+                # itself. If it also counted the failures of other members, one misconfigured agent would make all
+                # agents give up.
                 if store is None:
                     failures += 1
                     problem = f"this agent cannot reach rank 0 at {address}"
@@ -85,7 +86,8 @@ class RollcallHandler(RendezvousHandler):
 
     def _meet_members(self, current: Round, store: PrefixStore) -> RendezvousInfo:
         rank, size = current.members.index(self._rendezvous.node_id), len(current.members)
-        # torchrun exits if the store fails after this method has returned, so check first that all members reach it.
+        # Check that all members can reach rank 0's store. A failure here only abandons the round, but after this method
+        # has returned, a failure of the store makes torchrun exit.
         store.set(f"arrived/{rank}", "")
         store.wait([f"arrived/{other}" for other in range(size)])
         return RendezvousInfo(store, rank, size, RendezvousStoreInfo.build(rank, store, self._host))

@@ -13,11 +13,11 @@ from .v1 import gateway_pb2 as pb
 
 _log = logging.getLogger("rollcall")
 _INTERVAL = (30.0, 45.0)
-# The seconds between a renewal and the report of its version. The report can advance a CA rotation, so the other
-# processes that read the directory must have time to reload it first.
+# The seconds to wait after a renewal before telling the gateway that the new addresses and CAs are installed. That
+# report can advance a CA rotation, so other processes that read the directory must have time to reload it first.
 _REPORT_DELAY = 15.0
-# If the node port is unreachable, a renewal may fetch its new address. The first such renewal follows _FIRST_RENEWAL
-# missed checks, and later ones follow every _RENEWAL_INTERVAL checks.
+# If the node port is unreachable, it may have moved, and a renewal would fetch its new address. The client tries a
+# renewal after _FIRST_RENEWAL failed checks, and then after every _RENEWAL_INTERVAL further failed checks.
 _FIRST_RENEWAL = 2
 _RENEWAL_INTERVAL = 8
 # If the checks time out, only one in this many causes a renewal, which is at most one in five minutes. A gateway that
@@ -26,9 +26,10 @@ _TIMEOUTS_PER_RENEWAL = 11
 
 
 class UpdateCheck:
-    """Reports the directory's version to a gateway, on a thread that runs until the renewal is closed.
+    """Asks a gateway regularly whether the directory's addresses and CAs are current, and renews it if they are not.
 
-    A check causes at most one renewal, and the intervals are random, so that the nodes do not all renew at once.
+    Each check sends the version of the addresses and CAs that the directory holds. It causes at most one renewal, and
+    the intervals are random, so that the nodes do not all renew at once. The thread runs until the renewal is closed.
     """
 
     def __init__(self, renewal: Renewal, calls: Calls) -> None:
@@ -48,13 +49,16 @@ class UpdateCheck:
                 if self._renewal.is_possible() and self.check():
                     delay = _REPORT_DELAY
             except Exception as e:  # pylint: disable=broad-except
-                # Sessions and watches report an outage themselves.
+                # Do not warn about an unreachable gateway, because sessions and watches report an outage themselves.
                 is_expected = self._missed_checks or self._timeouts or self._renewal.closed.is_set()
                 level = logging.DEBUG if is_expected else logging.WARNING
                 _log.log(level, "Cannot fetch the gateways' current addresses and CAs; will retry: %s", e)
 
     def check(self) -> bool:
-        """Returns whether the directory has a new version, which should be reported soon."""
+        """Performs one check, and renews the credentials if necessary.
+
+        Returns True if the directory now has new addresses or CAs, so that the next check should report that soon.
+        """
         version = self._renewal.state().version
         try:
             reply = self._calls.call(HEALTH_CHECK, pb.HealthCheckRequest(enrollment_version=version))
@@ -72,7 +76,7 @@ class UpdateCheck:
         return self._renewal.state().version != version
 
     def _count_failure(self, failure: GatewayError) -> bool:
-        """Returns whether a renewal is due."""
+        """Counts a failed check, and returns whether enough have failed that a renewal should be tried."""
         if not self._is_slow(failure):
             self._missed_checks += 1
             return self._missed_checks >= self._next_renewal

@@ -96,7 +96,10 @@ class RunFilter:
         self._hidden: Dict[int, None] = {}  # The changes that remove the nodes of other runs.
 
     def apply(self, view: ClusterView, changes: Optional[NodeChanges]) -> ClusterView:
-        """``changes`` are those since the view of the previous call, or None if the view is a snapshot."""
+        """Returns the view without the nodes of other runs.
+
+        ``changes`` are the node changes since the view of the previous call, or None if the view is a snapshot.
+        """
         if changes is None:
             self._hidden, changes = {}, view.all_nodes
         for node_id, node in changes.items():

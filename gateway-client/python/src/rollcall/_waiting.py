@@ -29,7 +29,11 @@ class Wakeups:
 
     @contextlib.contextmanager
     def subscribed(self, callback: Callable[[], None]) -> Iterator[None]:
-        """The callback runs on the notifying thread, possibly once more after the block. It must not block or raise."""
+        """Calls ``callback`` after each change for the duration of a ``with`` block.
+
+        The callback runs on the notifying thread, and must not block or raise. It may run once more after the block has
+        ended.
+        """
         self._callbacks.add(callback)
         try:
             yield

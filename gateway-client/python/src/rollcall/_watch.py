@@ -69,7 +69,7 @@ class _FunctionListener(WatchListener):
 
 
 class _Status(NamedTuple):
-    """The state of a stream. A listener's events are the differences between successive values."""
+    """The state of a watch stream at one moment. A listener's events are derived by comparing successive values."""
 
     view: Optional[ClusterView] = None
     confirmed_at: float = 0.0  # The time.monotonic value at which the view was last known to be current.
@@ -335,7 +335,8 @@ class WatchStream:
             except Exception as e:  # Otherwise the thread would terminate, and the view would silently become stale.
                 _log.exception("Unexpected error in a watch; requesting a new snapshot")
                 can_resume, cause = False, GatewayError(f"internal error in the watch: {e!r}", "INTERNAL")
-            # A new certificate closes the stream. That is not an outage, so the watch resumes immediately.
+            # When the certificate is renewed, the client replaces its connection, which closes this stream. That is not
+            # an outage, so the watch resumes immediately.
             is_renewed = self._calls.connections.certificate_validity is not certificate and _may_retry_now(cause)
             if not (self._closed.is_set() or is_renewed):
                 if str(cause) != str(self.status.outage):
@@ -365,8 +366,9 @@ class WatchStream:
         set_not_before(request, self._calls.position.highest)
         builder = _ViewBuilder(previous_view, self._on_node)
         with self._calls.connection(self._calls.timeout) as connection:
-            # Leave an unresponsive address quickly at first. During an outage, wait for the whole timeout, so that the
-            # watch can also start if every gateway is slow.
+            # On the first attempt, wait only for a share of the timeout, so that the watch leaves an unresponsive
+            # address quickly. On a retry, wait for the whole timeout, so that the watch can start even if every gateway
+            # is slow.
             timeout = self._calls.timeout
             if not is_retry:
                 timeout = self._calls.share(time.monotonic() + timeout, connection, set())
@@ -522,7 +524,8 @@ class _ViewBuilder:
 
     def _check_progress(self, revision: Revision) -> None:
         current = self._require_view().revision
-        # Revision 0, the empty namespace, is on every branch, and each gateway reports its own branch for it.
+        # Do not compare the branches at revision 0. No gateway has written that revision (the empty namespace), so each
+        # gateway reports its own branch for it.
         is_same_branch = revision.branch == current.branch or 0 in (revision.number, revision.branch, current.branch)
         if revision.number != current.number or revision.registry_id != current.registry_id or not is_same_branch:
             raise _GapError(

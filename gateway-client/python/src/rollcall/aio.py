@@ -282,8 +282,9 @@ class GatewayClient(_Closing):
         try:
             return NodeSession(await asyncio.shield(attempt))
         except asyncio.CancelledError:
-            # Wait for the attempt, and undo it. If it were abandoned, it could keep the node registered permanently, or
-            # replace the caller's next session.
+            # The registration keeps running on its thread, so wait for it, and close the session if it has succeeded.
+            # If it were left running, it could keep the node registered permanently, or replace the caller's next
+            # session.
             canceled.set()
             await _outlast_cancellation(attempt)
             if attempt.exception() is None:

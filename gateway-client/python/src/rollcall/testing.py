@@ -133,7 +133,10 @@ class Gateway:
 
 
 def _credentials_at(target: str, node_id: Optional[int]) -> Optional[Path]:
-    """Returns None unless this process runs a gateway at the address. A client without a node id is an operator."""
+    """Returns a node's credentials for the test gateway at ``target``, or an operator's if ``node_id`` is None.
+
+    Returns None if this process runs no test gateway at that address.
+    """
     gateway = _running.get(target)
     if gateway is None:
         return None

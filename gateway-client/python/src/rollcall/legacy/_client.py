@@ -256,7 +256,9 @@ class GRPCGatewayClient:
                 registration = session.update_now(address, capabilities, metadata)
             except GatewayError as e:
                 if e.is_transient:
-                    session.update()  # The call may have been applied, so make its outcome certain.
+                    # The failed call may or may not have been applied. Keep sending the details in the background, so
+                    # that the gateway is certain to have them.
+                    session.update()
                 raise
             reporter.observe(registration.revision, id_of(registration.leader), registration.term)
         if self._join is not None:
@@ -300,7 +302,11 @@ class GRPCGatewayClient:
         return self._join is not None and self._join.result is None
 
     def _complete_join(self, join: LegacyJoin) -> Optional[Registration]:
-        """Returns None unless the node becomes ready in this call. The caller must hold ``_join_lock``."""
+        """Waits until the node can bootstrap or join, and reports it ready. The caller must hold ``_join_lock``.
+
+        Returns the registration with the grant or the peers. Returns None if the wait times out, or if the node was
+        already ready before this call.
+        """
         session, reporter = self._session, self._reporter
         if join.result is not None or session is None or reporter is None:
             return None
@@ -315,9 +321,10 @@ class GRPCGatewayClient:
         return dataclasses.replace(registration, leader=join.wait_for_leader(deadline))
 
     def _poll_join(self, is_bootstrap: bool) -> None:
-        """Completes a pending join, for a node that polls instead of repeating its registration.
+        """Completes a pending join, for a legacy node that polls the gateway instead of repeating its registration.
 
-        It does so only if ``is_bootstrap`` matches how the node must start.
+        The join is completed only if the node can proceed now in the way that the caller expects: by creating the
+        cluster if ``is_bootstrap`` is true, or by joining it if not.
         """
         if self._join is None or not self._join_lock.acquire(blocking=False):
             return
@@ -333,8 +340,8 @@ class GRPCGatewayClient:
     def _for_application(self, reply: Registration) -> Registration:
         """Returns the reply as the legacy application must see it.
 
-        A bootstrap grant is hidden until the node is ready, because it could still pass to another node. From then on,
-        every reply in the same session repeats it (B1).
+        A bootstrap grant is hidden until the node is ready, because it could still pass to another node. Once the node
+        is ready, every reply in the same session shows the grant (B1).
         """
         joined = self._joined
         return dataclasses.replace(
@@ -345,7 +352,11 @@ class GRPCGatewayClient:
         )
 
     def _is_visible(self, node: Optional[Node]) -> bool:
-        """Under when-empty, a node sees only its own cluster, because joining nodes may be waiting for another one."""
+        """Returns whether the legacy application may see the node.
+
+        Under ``when-empty``, it sees only itself and the members of its own epoch. Nodes that are still joining are
+        hidden, because they may be waiting to form the next cluster.
+        """
         if self._join is None or node is None or node.id == self.node_id:
             return True
         return self._joined is not None and node.epoch == self._joined.epoch and not node.joining
@@ -452,7 +463,8 @@ class GRPCGatewayClient:
         self.stop_heartbeat()
         if self._joined is not None and self._session is not None and self.is_registered:
             try:
-                # The next run may begin within the lease, and must not join this node.
+                # The node stays registered until its lease expires. Mark it as unready, so that the nodes of a cluster
+                # that starts in the meantime do not try to join it.
                 self._session.report_unready(min(self.timeout, _SHUTDOWN_TIMEOUT))
             except FAILURES as e:
                 _log.info("Node %s could not report that it has stopped: %s", self.node_id, e)

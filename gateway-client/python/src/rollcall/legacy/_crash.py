@@ -24,7 +24,8 @@ from ..v1 import gateway_pb2 as pb
 _log = logging.getLogger("rollcall.legacy")
 _TIMEOUT = 3.0
 
-# The latest session by gateway address and node id. It stays here after shutdown(), which leaves the node listed.
+# The latest session of each node, by gateway address and node id. A session is kept here after shutdown(), because the
+# node stays registered then, and an exception that ends the program must still be reported for it.
 _sessions: Dict[Tuple[str, int], Tuple[EligibleSession, pb.ProbeTarget]] = {}
 
 
@@ -38,7 +39,8 @@ def current_failure() -> str:
     """Describes the exception of the enclosing ``finally`` or ``except`` block, or the one that ended the program."""
     if _is_in_signal_handler():
         return ""  # The signal may have interrupted a block that was recovering from an unrelated exception.
-    has_ended = not threading.main_thread().is_alive() and not hasattr(sys, "ps1")  # A prompt survives exceptions.
+    # An interactive interpreter (which has sys.ps1) keeps running after an exception, so ignore its last_value.
+    has_ended = not threading.main_thread().is_alive() and not hasattr(sys, "ps1")
     return failure_of(sys.exc_info()[1] or (getattr(sys, "last_value", None) if has_ended else None))
 
 

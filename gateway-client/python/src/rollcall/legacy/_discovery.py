@@ -55,8 +55,9 @@ class GRPCGatewayDiscoveryMixin(GatewayDiscoveryInterface):
         on_registration_failure: Optional[Callable[[str], None]] = None,
         credentials: Optional[str] = None,
     ) -> bool:
-        # Under when-empty, reuse the previous client. A new one would start a waiting node's wait from the beginning,
-        # or would request a new epoch although this node is already a member (B4).
+        # Under when-empty, reuse the client from the previous call. If the node is still waiting for a cluster, a new
+        # client would restart that wait. If the node is already a member, a new client would not know that, and would
+        # request a new epoch (B4).
         client = self._last_gateway_client
         if (
             client is None
@@ -68,7 +69,9 @@ class GRPCGatewayDiscoveryMixin(GatewayDiscoveryInterface):
                 self.gateway_client.shutdown()
             client = self._last_gateway_client = GRPCGatewayClient(gateway_host, gateway_port, credentials=credentials)
         elif not client._is_waiting:
-            client.stop_heartbeat()  # The same session would repeat its grant.
+            # End the session, so that the registration below starts a new one. In the old session, the reply would tell
+            # a bootstrap node to create the cluster again.
+            client.stop_heartbeat()
         self._is_discovery_pending = client._joined is None
         client.on_registration_success = on_registration_success
         client.on_registration_failure = on_registration_failure

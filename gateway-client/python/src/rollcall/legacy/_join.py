@@ -27,7 +27,8 @@ class LegacyJoin:
     def __init__(self, member: ClusterMember, previous: Optional[Node], timeout: float) -> None:
         """Waits for one attempt to register. If that fails, closes the member and raises the failure.
 
-        ``previous`` is the entry that the node's id had before the member registered.
+        ``previous`` is what the gateway listed under this node's id before the member registered, such as the entry of
+        a crashed process.
         """
         self.member = member
         self.result: Optional[Registration] = None
@@ -52,7 +53,7 @@ class LegacyJoin:
         loop.lists_nodes = True  # A legacy node that repeats its registration reads its peers from the reply.
 
     def peek(self) -> Optional[ClusterStart]:
-        """Returns the start that :meth:`wait_until_ready` would report now, if there is one."""
+        """Returns whether the node could create or join the cluster now, or None if it must wait. Never blocks."""
         if self.member.state.is_terminal or not self._can_trust(self.member.view):
             return None
         return self._reported or self.member._find_start()

@@ -13,11 +13,17 @@ from .._worker import Worker
 
 
 class _Claim(NamedTuple):
-    """This node's belief that it is the leader. It holds until the state at ``revision`` or later contradicts it."""
+    """This node's belief that it is the leader.
+
+    The claim is dropped when a reply contradicts it, unless that reply is older than ``revision``.
+    """
 
     revision: Revision
     reported_in: Optional[int]
-    """The number of the registration in which the report was accepted, or None if it has yet to be accepted."""
+    """Which of the node's registrations, by count, was current when the gateway accepted the leader report.
+
+    None if the report has not been accepted yet.
+    """
 
 
 class LeaderReporter:
@@ -67,13 +73,19 @@ class LeaderReporter:
         self._worker.wake()
 
     def on_ready(self, registration: Registration) -> None:
-        """Sets the claim from the completed join. A grant in an earlier registration may have been canceled since."""
+        """Called when the node becomes ready. It claims to be the leader only if it has bootstrapped the cluster.
+
+        This replaces any claim from an earlier registration, because the gateway may have canceled that grant since.
+        """
         with self._lock:
             self._claim = _Claim(registration.revision, None) if registration.is_bootstrap else None
         self._worker.wake()
 
     def confirm_grant(self) -> None:
-        """Blocks for one attempt if a grant is unconfirmed. After a failure, the worker keeps trying."""
+        """Confirms the node's bootstrap grant, if it has an unconfirmed one, by reporting the node as the leader.
+
+        Blocks for one attempt. If that fails, the background thread keeps trying.
+        """
         claim = self._claim
         if claim is not None and claim.reported_in is None:
             self._worker.attempt()
@@ -85,7 +97,8 @@ class LeaderReporter:
         with self._call_lock:
             with self._lock:
                 registrations = self._registrations
-                # The election has happened even if this call fails, so the previous claim must not be repeated.
+                # Replace the claim before the call. The application's election has happened even if the call fails, so
+                # the background thread must not report this node again after another node has won.
                 self._claim = _Claim(self._session.registration.revision, None) if is_own else None
             report = self._session.report_leader(leader_id)
             with self._lock:
@@ -96,7 +109,10 @@ class LeaderReporter:
         return report.accepted
 
     def observe(self, revision: Revision, leader_id: Optional[int], term: int) -> None:
-        """Drops the claim if a reply contradicts it, unless that reply was delayed and predates the claim."""
+        """Drops this node's claim to be the leader if a reply from the gateway contradicts it.
+
+        A delayed reply that is older than the claim is ignored.
+        """
         with self._lock:
             if self._claim is not None and not is_before(revision, self._claim.revision):
                 self._drop_if_contradicted(self._claim, revision, leader_id, term)
