@@ -175,7 +175,8 @@ func (c *Client) runSession(ctx context.Context, node *pb.RegisterNodeRequest) (
 		return err
 	})
 	if status.Code(err) == codes.FailedPrecondition {
-		// The response to an earlier attempt may have been lost, and that session may have ended since.
+		// An earlier attempt may have registered the node although its response was lost, and that session may have ended
+		// since. Send a heartbeat, whose reply states why it ended.
 		reply, failure := c.heartbeat(ctx, node.Incarnation)
 		if failure != nil || reply.Ended != pb.SessionEnd_SESSION_END_UNKNOWN {
 			return reply.GetEnded(), failure

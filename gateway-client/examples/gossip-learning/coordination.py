@@ -52,7 +52,8 @@ class Group:
     def __init__(self, member, address, directory, round_interval):
         self._member, self._address, self._round_interval = member, address, round_interval
         self._proposed, self._proposed_at = None, -math.inf
-        # Rollcall lists the live nodes, but Raft must also count the members that are down. They are kept on disk.
+        # The addresses of the Raft group's members are kept on disk. Rollcall's node list is not enough after a
+        # restart, because it has only the live nodes, and Raft must also count the members that are down.
         self._members_file = directory / "members.json"
         self.members = []
 
@@ -88,7 +89,8 @@ class Group:
     def _wait_until_added(self, tls, start, timeout):
         """Returns the group's members once they include this node.
 
-        Raft must not start earlier, because a node that waits to be added raises its term and then unseats the leader.
+        Raft must not start earlier. A node that is not in the group yet hears from no leader, so it keeps starting
+        elections and raising its term. Once it was added, that higher term would make the leader step down.
         """
         deadline = time.monotonic() + timeout
         while not self._member.has_ended(start):
@@ -149,8 +151,8 @@ class Group:
             return
         connected = {self._address, *(n.address for n in self._raft.otherNodes if self._raft.isNodeConnected(n))}
         if is_current:
-            # Report the leader only now that a majority has stored a round of this term. Before that, a restart could
-            # make the group elect another leader in the same term.
+            # Report the leader only after a majority has stored a round of this term. Until then, members that restart
+            # would forget the term, and could elect a different leader in the same term.
             self._member.report_leader(self._member.node_id, term=term)
             is_finished = connected.intersection(latest.participants) <= self._rounds.finished
             if time.monotonic() - self._proposed_at < self._round_interval + (0 if is_finished else ROUND_TIMEOUT):

@@ -42,7 +42,8 @@ class Learner:
 
     def run_round(self, number, documents):
         """Averages the model with those in the peers' documents, and trains it. Returns the accuracy of the average."""
-        # Use each peer's weights from before this round. Otherwise, the data of faster nodes would count for more.
+        # A faster peer may already have trained in this round. Use its weights from before that training, or the data
+        # of faster nodes would count for more.
         models = [peer["before" if peer["round"] == number else "after"] for peer in documents]
         average = learning.average([self._weights, *models])
         self._weights = learning.train(average, self._data)
@@ -80,7 +81,8 @@ class Node:
             if stopping.is_set():  # PySyncObj swallows a SystemExit that is raised while it decodes a message.
                 return
             is_stalled = time.monotonic() - trained_at > self._timeout
-            # A finished node stays, because slower nodes need its vote for their last round.
+            # A node that has finished its rounds keeps running until all others have finished too, because they need
+            # its Raft vote to begin their last round.
             if 0 < rounds <= last_number and (is_stalled or self._group.have_all_finished(rounds)):
                 self._finish()
                 return

@@ -17,9 +17,9 @@ class Reachability:
         self._rounds = self._rounds_alone = 0
 
     def record_round(self, results):
-        """Records a round's fetches. The round counts as trained alone by the share of its fetches that failed.
+        """Records the results of a round's fetches, and updates the count of rounds that this node has trained alone.
 
-        A round without any peers counts fully.
+        The count grows by the fraction of the fetches that failed, or by 1 if the round had no peers.
         """
         self._rounds += 1
         self._rounds_alone += len(_failed(results)) / len(results) if results else 1

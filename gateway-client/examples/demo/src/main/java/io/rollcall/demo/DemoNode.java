@@ -132,7 +132,10 @@ public final class DemoNode implements Callable<Integer> {
         }
     }
 
-    /** Checks the thread's flag too, because both frameworks wrap an InterruptedException, and then set that flag. */
+    /**
+     * Returns whether the exception results from an interrupt. Ratis and JGroups wrap an InterruptedException in
+     * another exception, and set the thread's interrupt flag, so that flag is checked too.
+     */
     private static boolean isInterruption(Exception e) {
         return e instanceof InterruptedException || Thread.currentThread().isInterrupted();
     }

@@ -76,7 +76,8 @@ final class Fleet {
     }
 
     /**
-     * Kills a random node, unless its cluster has no leader. On a slow machine, that cluster may not have formed yet.
+     * Kills a random node. Does nothing if that node's cluster has no leader, because on a slow machine the cluster may
+     * not have formed yet.
      */
     private void killOne() {
         List<NodeProcess> running =

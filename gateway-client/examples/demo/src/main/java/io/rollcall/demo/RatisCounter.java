@@ -52,7 +52,8 @@ final class RatisCounter implements Workload {
         try {
             return RatisMember.start(properties, group -> new Counter());
         } catch (EpochEndedException e) {
-            // The user has reset the namespace. A real application would leave the deletion of its data to an operator.
+            // The storage belongs to an earlier epoch, because the namespace has been reset. The demo deletes it and
+            // starts over. A real application would leave the deletion of its data to an operator.
             FileUtils.deleteFully(storage);
             return RatisMember.start(properties, group -> new Counter());
         }

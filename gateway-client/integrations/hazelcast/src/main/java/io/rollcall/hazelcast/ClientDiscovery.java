@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Gives a Hazelcast client the members' addresses from a watch, whose view remains available during an outage. */
+/**
+ * Supplies a Hazelcast client with the members' addresses. They come from a watch of the namespace, so the last known
+ * addresses remain available while the gateway is down.
+ */
 final class ClientDiscovery extends RollcallDiscoveryStrategy {
     private volatile @Nullable ClusterWatch watch;
 
@@ -23,8 +26,9 @@ final class ClientDiscovery extends RollcallDiscoveryStrategy {
     }
 
     /**
-     * Waits for the result of the first attempt to reach the gateway, so that refused credentials fail the start. After
-     * a transient failure, the client's own connection strategy decides how long to retry.
+     * Starts the watch, and waits for its first attempt to reach the gateway. If the failure is permanent, as with
+     * refused credentials, this method throws and the Hazelcast client does not start. After a transient failure, the
+     * client starts, and its own connection strategy decides how long to retry.
      */
     @Override
     public void start() {

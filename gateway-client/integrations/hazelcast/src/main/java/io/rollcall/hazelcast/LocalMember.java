@@ -46,7 +46,9 @@ final class LocalMember {
         return node.getThisAddress();
     }
 
-    /** Returns empty if clients connect to {@link #address}. */
+    /**
+     * Returns the separate address at which this member accepts clients, or empty if they connect to {@link #address}.
+     */
     Optional<Address> clientAddress() {
         return Optional.ofNullable(node.getLocalMember().getAddressMap().get(EndpointQualifier.CLIENT));
     }
@@ -55,7 +57,7 @@ final class LocalMember {
         return Duration.ofMillis(node.getProperties().getMillis(ClusterProperty.MAX_JOIN_SECONDS));
     }
 
-    /** Returns false if this member has already joined a cluster. */
+    /** Makes this member the master of a new cluster. Returns false if the member has already joined a cluster. */
     boolean createCluster() {
         return cluster.getClusterJoinManager().setThisMemberAsMaster();
     }

@@ -80,7 +80,8 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
                 .metadata(metadata);
         member = connect().join(description, SessionListener.onEnd(this::shutDown));
         try {
-            // Wait here first, because Hazelcast passes an exception to the application only from this method.
+            // Wait for the gateway here, although the join happens later in discoverNodes. Hazelcast passes an
+            // exception to the application only if this method throws it.
             member().awaitStart();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -118,7 +119,7 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
         }
     }
 
-    /** Returns the start that describes the cluster that this member has created or joined. */
+    /** Creates the cluster or joins it, and returns the {@link ClusterStart} that must be reported as ready. */
     private ClusterStart createOrJoin() throws InterruptedException {
         for (int attempts = 0; ; attempts++) {
             ClusterStart start = member().awaitStart();
@@ -127,8 +128,8 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
                     .flatMap(node -> peerAddress(node).stream())
                     .toList();
             if (local().hasJoined()) {
-                // Check that the member has joined the right cluster, because the epoch may have changed since its
-                // request.
+                // An earlier join request has succeeded. The epoch may have changed since that request, so check that
+                // the cluster is still the namespace's current one.
                 if (peers.stream().noneMatch(local()::isInClusterWith)) {
                     throw new HazelcastException("it has joined a cluster that contains none of the namespace's ready"
                             + " members. Start it again, and check that no other cluster has the same cluster-name.");
@@ -170,7 +171,10 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
         return resolve(node.host(), node.port()).filter(address -> !address.equals(local().address()));
     }
 
-    /** Synchronized so that an outdated result from one thread cannot overwrite a newer result from another. */
+    /**
+     * Reports this member as the leader if it is Hazelcast's master, and withdraws the report if it is not. The method
+     * is synchronized, so that an outdated result from one thread cannot overwrite a newer result from another.
+     */
     private synchronized void reportMaster() {
         if (local().isMaster()) {
             member().reportLeader(member().nodeId(), OptionalLong.empty());
@@ -184,7 +188,8 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
         getLogger().severe("Rollcall is shutting down this member, because " + reason);
         // A graceful shutdown migrates the member's partitions, which takes too long for the session's thread.
         Thread thread = new Thread(this::leave, "rollcall-hazelcast-shutdown");
-        thread.setDaemon(false); // Otherwise the JVM could exit with code 0 first.
+        // With a daemon thread, the JVM could exit with code 0 before this thread has finished.
+        thread.setDaemon(false);
         thread.start();
     }
 

@@ -48,7 +48,7 @@ public abstract sealed class RollcallDiscoveryStrategy extends AbstractDiscovery
         return client;
     }
 
-    /** Makes {@link #destroy} report the exception (H2). */
+    /** Remembers the exception, so that {@link #destroy} reports the node to the gateway as failed (H2). */
     void recordFailure(Throwable cause) {
         failure = cause;
     }

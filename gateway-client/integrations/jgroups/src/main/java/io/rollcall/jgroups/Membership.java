@@ -28,7 +28,10 @@ final class Membership implements AutoCloseable {
     private final GatewayClient client;
     private final ClusterMember member;
 
-    /** The start that GMS is acting on, or null if there is none yet. Only the connecting thread uses this field. */
+    /**
+     * The instruction to create or join a cluster that JGroups' membership protocol (GMS) is carrying out, or null if
+     * there is none yet. Only the connecting thread uses this field.
+     */
     private @Nullable ClusterStart attempt;
 
     /** Written only while holding the lock of {@code this}. */
@@ -57,16 +60,18 @@ final class Membership implements AutoCloseable {
     }
 
     /**
-     * Waits until this node must join or create the cluster. A bootstrap grant is confirmed before this method returns,
-     * because JGroups' membership protocol (GMS) delivers the first view to the application immediately, and cannot
-     * discard that view later.
+     * Waits until this node must join or create the cluster.
+     *
+     * <p>If the node receives the bootstrap grant, this method reports it ready before the cluster exists. JGroups'
+     * membership protocol (GMS) delivers a new cluster's first view to the application immediately, so the cluster
+     * could not be discarded if the gateway refused a later report.
      */
     ClusterStart awaitStart() throws InterruptedException {
         while (true) {
             ClusterStart start = member.awaitStart();
             if (attempt != null && (start.bootstrap() || start.epoch() != attempt.epoch())) {
-                // The join cannot switch to another cluster, because GMS would keep trying the old coordinator, and
-                // would accept a late response from it.
+                // The cluster that this node was joining has ended. Fail instead of switching to the new one, because
+                // JGroups would keep trying the old coordinator, and would accept a late response from it.
                 throw new IllegalStateException("the cluster of epoch " + attempt.epoch() + " ended while node "
                         + member.nodeId() + " was joining it; connect again");
             }
@@ -86,8 +91,8 @@ final class Membership implements AutoCloseable {
     }
 
     /**
-     * Reports ready. If the session has already ended, this method throws. If it ends later, {@link #leave} disconnects
-     * the channel.
+     * Reports to the gateway that the node is ready, and marks the channel as connected. Throws if the node's session
+     * has already ended. If the session ends later, {@link #leave} disconnects the channel.
      */
     void finishConnecting() throws InterruptedException {
         ClusterStart start = Objects.requireNonNull(attempt);
@@ -130,7 +135,8 @@ final class Membership implements AutoCloseable {
             // Disconnect on another thread. This method runs in the session's callback, and disconnecting waits for the
             // session to close.
             Thread thread = new Thread(this::disconnect, "rollcall-disconnect");
-            thread.setDaemon(false); // Otherwise the JVM could exit with code 0 first.
+            // With a daemon thread, the JVM could exit with code 0 before this thread has finished.
+            thread.setDaemon(false);
             thread.start();
         }
     }
@@ -145,7 +151,10 @@ final class Membership implements AutoCloseable {
         }
     }
 
-    /** Makes {@link #close} report the exception if it has prevented the channel from connecting (H2). */
+    /**
+     * Remembers an exception that has prevented the channel from connecting, so that {@link #close} reports the node to
+     * the gateway as failed (H2). Does nothing if the channel is connected.
+     */
     void recordFailure(Throwable cause) {
         if (!isConnected) {
             connectFailure = cause;
@@ -153,7 +162,8 @@ final class Membership implements AutoCloseable {
     }
 
     /**
-     * Deregisters a node whose channel has failed to connect. A connected one stays, because its channel still runs.
+     * Deregisters the node if its channel has failed to connect. If the channel is connected, it keeps running, so the
+     * node stays registered.
      */
     void closeUnlessConnected() {
         if (!isConnected) {

@@ -35,7 +35,12 @@ final class PeerSockets extends DefaultSocketFactory {
         });
     }
 
-    /** @throws IllegalArgumentException if the stack would also communicate without these sockets */
+    /**
+     * Checks that all of the stack's traffic can use these TLS sockets.
+     *
+     * @throws IllegalArgumentException if the transport is not TCP, or if a part of the stack opens connections of its
+     *     own
+     */
     static void requireSecurable(ProtocolStack stack) {
         TP transport = stack.getTransport();
         require(transport instanceof TCP, transport.getName() + "; replace it with TCP");
@@ -49,7 +54,10 @@ final class PeerSockets extends DefaultSocketFactory {
         }
     }
 
-    /** Checks a started stack, which the application may have changed since these sockets were installed. */
+    /**
+     * Checks that a started stack still uses these TLS sockets for all traffic. The application may have changed the
+     * stack since they were installed.
+     */
     static void requireInUse(ProtocolStack stack) {
         requireSecurable(stack);
         require(

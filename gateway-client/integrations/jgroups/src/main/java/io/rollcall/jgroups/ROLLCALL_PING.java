@@ -71,7 +71,10 @@ public final class ROLLCALL_PING extends Discovery {
     @Property(name = "exit_jvm", description = "Whether the JVM exits with code 1 when the node must leave its cluster")
     private boolean exitJvm;
 
-    /** A string, because JGroups would read a mistyped boolean as false. */
+    /**
+     * The value of {@code peer_tls}. It is a string, because JGroups would read a mistyped boolean as false, and would
+     * silently turn TLS off.
+     */
     @Property(name = "peer_tls", description = "Whether members use mutual TLS with each other", writable = false)
     private @Nullable String peerTls;
 
@@ -103,8 +106,9 @@ public final class ROLLCALL_PING extends Discovery {
         }
         if (PeerTlsSetting.parse(peerTls)) {
             PeerSockets.requireSecurable(stack);
-            // The transport needs its sockets before the node joins, so use a temporary client. The sockets keep
-            // reading the files, which the membership's own client renews later.
+            // The transport needs its TLS sockets before the node registers, so create them with a temporary gateway
+            // client. They remain usable after that client is closed, because they read the credential files
+            // themselves. The client that later registers the node renews those files.
             try (GatewayClient client = clientBuilder().build()) {
                 getTransport().setSocketFactory(new PeerSockets(client, getTransport()));
             }
@@ -140,7 +144,8 @@ public final class ROLLCALL_PING extends Discovery {
     @Override
     public void stop() {
         super.stop();
-        // A channel that connects again must not refer other nodes to its former coordinator.
+        // Forget the view and its coordinator. If the channel connects again, it must not direct joining nodes to the
+        // coordinator of its former cluster.
         view = null;
         current_coord = null;
         Membership ended = membership;
@@ -191,8 +196,9 @@ public final class ROLLCALL_PING extends Discovery {
     }
 
     /**
-     * Waits for a coordinator to join, or for the bootstrap grant. GMS creates the cluster if the result is empty, so
-     * it is empty only if this node has the grant.
+     * Waits until this node has either found the cluster's coordinator or received the bootstrap grant. JGroups'
+     * membership protocol (GMS) creates a new cluster if the result is empty, so the result is empty only if this node
+     * has the grant.
      */
     private Responses awaitCoordinatorOrGrant(Membership current, long joinTimeoutMillis) throws InterruptedException {
         long lastWarning = System.nanoTime();
@@ -247,9 +253,9 @@ public final class ROLLCALL_PING extends Discovery {
     }
 
     /**
-     * Accepts a coordinator only if it has replied itself, and therefore knows this node's address. A coordinator that
-     * does not know the address can lose track of the connection when it admits the node ({@code BaseServer.retainAll}
-     * in JGroups 5.5.7).
+     * Treats a member as the coordinator only if the response comes from that member itself, which proves that it knows
+     * this node's address. If a coordinator admits a node whose address it does not know, it can lose track of the
+     * connection to that node ({@code BaseServer.retainAll} in JGroups 5.5.7).
      */
     @Override
     protected void handleDiscoveryResponse(@Nullable PingData response, Address sender) {
@@ -259,7 +265,10 @@ public final class ROLLCALL_PING extends Discovery {
         super.handleDiscoveryResponse(response, sender);
     }
 
-    /** Serves merges and address lookups from the latest known list, so it neither blocks nor needs the gateway. */
+    /**
+     * Sends discovery requests when JGroups merges partitions or looks up an address. The recipients are the nodes that
+     * the gateway listed most recently, so this method does not block, and works while the gateway is down.
+     */
     @Override
     protected void findMembers(@Nullable List<Address> members, boolean isInitial, Responses responses) {
         Membership current = membership;
@@ -269,8 +278,9 @@ public final class ROLLCALL_PING extends Discovery {
     }
 
     /**
-     * Replies to a discovery request with the coordinator's address, because the gateway may no longer list the
-     * coordinator. Even a sender that is already in the view may need that, if the reply to its join request was lost.
+     * Tells the sender of a discovery request who the coordinator is, because the gateway may no longer list the
+     * coordinator. The reply is sent even if the sender is already in the JGroups view. The response to its join
+     * request may have been lost, in which case it is still trying to join.
      */
     @Override
     public void discoveryRequestReceived(Address sender, String name, PhysicalAddress address) {

@@ -64,7 +64,8 @@ final class ClusterJoiner {
 
     private void contact(List<Address> addresses, ClusterStart start) {
         if (addresses.equals(seeds)) {
-            return; // Pekko is still retrying them, and another call would restart its attempt.
+            // Pekko is still retrying these seed nodes, and passing them again would restart its attempt to join.
+            return;
         }
         seeds = addresses;
         if (addresses.isEmpty()) {
@@ -108,7 +109,10 @@ final class ClusterJoiner {
         requireCurrentCluster(epochsOfCluster().findAny().isEmpty());
     }
 
-    /** Pekko publishes the leader after the members, so the list of members is complete once there is a leader. */
+    /**
+     * Returns whether this node has joined a cluster, and knows its members. The test is whether there is a leader,
+     * because Pekko publishes the leader only after it has published all members.
+     */
     private boolean isMember() {
         return cluster.state().getLeader() != null;
     }

@@ -8,11 +8,15 @@ import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 
 /**
- * Reports this node as the leader while Pekko names it as such, and it reaches at least half of the members (L5).
- * Pekko's word alone is not enough, because it names a leader on each side of a split, even on an isolated node.
+ * Reports this node to the gateway as the leader while Pekko considers it the leader and it can reach at least half of
+ * the members (L5). The second condition is needed because Pekko names a leader on each side of a network partition,
+ * even on an isolated node.
  */
 final class LeaderReporter extends AbstractActorWithTimers {
-    /** The state is polled, because Pekko publishes no event when the set of members that have seen it changes. */
+    /**
+     * How often the cluster's state is read. Polling is needed because the report depends on which members have seen
+     * the latest gossip, and Pekko publishes no event when that set changes.
+     */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     private static final String POLL = "poll";
@@ -38,7 +42,10 @@ final class LeaderReporter extends AbstractActorWithTimers {
                 .build();
     }
 
-    /** Unlike {@link Cluster#state}, the reply is a consistent snapshot. */
+    /**
+     * Makes Pekko send the cluster's state to this actor. Unlike the result of {@link Cluster#state}, that message is a
+     * consistent snapshot.
+     */
     private void requestState() {
         if (!cluster.isTerminated()) {
             cluster.sendCurrentClusterState(getSelf());

@@ -135,7 +135,10 @@ final class Membership implements Extension {
         }
     }
 
-    /** An actor system can join only once, so the only way to leave a cluster is to shut down. */
+    /**
+     * Shuts down the actor system, because the node must leave its cluster. An actor system can join only once, so it
+     * cannot keep running and join another cluster.
+     */
     private void stop(IllegalStateException cause) {
         synchronized (this) {
             if (left.isDone() || shutdown.getShutdownReason().isPresent()) {

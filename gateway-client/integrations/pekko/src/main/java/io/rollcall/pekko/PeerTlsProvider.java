@@ -17,8 +17,9 @@ public final class PeerTlsProvider implements SSLEngineProvider {
 
     /** Called by Pekko for {@code pekko.remote.artery.ssl.ssl-engine-provider}. Blocks if the node must enroll. */
     public PeerTlsProvider(ActorSystem system) {
-        // Pekko needs TLS before the extension starts, so use a temporary client. The context keeps reading the files,
-        // which the extension's own client renews later.
+        // Pekko needs TLS before the Rollcall extension starts, so create the SSLContext with a temporary gateway
+        // client. The context remains usable after that client is closed, because it reads the credential files itself.
+        // The extension's own client renews those files.
         try (GatewayClient client = Membership.newClient(system)) {
             context = client.peerTls().sslContext();
         }

@@ -50,7 +50,10 @@ final class Admissions {
                 .or(() -> waiting.stream().findFirst());
     }
 
-    /** Starts to add the node. The same change removes the peer that the node was before it lost its disk. */
+    /**
+     * Starts to add the node to the Raft group. A node that has lost its disk returns with a new peer id, so the same
+     * configuration change also removes its old peer.
+     */
     void add(Node node, RaftGroup group, RaftServer server) {
         lastNodeId = node.id();
         RaftPeer peer = Peers.of(node);
@@ -82,9 +85,12 @@ final class Admissions {
     }
 
     /**
-     * Makes the leader step down if the addition of a peer is stuck. Ratis adds a peer only after that peer has
-     * acknowledged a new log entry. If an earlier attempt has already delivered the whole log and then timed out, the
-     * next attempt waits until the application writes something. The election that follows appends such an entry.
+     * Makes the leader step down if the addition of a peer is stuck.
+     *
+     * <p>Ratis adds a peer only after that peer has acknowledged a new log entry. If an earlier attempt delivered the
+     * whole log and then timed out, there is no new entry, and the next attempt waits until the application writes
+     * something. Stepping down causes an election, and the new leader appends an entry, which lets the addition
+     * complete.
      */
     void stepDownIfStalled(RaftServer.Division division) {
         long index = division.getRaftLog().getNextIndex() - 1;
@@ -116,7 +122,10 @@ final class Admissions {
         }
     }
 
-    /** Returns a change that replaces the node's peer, if it has one, and fails if the group has changed meanwhile. */
+    /**
+     * Returns a configuration change that removes the node's current peer, if it has one, and adds the
+     * {@code replacement} peers. Ratis refuses the change if the group's configuration no longer equals {@code group}.
+     */
     static Arguments replace(RaftGroup group, int nodeId, List<RaftPeer> replacement) {
         List<RaftPeer> voters = withRole(group, RaftPeerRole.FOLLOWER);
         List<RaftPeer> listeners = withRole(group, RaftPeerRole.LISTENER);

@@ -91,8 +91,8 @@ final class LocalServer implements Closeable {
     }
 
     /**
-     * Returns whether this peer has been removed, or is being removed. The latter counts because the leader never sends
-     * the final configuration to a removed peer.
+     * Returns whether this peer has been removed from the group, or its removal is in progress. A removal in progress
+     * must count, because the leader never sends the final configuration to the removed peer.
      */
     boolean isRemoved() {
         return Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
@@ -118,7 +118,8 @@ final class LocalServer implements Closeable {
     OptionalLong leaderTerm() {
         DivisionInfo info = division.getInfo();
         long term = info.getCurrentTerm();
-        // The role and the term cannot be read together, so the term must be the same before and after.
+        // The role and the term cannot be read atomically. Read the term before and after the role, so that an election
+        // in between cannot pair the leader's role with the wrong term.
         return info.isLeaderReady() && info.getCurrentTerm() == term ? OptionalLong.of(term) : OptionalLong.empty();
     }
 

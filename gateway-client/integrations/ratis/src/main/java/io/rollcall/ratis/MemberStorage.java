@@ -72,11 +72,13 @@ final class MemberStorage {
     }
 
     /**
-     * Locks the directory until the result is closed. Ratis's own lock comes too late: a second process would already
-     * have registered, and so have replaced the running member.
+     * Locks the directory until the result is closed. Ratis has its own lock, but takes it only when the server starts.
+     * By then, a second process on the same directory would have registered with the gateway, which ends the session of
+     * the running member.
      */
     static Closeable lock(Path directory) throws IOException {
-        // Create the EpochFile before writing anything, because it keeps root from using another user's directory.
+        // Create the EpochFile object before writing anything. It throws if this process runs as root and the directory
+        // belongs to another user.
         Path lockFile = EpochFile.in(directory).path().resolveSibling("rollcall-lock");
         Files.createDirectories(directory);
         FileChannel file = FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -160,7 +162,10 @@ final class MemberStorage {
         }
     }
 
-    /** Deletes the group of a member that has never been ready. */
+    /**
+     * Deletes the Ratis log and the epoch file, so that the node can start as a new member. Throws if the member has
+     * ever been ready, because its log may then hold committed data.
+     */
     void discard() throws IOException {
         require(!epochFile.hasBeenReady(), "has been in use, and is never deleted automatically");
         for (Path group : groupDirectories()) {

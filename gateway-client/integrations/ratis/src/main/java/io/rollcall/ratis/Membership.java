@@ -110,7 +110,8 @@ final class Membership implements Closeable {
                         + ", with which a full restart would abandon the Ratis group's data; set the policy to once");
             }
         } catch (GatewayException e) {
-            // The group may already need this peer's vote, so an outage must not prevent the start.
+            // Continue without the check. The group may already need this peer's vote, so a gateway outage must not
+            // prevent the start.
             log.warn(
                     "Cannot check that namespace {} has bootstrap-policy once: {}",
                     gateway.namespace(),
@@ -123,7 +124,10 @@ final class Membership implements Closeable {
         return new LocalServer(settings, self, RaftGroup.valueOf(groupId, initialPeers), storage.addresses());
     }
 
-    /** Waits until the group has admitted this peer and the gateway has acknowledged that, unless both did earlier. */
+    /**
+     * Waits until the group has admitted this peer, and then reports to the gateway that the node is ready. A member
+     * that has been ready before waits for neither the group nor the gateway.
+     */
     void awaitReady() throws IOException, InterruptedException {
         boolean isNew = !storage.epochFile().hasBeenReady();
         if (isNew && !start.bootstrap()) {
@@ -172,14 +176,16 @@ final class Membership implements Closeable {
             return;
         }
         member.reportLeader(member.nodeId(), term);
-        // If there are two groups, only the one whose leader the gateway has accepted gets new members.
+        // Add nodes only if the gateway records this node as the leader. If the namespace has ended up with two Raft
+        // groups, only the group whose leader the gateway has accepted gets new members.
         if (member.view().map(view -> view.leaderId()).equals(Optional.of(OptionalInt.of(member.nodeId())))) {
             admitNextNode();
         }
     }
 
     private void requireConfigured() throws IOException {
-        // A leader that removes itself must first commit that change.
+        // Stop if this peer is no longer in the group's configuration. A leader that is removing itself keeps running,
+        // because it must still commit that change.
         if (!server.isConfigured() && !server.division().getInfo().isLeader()) {
             throw new IOException("the peer " + self.getId()
                     + " was removed from the group; use an empty storage directory to join again");
@@ -277,7 +283,10 @@ final class Membership implements Closeable {
         return RaftGroup.valueOf(groupId, peers);
     }
 
-    /** Makes {@link #close} report the exception, after the server has stopped (H2). */
+    /**
+     * Remembers the exception, so that {@link #close} reports the node to the gateway as failed once the server has
+     * stopped (H2).
+     */
     void recordFailure(Throwable cause) {
         failure = cause;
     }

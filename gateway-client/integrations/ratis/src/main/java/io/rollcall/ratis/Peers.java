@@ -38,10 +38,12 @@ final class Peers {
     }
 
     /**
-     * Adds what other members need to a node's address.
+     * Returns the description with which the node registers: its address, this adapter's capability and its Ratis peer
+     * id.
      *
-     * @param wantsAdmission whether the leader should add the node. The node must have no log of its own, because two
-     *     groups can have the same id after the gateway has lost its data, and Ratis would mix their logs.
+     * @param wantsAdmission whether the leader should add the node. Pass true only for a node that has no log of its
+     *     own. After the gateway has lost its data, two groups can have the same group id, and Ratis would mix their
+     *     logs if one of them added a member of the other.
      */
     static NodeDescription describe(NodeDescription address, RaftPeerId id, boolean wantsAdmission) {
         return address.capabilities(CAPABILITY)

@@ -19,7 +19,10 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * its replies would count for a peer that no longer exists.
  */
 record RecipientCheck(RaftPeerId self) implements ServerInterceptor {
-    /** Returns a view of the application's parameters that adds this check to its customizer, if it has one. */
+    /**
+     * Returns the application's Ratis parameters with this check added as a gRPC interceptor. If the application has
+     * set its own customizer for the gRPC services, that customizer still runs.
+     */
     Parameters addTo(ServerSettings settings) {
         Customizer original = GrpcConfigKeys.Server.servicesCustomizer(settings.parameters());
         Customizer customizer =

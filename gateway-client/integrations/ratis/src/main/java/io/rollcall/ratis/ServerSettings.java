@@ -84,7 +84,10 @@ record ServerSettings(RaftProperties properties, Parameters parameters, StateMac
         return new ServerSettings(properties, parametersWith(GrpcConfigKeys.TLS.CONF_PARAMETER, mutual), stateMachines);
     }
 
-    /** Returns a view with one more value, because the application's parameters cannot be copied. */
+    /**
+     * Returns parameters that contain the given value in addition to the application's. Ratis's {@link Parameters}
+     * cannot be copied, so the result looks up all other keys in the application's object.
+     */
     Parameters parametersWith(String name, Object value) {
         return new Parameters() {
             @Override

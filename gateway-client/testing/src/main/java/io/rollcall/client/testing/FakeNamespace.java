@@ -59,8 +59,9 @@ final class FakeNamespace {
     private FakeBootstrap bootstrap = FakeBootstrap.open(1);
     private boolean bootstrapsWhenEmpty;
     /**
-     * Whether watchers are notified of bootstrap grants and their confirmations. Only joining nodes need that, so it is
-     * off until one registers. Until then, each registration is exactly one change, and tests can predict revisions.
+     * Whether watchers are notified of bootstrap grants and their confirmations. Only nodes that use the ready step
+     * need these notifications, so the flag is false until the first such node registers. While it is false, each
+     * registration is exactly one change, which lets tests predict revision numbers.
      */
     private boolean publishesGrants;
 
@@ -122,8 +123,9 @@ final class FakeNamespace {
     }
 
     /**
-     * Implements {@code RequestEpoch} (B4). Unlike a real gateway, it has only the registered ports probed, and it
-     * forgets an expired member as soon as that node starts any new session.
+     * Implements {@code RequestEpoch}, with which a waiting node requests a new cluster after all members are gone
+     * (B4). There are two simplifications compared with a real gateway. The node is told to probe only the registered
+     * port of each expired member, and an expired member is forgotten as soon as its node starts any new session.
      */
     synchronized RequestEpochResponse requestEpoch(RequestEpochRequest request) {
         RequestEpochResponse.Builder reply = RequestEpochResponse.newBuilder();
@@ -220,7 +222,7 @@ final class FakeNamespace {
                 .build();
     }
 
-    /** Sets the four fields that every type of reply has. */
+    /** Sets the fields that every type of reply has: the revision, the epoch, the registry ID and the branch. */
     private <B extends Message.Builder> B withRevision(B reply) {
         Map.of(
                         "revision",
