@@ -17,7 +17,6 @@
   </licenses>
 
   <modules>
-    <module>proto/common</module>
     <module>proto</module>
     <module>certs-dev</module>
     <module>admin-ui</module>

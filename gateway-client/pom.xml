@@ -10,10 +10,11 @@
   <artifactId>rollcall-client-modules</artifactId>
   <packaging>pom</packaging>
   <name>Rollcall clients</name>
-  <description>Aggregates the Java client, its framework integrations, the command line and the examples.</description>
+  <description>Aggregates the Java client, its framework integrations, the command line, the examples, and the helpers that they share with the gateway.</description>
 
   <modules>
     <module>bom</module>
+    <module>common</module>
     <module>java</module>
     <module>shaded</module>
     <module>testing</module>

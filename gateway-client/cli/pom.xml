@@ -130,7 +130,7 @@
             <configuration>
               <compileSourceRoots>
                 <root>${project.basedir}/src/test/java</root>
-                <root>${project.basedir}/../../proto/common/src/fixtures/java</root>
+                <root>${project.basedir}/../common/src/fixtures/java</root>
               </compileSourceRoots>
             </configuration>
           </execution>

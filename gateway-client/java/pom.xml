@@ -81,7 +81,7 @@
               <compileSourceRoots>
                 <root>${project.basedir}/src/test/java</root>
                 <root>${project.basedir}/../testing/src/main/java</root>
-                <root>${project.basedir}/../../proto/common/src/fixtures/java</root>
+                <root>${project.basedir}/../common/src/fixtures/java</root>
               </compileSourceRoots>
             </configuration>
           </execution>

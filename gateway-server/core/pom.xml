@@ -193,7 +193,7 @@
             <configuration>
               <compileSourceRoots>
                 <root>${project.basedir}/src/test/java</root>
-                <root>${project.basedir}/../../proto/common/src/fixtures/java</root>
+                <root>${project.basedir}/../../gateway-client/common/src/fixtures/java</root>
               </compileSourceRoots>
             </configuration>
           </execution>

@@ -8,8 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>rollcall-common</artifactId>
-  <name>Rollcall PEM files, trust and addresses</name>
-  <description>PEM parsing, server trust and host:port handling. Depends only on the JDK.</description>
+  <name>Rollcall common helpers</name>
+  <description>Helpers for files, addresses, PEM, TLS, signals and text, which the gateway and the clients share. Depends only on the JDK.</description>
 
   <properties>
     <unpublished>false</unpublished>
