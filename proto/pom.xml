@@ -8,13 +8,17 @@
   </parent>
   <artifactId>rollcall-proto</artifactId>
   <name>Rollcall wire contract</name>
-  <description>The messages and stubs of the Rollcall gRPC API.</description>
+  <description>The messages and stubs of the Rollcall gRPC API, and the other formats that clients exchange with the gateway.</description>
 
   <properties>
     <unpublished>false</unpublished>
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>io.rollcall</groupId>
+      <artifactId>rollcall-common</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-protobuf</artifactId>
@@ -55,14 +59,6 @@
             </goals>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <!-- This module contains only generated code, so skip static analysis. -->
-          <compilerArgs combine.self="override"/>
-          <annotationProcessorPaths combine.self="override"/>
-        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -1,4 +1,4 @@
-@import io.rollcall.process.NodeState
+@import io.rollcall.protocol.NodeState
 @param String title
 @param boolean single = false
 <section class="card" aria-labelledby="h-fleet" data-testid="fleet">

@@ -1,4 +1,4 @@
-@import io.rollcall.process.NodeState
+@import io.rollcall.protocol.NodeState
 @import io.rollcall.server.admin.namespaces.NamespaceModel
 @import java.util.List
 @import java.util.Map

@@ -1,4 +1,4 @@
-@import io.rollcall.process.NodeState
+@import io.rollcall.protocol.NodeState
 @import io.rollcall.server.admin.page.Formats
 @import java.util.function.ToIntFunction
 @param ToIntFunction<NodeState> counts

@@ -9,8 +9,10 @@ import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** Checks that the protocol module depends only on the libraries that its generated code needs. */
-@AnalyzeClasses(packages = "io.rollcall.v1", importOptions = ImportOption.DoNotIncludeTests.class)
+/** Checks that the protocol module depends only on protobuf, gRPC and a few of Rollcall's helpers. */
+@AnalyzeClasses(
+        packages = {"io.rollcall.v1", "io.rollcall.protocol"},
+        importOptions = ImportOption.DoNotIncludeTests.class)
 @ArchTag("lint")
 class ArchitectureTest {
     @ArchTest
@@ -18,8 +20,20 @@ class ArchitectureTest {
             slices().matching("io.rollcall.(**)").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule module_dependsOnlyOnProtobufAndGrpc = classes()
+    static final ArchRule generatedCode_dependsOnlyOnProtobufAndGrpc = classes()
+            .that()
+            .resideInAPackage("io.rollcall.v1..")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage("java..", "javax..", "com.google..", "io.grpc..", "io.rollcall.v1..");
+
+    /** The shaded client relocates the generated classes but not the formats, which therefore must not use them. */
+    @ArchTest
+    static final ArchRule formats_dependOnlyOnTheJdkAndHelpers = classes()
+            .that()
+            .resideInAPackage("io.rollcall.protocol")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(
+                    "java..", "org.jspecify..", "io.rollcall.net", "io.rollcall.protocol", "io.rollcall.text");
 }

@@ -3,7 +3,7 @@ package io.rollcall.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.process.NodeState;
+import io.rollcall.protocol.NodeState;
 import io.rollcall.server.admin.view.NodeCells;
 import io.rollcall.server.admin.view.NodeCells.Cell;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.rollcall.cli;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Node;
-import io.rollcall.process.SupervisorStatus;
+import io.rollcall.protocol.SupervisorStatus;
 import io.rollcall.text.Consequences;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
 import io.rollcall.client.Revision;
 import io.rollcall.client.Stats;
-import io.rollcall.process.NodeState;
+import io.rollcall.protocol.NodeState;
 import io.rollcall.text.Printable;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.rollcall.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.rollcall.join.JoinToken;
+import io.rollcall.protocol.JoinToken;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

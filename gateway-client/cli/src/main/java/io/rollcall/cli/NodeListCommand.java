@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Stats;
-import io.rollcall.process.NodeState;
+import io.rollcall.protocol.NodeState;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

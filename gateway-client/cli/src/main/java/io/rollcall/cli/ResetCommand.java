@@ -3,7 +3,7 @@ package io.rollcall.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Stats;
-import io.rollcall.process.NodeState;
+import io.rollcall.protocol.NodeState;
 import io.rollcall.text.Consequences;
 import java.util.Map;
 import java.util.function.Consumer;

@@ -32,9 +32,9 @@ class ArchitectureTest {
                     "org.bouncycastle..",
                     "com.nimbusds.jose..",
                     "io.netty..", // for --http-port
-                    "io.rollcall.join",
                     "io.rollcall.net",
                     "io.rollcall.pem",
+                    "io.rollcall.protocol",
                     "io.rollcall.text",
                     "io.rollcall.tls",
                     "io.rollcall.cli..",

@@ -1,5 +1,5 @@
 /**
- * Signal handling for the command line and the demo, the status of a supervised server, and Rollcall's version.
+ * Handles the signals that a process receives, and reports which version of Rollcall the process runs.
  *
  * <p><b>Not API.</b> Only Rollcall's own modules may use this package, which may change in any release.
  */

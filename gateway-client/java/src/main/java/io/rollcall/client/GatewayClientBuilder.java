@@ -18,7 +18,7 @@ import io.rollcall.client.internal.enrollment.EnrollmentOptions;
 import io.rollcall.client.internal.enrollment.EnrollmentState;
 import io.rollcall.client.internal.enrollment.Renewer;
 import io.rollcall.client.internal.enrollment.UpdateCheck;
-import io.rollcall.join.JoinToken;
+import io.rollcall.protocol.JoinToken;
 import io.rollcall.text.PastedSecrets;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.rollcall.client;
 
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.Host;
-import io.rollcall.text.FieldRules;
+import io.rollcall.protocol.FieldRules;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -13,7 +13,7 @@ import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import io.rollcall.issuer.Keys;
 import io.rollcall.issuer.PemText;
-import io.rollcall.join.JoinToken;
+import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.access.cert.PemFile;
 import java.io.IOException;
 import java.net.InetAddress;

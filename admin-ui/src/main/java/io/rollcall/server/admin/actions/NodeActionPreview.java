@@ -1,7 +1,7 @@
 package io.rollcall.server.admin.actions;
 
 import com.google.common.hash.Hashing;
-import io.rollcall.process.SupervisorStatus;
+import io.rollcall.protocol.SupervisorStatus;
 import io.rollcall.server.admin.page.Formats;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.view.NodeRow;

@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.api;
 
-import io.rollcall.join.JoinToken;
+import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.admin.actions.KubernetesRuleFields;
 import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.view.LeaderView;

@@ -1,7 +1,7 @@
 package io.rollcall.server.admin.enrollment;
 
 import io.javalin.config.RoutesConfig;
-import io.rollcall.join.JoinToken;
+import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.admin.page.ApiEquivalent;
 import io.rollcall.server.admin.page.EnrollmentLinks;
 import io.rollcall.server.admin.page.NamespaceTabs;

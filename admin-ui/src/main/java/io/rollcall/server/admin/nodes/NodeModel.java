@@ -1,7 +1,7 @@
 package io.rollcall.server.admin.nodes;
 
 import io.rollcall.net.HostPort;
-import io.rollcall.process.SupervisorStatus;
+import io.rollcall.protocol.SupervisorStatus;
 import io.rollcall.server.access.expiry.LikelyCause;
 import io.rollcall.server.admin.page.ApiEquivalent;
 import io.rollcall.server.admin.page.Formats;

@@ -1,7 +1,7 @@
 package io.rollcall.server.admin.nodes;
 
 import com.google.common.collect.Comparators;
-import io.rollcall.process.NodeState;
+import io.rollcall.protocol.NodeState;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.registry.health.NodeHealth;

@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.overview;
 
-import io.rollcall.process.NodeState;
+import io.rollcall.protocol.NodeState;
 import io.rollcall.server.admin.chart.Sparkline;
 import io.rollcall.server.admin.page.Formats;
 import io.rollcall.server.admin.view.BackupView;

@@ -5,7 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Streams;
-import io.rollcall.process.NodeState;
+import io.rollcall.protocol.NodeState;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.view;
 
-import io.rollcall.process.NodeState;
+import io.rollcall.protocol.NodeState;
 import io.rollcall.server.registry.health.NodeHealth;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;

@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.viewer;
 
-import io.rollcall.join.JoinToken;
+import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.base.config.NamespaceDefinition;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Settings;

@@ -3,7 +3,7 @@ package io.rollcall.server.admin.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.rollcall.process.NodeState;
+import io.rollcall.protocol.NodeState;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.base.config.TestSettings;

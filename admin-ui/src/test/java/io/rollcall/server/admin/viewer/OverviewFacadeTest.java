@@ -3,7 +3,7 @@ package io.rollcall.server.admin.viewer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.rollcall.process.NodeState;
+import io.rollcall.protocol.NodeState;
 import io.rollcall.server.admin.backend.events.MachineNames;
 import io.rollcall.server.admin.backend.history.LastHour;
 import io.rollcall.server.admin.view.NodeCells;

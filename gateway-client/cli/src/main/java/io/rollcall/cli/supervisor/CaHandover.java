@@ -11,7 +11,7 @@ import com.nimbusds.jose.crypto.ECDHEncrypter;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import io.rollcall.issuer.Keys;
-import io.rollcall.process.SupervisorStatus;
+import io.rollcall.protocol.SupervisorStatus;
 import java.io.IOException;
 import java.security.KeyPair;
 import java.security.cert.CertificateException;

@@ -1,7 +1,7 @@
 package io.rollcall.cli.supervisor;
 
 import io.rollcall.cli.supervisor.VolumeState.Mark;
-import io.rollcall.process.SupervisorStatus;
+import io.rollcall.protocol.SupervisorStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;

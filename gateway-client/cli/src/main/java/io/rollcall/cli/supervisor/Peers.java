@@ -5,7 +5,7 @@ import io.rollcall.client.Node;
 import io.rollcall.client.NodeStatus;
 import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
-import io.rollcall.process.SupervisorStatus;
+import io.rollcall.protocol.SupervisorStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

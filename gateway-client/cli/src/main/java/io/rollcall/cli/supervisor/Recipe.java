@@ -1,7 +1,7 @@
 package io.rollcall.cli.supervisor;
 
 import io.rollcall.client.NodeDescription;
-import io.rollcall.process.SupervisorStatus;
+import io.rollcall.protocol.SupervisorStatus;
 import io.rollcall.text.Printable;
 import java.io.File;
 import java.nio.file.Files;

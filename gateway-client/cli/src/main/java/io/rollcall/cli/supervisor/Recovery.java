@@ -1,6 +1,6 @@
 package io.rollcall.cli.supervisor;
 
-import io.rollcall.process.SupervisorStatus;
+import io.rollcall.protocol.SupervisorStatus;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

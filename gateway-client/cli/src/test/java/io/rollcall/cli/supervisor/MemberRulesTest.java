@@ -38,12 +38,12 @@ import static io.rollcall.cli.supervisor.VolumeState.Phase.FORCING;
 import static io.rollcall.cli.supervisor.VolumeState.Phase.JOINING;
 import static io.rollcall.cli.supervisor.VolumeState.Phase.LOCKED_OUT;
 import static io.rollcall.cli.supervisor.VolumeState.Phase.MEMBER;
-import static io.rollcall.process.SupervisorStatus.NO_CA;
+import static io.rollcall.protocol.SupervisorStatus.NO_CA;
 
 import io.rollcall.cli.supervisor.Decision.Action;
 import io.rollcall.cli.supervisor.Observation.Session;
 import io.rollcall.cli.supervisor.VolumeState.Phase;
-import io.rollcall.process.SupervisorStatus;
+import io.rollcall.protocol.SupervisorStatus;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.rollcall.cli.supervisor;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeStatus;
-import io.rollcall.process.SupervisorStatus;
+import io.rollcall.protocol.SupervisorStatus;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;

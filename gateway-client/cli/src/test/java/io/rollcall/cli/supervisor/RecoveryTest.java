@@ -2,7 +2,7 @@ package io.rollcall.cli.supervisor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.process.SupervisorStatus;
+import io.rollcall.protocol.SupervisorStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.cli.supervisor.Decision.Action;
 import io.rollcall.cli.supervisor.VolumeState.Mark;
 import io.rollcall.cli.supervisor.VolumeState.Phase;
-import io.rollcall.process.SupervisorStatus;
+import io.rollcall.protocol.SupervisorStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import io.rollcall.cli.supervisor.VolumeState.Phase;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeStatus;
-import io.rollcall.process.SupervisorStatus;
+import io.rollcall.protocol.SupervisorStatus;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -9,7 +9,7 @@ import io.rollcall.cli.supervisor.VolumeState.Mark;
 import io.rollcall.cli.supervisor.VolumeState.Phase;
 import io.rollcall.client.ClusterView;
 import io.rollcall.net.HostPort;
-import io.rollcall.process.SupervisorStatus;
+import io.rollcall.protocol.SupervisorStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

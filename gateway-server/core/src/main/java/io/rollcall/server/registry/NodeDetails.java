@@ -1,7 +1,7 @@
 package io.rollcall.server.registry;
 
 import io.rollcall.net.HostPort;
-import io.rollcall.process.SupervisorStatus;
+import io.rollcall.protocol.SupervisorStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;

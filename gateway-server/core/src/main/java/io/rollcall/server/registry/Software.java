@@ -1,6 +1,6 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.process.SupervisorStatus;
+import io.rollcall.protocol.SupervisorStatus;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;

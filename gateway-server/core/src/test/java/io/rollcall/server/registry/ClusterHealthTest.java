@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Splitter;
 import io.rollcall.net.HostPort;
-import io.rollcall.process.SupervisorStatus;
+import io.rollcall.protocol.SupervisorStatus;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;

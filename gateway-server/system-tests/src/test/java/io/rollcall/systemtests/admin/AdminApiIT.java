@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.hash.Hashing;
-import io.rollcall.join.JoinToken;
+import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.systemtests.admin.ApiClient.Response;

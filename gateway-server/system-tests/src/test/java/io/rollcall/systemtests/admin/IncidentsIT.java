@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.rollcall.join.JoinToken;
+import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
 import io.rollcall.server.tenant.state.NodeIdRange;
 import io.rollcall.systemtests.harness.AdminCli;

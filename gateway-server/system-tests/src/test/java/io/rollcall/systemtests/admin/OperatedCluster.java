@@ -3,7 +3,7 @@ package io.rollcall.systemtests.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rollcall.join.JoinToken;
+import io.rollcall.protocol.JoinToken;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.AdminCli.Result;
 import io.rollcall.systemtests.harness.EnrollingGateway;

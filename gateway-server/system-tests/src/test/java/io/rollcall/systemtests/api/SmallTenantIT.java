@@ -8,7 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.issuer.Credential;
-import io.rollcall.join.JoinToken;
+import io.rollcall.protocol.JoinToken;
 import io.rollcall.systemtests.api.OpenStreamsIT.Kind;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.ConsoleHttp;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.StatusRuntimeException;
-import io.rollcall.join.JoinToken;
+import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.systemtests.harness.AdminCli;

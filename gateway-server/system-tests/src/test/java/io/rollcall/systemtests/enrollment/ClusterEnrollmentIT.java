@@ -9,7 +9,7 @@ import com.google.common.base.Stopwatch;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.StatusRuntimeException;
-import io.rollcall.join.JoinToken;
+import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.registry.Freshness;

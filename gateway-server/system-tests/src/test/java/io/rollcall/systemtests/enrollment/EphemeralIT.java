@@ -8,7 +8,7 @@ import io.rollcall.client.EpochFile;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionListener;
-import io.rollcall.join.JoinToken;
+import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.store.backup.Backups;
 import io.rollcall.server.tenant.state.EnrollmentRestore;

@@ -7,11 +7,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.issuer.PemText;
-import io.rollcall.join.JoinToken;
-import io.rollcall.join.KeyFingerprint;
 import io.rollcall.net.HostPort;
 import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
+import io.rollcall.protocol.JoinToken;
+import io.rollcall.protocol.KeyFingerprint;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.EnrolledIdentity;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.devcerts.DevCerts;
-import io.rollcall.join.JoinToken;
+import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.store.backup.Backups;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.systemtests.harness.BackupCommands;

@@ -3,7 +3,7 @@ package io.rollcall.systemtests.enrollment;
 import static io.rollcall.systemtests.harness.EnrollingGateway.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.join.JoinToken;
+import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.systemtests.harness.AuditLines;

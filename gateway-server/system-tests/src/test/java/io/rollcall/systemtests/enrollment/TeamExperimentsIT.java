@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.client.GatewayClient;
-import io.rollcall.join.JoinToken;
+import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.admin.ApiClient;

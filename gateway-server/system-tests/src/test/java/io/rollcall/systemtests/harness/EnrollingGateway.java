@@ -2,7 +2,7 @@ package io.rollcall.systemtests.harness;
 
 import static org.awaitility.Awaitility.await;
 
-import io.rollcall.join.JoinToken;
+import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.admin.viewer.Actor;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.base.config.NamespaceSettings;

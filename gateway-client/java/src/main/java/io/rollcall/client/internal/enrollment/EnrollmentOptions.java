@@ -1,6 +1,6 @@
 package io.rollcall.client.internal.enrollment;
 
-import io.rollcall.join.MachineName;
+import io.rollcall.protocol.MachineName;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalInt;

@@ -1,6 +1,6 @@
 package io.rollcall.client.internal.session;
 
-import static io.rollcall.process.SupervisorStatus.UNREADY_REASON_KEY;
+import static io.rollcall.protocol.SupervisorStatus.UNREADY_REASON_KEY;
 
 import io.grpc.Status;
 import io.rollcall.client.GatewayException;

@@ -1,6 +1,6 @@
 package io.rollcall.server.access.trust;
 
-import io.rollcall.join.KeyFingerprint;
+import io.rollcall.protocol.KeyFingerprint;
 import io.rollcall.server.base.identity.Caller;
 import java.security.PublicKey;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package io.rollcall.server.api.registry;
 
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.Host;
+import io.rollcall.protocol.FieldRules;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NodeId;
@@ -10,7 +11,6 @@ import io.rollcall.server.registry.NodeQuery;
 import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.RemoveNode;
-import io.rollcall.text.FieldRules;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.rollcall.server.base.config;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.rollcall.join.JoinToken;
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.Host;
 import io.rollcall.net.Network;
+import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.base.system.UserPath;
 import io.rollcall.text.Durations;
 import java.net.URI;

@@ -3,7 +3,7 @@ package io.rollcall.server.registry.health;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Multiset;
-import io.rollcall.process.NodeState;
+import io.rollcall.protocol.NodeState;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.ClusterKind;

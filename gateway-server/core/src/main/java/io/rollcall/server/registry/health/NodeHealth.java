@@ -1,7 +1,7 @@
 package io.rollcall.server.registry.health;
 
-import io.rollcall.process.NodeState;
-import io.rollcall.process.SupervisorStatus;
+import io.rollcall.protocol.NodeState;
+import io.rollcall.protocol.SupervisorStatus;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Departure;

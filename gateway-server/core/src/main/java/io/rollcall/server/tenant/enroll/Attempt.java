@@ -1,6 +1,6 @@
 package io.rollcall.server.tenant.enroll;
 
-import io.rollcall.join.KeyFingerprint;
+import io.rollcall.protocol.KeyFingerprint;
 import io.rollcall.server.access.auth.LastRefusal;
 import io.rollcall.server.access.auth.LastRefusal.Evidence;
 import io.rollcall.server.access.auth.LastRefusal.Stage;

@@ -1,6 +1,6 @@
 package io.rollcall.server.tenant.enroll;
 
-import io.rollcall.join.JoinToken;
+import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.access.https.limits.FairPool;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.store.records.WriteConflictException;

@@ -2,9 +2,9 @@ package io.rollcall.server.tenant.enroll;
 
 import com.google.common.hash.Hashing;
 import io.rollcall.issuer.PemText;
-import io.rollcall.join.JoinToken;
-import io.rollcall.join.KeyFingerprint;
 import io.rollcall.net.HostPort;
+import io.rollcall.protocol.JoinToken;
+import io.rollcall.protocol.KeyFingerprint;
 import io.rollcall.server.access.cert.PemFile;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarm.Subject;

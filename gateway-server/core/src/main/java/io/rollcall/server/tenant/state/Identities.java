@@ -3,7 +3,7 @@ package io.rollcall.server.tenant.state;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.SetMultimap;
-import io.rollcall.join.KeyFingerprint;
+import io.rollcall.protocol.KeyFingerprint;
 import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.trust.EnrolledKeys;
 import io.rollcall.server.base.identity.Caller;

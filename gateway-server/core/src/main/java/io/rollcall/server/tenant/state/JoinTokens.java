@@ -3,7 +3,7 @@ package io.rollcall.server.tenant.state;
 import static io.rollcall.server.access.limits.NamespaceBudget.RECORD_BYTES;
 
 import com.google.common.collect.Lists;
-import io.rollcall.join.JoinToken;
+import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.limits.NamespaceBudget;
 import io.rollcall.server.base.system.Secrets;

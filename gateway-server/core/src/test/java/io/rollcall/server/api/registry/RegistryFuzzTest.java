@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.api.FuzzedDataProvider;
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.rollcall.protocol.FieldRules;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.registry.NodeDetails;
-import io.rollcall.text.FieldRules;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

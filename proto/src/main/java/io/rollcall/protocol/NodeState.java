@@ -1,4 +1,4 @@
-package io.rollcall.process;
+package io.rollcall.protocol;
 
 import java.util.Locale;
 

@@ -1,4 +1,4 @@
-package io.rollcall.join;
+package io.rollcall.protocol;
 
 import io.rollcall.net.HostPort;
 import java.nio.charset.StandardCharsets;

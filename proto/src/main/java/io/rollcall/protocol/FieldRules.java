@@ -1,5 +1,6 @@
-package io.rollcall.text;
+package io.rollcall.protocol;
 
+import io.rollcall.text.Printable;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

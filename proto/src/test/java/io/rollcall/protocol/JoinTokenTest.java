@@ -1,4 +1,4 @@
-package io.rollcall.join;
+package io.rollcall.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

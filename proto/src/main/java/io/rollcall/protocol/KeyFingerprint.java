@@ -1,4 +1,4 @@
-package io.rollcall.join;
+package io.rollcall.protocol;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -1,4 +1,4 @@
-package io.rollcall.process;
+package io.rollcall.protocol;
 
 import io.rollcall.text.Printable;
 import java.util.HashMap;
