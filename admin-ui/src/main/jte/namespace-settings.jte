@@ -1,6 +1,6 @@
 @import io.rollcall.server.admin.actions.SettingsModel
 @import io.rollcall.server.admin.page.EnrollmentLinks
-@import io.rollcall.text.Consequences
+@import io.rollcall.text.ActionWarnings
 @param SettingsModel model
 !{var fields = model.fields();}
 <div class="page">
@@ -29,7 +29,7 @@
             <summary>Kubernetes rule</summary>
             <div class="form">
                 <p class="small">The pods of one StatefulSet enroll with their service account token, and need no secret. Anyone who can start pods under that account can take any of the node IDs. For no rule, leave all fields empty.</p>
-                @if(!model.isNew())<p>${Consequences.OF_CHANGING_A_KUBERNETES_RULE}</p>@endif
+                @if(!model.isNew())<p>${ActionWarnings.OF_CHANGING_A_KUBERNETES_RULE}</p>@endif
                 @template.part.field(name = "pod_namespace", label = "Kubernetes namespace", value = fields.rule().namespace())
                 @template.part.field(name = "service_account", label = "Service account", value = fields.rule().serviceAccount())
                 @template.part.field(name = "stateful_set", label = "StatefulSet", value = fields.rule().statefulSet())

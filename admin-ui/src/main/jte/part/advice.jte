@@ -1,3 +1,3 @@
-@import io.rollcall.server.admin.page.Advice
+@import io.rollcall.server.admin.page.QuotedCommands
 @param String text
-@for(var span : Advice.spans(text))@if(span.isCommand())<code class="command">${span.text()}</code>@else${span.text()}@endif@endfor
+@for(var span : QuotedCommands.spans(text))@if(span.isCommand())<code class="command">${span.text()}</code>@else${span.text()}@endif@endfor

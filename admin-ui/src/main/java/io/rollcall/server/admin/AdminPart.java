@@ -9,11 +9,11 @@ import io.rollcall.server.admin.accounts.ApiTokens;
 import io.rollcall.server.admin.accounts.InitialPassword;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.backend.ConsoleChanges;
-import io.rollcall.server.admin.backend.Diagnoses;
-import io.rollcall.server.admin.backend.NamespaceAttention;
 import io.rollcall.server.admin.backend.NodeViews;
 import io.rollcall.server.admin.backend.QuotaUsage;
 import io.rollcall.server.admin.backend.RegistryActions;
+import io.rollcall.server.admin.backend.advice.NamespaceIssues;
+import io.rollcall.server.admin.backend.advice.NodeDiagnoser;
 import io.rollcall.server.admin.backend.events.AuditEvents;
 import io.rollcall.server.admin.backend.events.ReplicatedEvents;
 import io.rollcall.server.admin.backend.history.LastHour;
@@ -138,10 +138,10 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 access.nodeCredentials(),
                 tenants.quotas()::bootstrapPolicy,
                 clock);
-        Diagnoses diagnoses =
-                new Diagnoses(views, audit.lastRefusals(), tenants.enrollment().state(), tenants.blocklist());
-        NamespaceAttention attention = new NamespaceAttention(registry.storeHealth(), base.alarms(), diagnoses);
-        base.lifecycle().register(listeners.incidents()).start(registry, attention::causesOf);
+        NodeDiagnoser diagnoser =
+                new NodeDiagnoser(views, audit.lastRefusals(), tenants.enrollment().state(), tenants.blocklist());
+        NamespaceIssues issues = new NamespaceIssues(registry.storeHealth(), base.alarms(), diagnoser);
+        base.lifecycle().register(listeners.incidents()).start(registry, issues::causesOf);
         actions = new RegistryActions(
                 registry,
                 gateways.forwarding(),
@@ -164,15 +164,15 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 base.alarms(),
                 actions,
                 views,
-                diagnoses,
-                attention,
+                diagnoser,
+                issues,
                 new QuotaUsage(
                         tenants.quotas(),
                         tenants.enrollment().collector(),
                         access.connections()::count,
                         nodes.feed()::watchers,
                         api.nodePort.admission()::usage),
-                new AuditEvents(audit, listeners.events(), deletion::deletedUntil, diagnoses.names()),
+                new AuditEvents(audit, listeners.events(), deletion::deletedUntil, diagnoser.names()),
                 listeners.lastHour(),
                 tenants.incidents(),
                 tenants.observedTime(),

@@ -2,7 +2,7 @@ package io.rollcall.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.process.StopSignal;
-import io.rollcall.text.Consequences;
+import io.rollcall.text.ActionWarnings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +63,7 @@ final class ApplyCommand extends AdminCommand {
             String summary = result.equals("updated") ? "updated: " + String.join(", ", changes) : result;
             output.print(Json.fields(reply), "namespace " + name + " " + summary + (isDryRun ? " (dry run)" : ""));
             if (result.equals("updated") && changes.contains("kubernetes")) {
-                output.warn(Consequences.OF_CHANGING_A_KUBERNETES_RULE, Map.of("namespace", name));
+                output.warn(ActionWarnings.OF_CHANGING_A_KUBERNETES_RULE, Map.of("namespace", name));
             }
             return ExitCode.OK;
         } catch (AdminException e) {

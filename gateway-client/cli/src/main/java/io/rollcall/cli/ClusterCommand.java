@@ -1,7 +1,7 @@
 package io.rollcall.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.rollcall.text.Consequences;
+import io.rollcall.text.ActionWarnings;
 import java.time.Duration;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -35,7 +35,7 @@ final class ClusterCommand {
         void run(AdminClient api) {
             api.get(path("status")); // Fails for an unknown namespace before the user is asked.
             confirmation.require(
-                    output, "Clear the leader and term of " + namespace + "?", Consequences.OF_CLEARING_THE_LEADER);
+                    output, "Clear the leader and term of " + namespace + "?", ActionWarnings.OF_CLEARING_THE_LEADER);
             api.send("POST", path("clear-leader"), Map.of("reason", reason));
             output.print(
                     Map.of("namespace", namespace, "cleared", true), "leader and term of " + namespace + " cleared");

@@ -1,7 +1,7 @@
 package io.rollcall.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.rollcall.text.Consequences;
+import io.rollcall.text.ActionWarnings;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -29,7 +29,7 @@ final class DeleteNamespaceCommand extends NamespacedCommand.Destructive {
     void run(AdminClient api) {
         String path = path();
         confirmation.require(
-                output, "Delete the namespace " + namespace + "?", Consequences.OF_DELETING_A_NAMESPACE, namespace);
+                output, "Delete the namespace " + namespace + "?", ActionWarnings.OF_DELETING_A_NAMESPACE, namespace);
         JsonNode result = api.send("DELETE", path, Map.of("confirm", namespace, "reason", reason, "force", force));
         output.print(
                 Json.fields(result),

@@ -4,7 +4,7 @@ import io.rollcall.client.ClusterView;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Node;
 import io.rollcall.protocol.SupervisorStatus;
-import io.rollcall.text.Consequences;
+import io.rollcall.text.ActionWarnings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -120,14 +120,14 @@ final class EvictCommand extends EitherPortCommand {
     }
 
     private static List<String> consequences(List<Node> nodes, ClusterView view) {
-        List<Consequences.RunningNode> running = nodes.stream()
+        List<ActionWarnings.RunningNode> running = nodes.stream()
                 .filter(Node::isLive)
-                .map(node -> new Consequences.RunningNode(
+                .map(node -> new ActionWarnings.RunningNode(
                         "node/" + node.id(),
                         view.leader().equals(Optional.of(node)),
                         node.metadata().containsKey(SupervisorStatus.ROLE_KEY)))
                 .toList();
-        return Stream.concat(Consequences.ofStopping(running).stream(), Stream.of(Consequences.OF_EVICTION))
+        return Stream.concat(ActionWarnings.ofStopping(running).stream(), Stream.of(ActionWarnings.OF_EVICTION))
                 .toList();
     }
 

@@ -2,7 +2,7 @@ package io.rollcall.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import io.rollcall.text.Consequences;
+import io.rollcall.text.ActionWarnings;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -176,7 +176,7 @@ final class NamespaceCommand {
             }
             ManagedNamespaceFormat.print(output, api.send("PATCH", path(), body));
             if (body.containsKey("kubernetes")) {
-                output.warn(Consequences.OF_CHANGING_A_KUBERNETES_RULE, Map.of("namespace", namespace));
+                output.warn(ActionWarnings.OF_CHANGING_A_KUBERNETES_RULE, Map.of("namespace", namespace));
             }
             options.warnIfRisky(output);
         }
@@ -233,7 +233,7 @@ final class NamespaceCommand {
                                 immediately
                                         ? "The new CA starts to issue credentials."
                                         : "The new CA starts to issue credentials. If it already does, the old CA's certificates stop working.",
-                                Consequences.OF_FORCING_A_ROTATION));
+                                ActionWarnings.OF_FORCING_A_ROTATION));
             }
             ManagedNamespaceFormat.print(
                     output, api.send("POST", path("rotate-ca"), Map.of("immediately", immediately, "force", force)));

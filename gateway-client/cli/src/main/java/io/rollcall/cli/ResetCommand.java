@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Stats;
 import io.rollcall.protocol.NodeState;
-import io.rollcall.text.Consequences;
+import io.rollcall.text.ActionWarnings;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -68,7 +68,7 @@ final class ResetCommand extends EitherPortCommand.OnCluster {
             throw new AdminException(
                     ExitCode.REFUSED, "NODES_RUNNING", "nothing was changed: " + problem + ", or pass --force.");
         }
-        confirmation.require(output, "Reset the cluster of " + namespace + "?", Consequences.ofReset(epoch, running));
+        confirmation.require(output, "Reset the cluster of " + namespace + "?", ActionWarnings.ofReset(epoch, running));
         // If the user confirmed the prompt while no node was running, ignore --force. Nodes may have started while the
         // prompt was waiting, and the user has not agreed to stop them.
         request.accept(isForced && (running > 0 || !confirmation.isInteractive()));

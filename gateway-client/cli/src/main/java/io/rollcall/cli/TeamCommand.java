@@ -1,7 +1,7 @@
 package io.rollcall.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.rollcall.text.Consequences;
+import io.rollcall.text.ActionWarnings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -166,7 +166,7 @@ final class TeamCommand {
         @Override
         void run(AdminClient api) {
             String path = path();
-            confirmation.require(output, "Delete the team " + team + "?", Consequences.OF_DELETING_A_TEAM);
+            confirmation.require(output, "Delete the team " + team + "?", ActionWarnings.OF_DELETING_A_TEAM);
             api.send("DELETE", path, Map.of());
             output.print(Map.of("name", team, "deleted", true), "team " + team + " deleted");
         }

@@ -5,7 +5,7 @@ import io.javalin.http.Context;
 import io.rollcall.server.admin.page.Formats;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.Viewer;
-import io.rollcall.text.Consequences;
+import io.rollcall.text.ActionWarnings;
 
 /** Serves the pages that clear a namespace's leader and reset its cluster. */
 public record ActionPages(ActionPage page) {
@@ -31,7 +31,7 @@ public record ActionPages(ActionPage page) {
         String question = "Clear the leader and term of " + namespace.name() + "?";
         return new ActionForm(
                         question,
-                        Consequences.OF_CLEARING_THE_LEADER,
+                        ActionWarnings.OF_CLEARING_THE_LEADER,
                         "Clear leader",
                         "/namespaces/" + namespace.name())
                 .withVersion(namespace.epoch() + "-" + namespace.term());
@@ -41,7 +41,7 @@ public record ActionPages(ActionPage page) {
         int live = namespace.cluster().state().liveCount();
         return new ActionForm(
                         "Reset the cluster of " + namespace.name() + "?",
-                        Consequences.ofReset(namespace.epoch(), live),
+                        ActionWarnings.ofReset(namespace.epoch(), live),
                         "Reset cluster",
                         "/namespaces/" + namespace.name())
                 .withVersion(Long.toString(namespace.epoch()))

@@ -6,7 +6,7 @@ import io.rollcall.server.admin.page.Operation;
 import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.tenant.state.ManagedNamespace;
-import io.rollcall.text.Consequences;
+import io.rollcall.text.ActionWarnings;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -37,7 +37,7 @@ public record DeleteNamespacePage(ActionPage page) {
         Optional<String> warning = viewer.facade().enrollment().deletionWarning(name);
         return new ActionForm(
                         "Delete the namespace " + name + "?",
-                        Stream.concat(warning.stream(), Consequences.OF_DELETING_A_NAMESPACE.stream())
+                        Stream.concat(warning.stream(), ActionWarnings.OF_DELETING_A_NAMESPACE.stream())
                                 .toList(),
                         "Delete namespace",
                         "/namespaces")

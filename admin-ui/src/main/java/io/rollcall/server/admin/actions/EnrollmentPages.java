@@ -7,7 +7,7 @@ import io.rollcall.server.admin.page.Formats;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.ManagedNamespace;
-import io.rollcall.text.Consequences;
+import io.rollcall.text.ActionWarnings;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
@@ -45,7 +45,7 @@ public record EnrollmentPages(ActionPage page, Clock clock) {
                                 namespace.signing(now).equals(namespace.newest())
                                         ? "The old CA is retired, and its certificates stop working."
                                         : "The new CA starts to issue credentials.",
-                                Consequences.OF_FORCING_A_ROTATION),
+                                ActionWarnings.OF_FORCING_A_ROTATION),
                         "Force next step",
                         EnrollmentLinks.settings(name))
                 : new ActionForm(

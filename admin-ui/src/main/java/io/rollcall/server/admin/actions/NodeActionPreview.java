@@ -9,7 +9,7 @@ import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
-import io.rollcall.text.Consequences;
+import io.rollcall.text.ActionWarnings;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,13 +59,13 @@ final class NodeActionPreview {
 
     /** @param usableTokens the ids of the join tokens that have enrolled these nodes and can enroll others */
     private ActionForm form(List<String> usableTokens) {
-        consequences.addAll(Consequences.ofStopping(rows.stream()
+        consequences.addAll(ActionWarnings.ofStopping(rows.stream()
                 .filter(NodeRow::holdsLease)
                 .map(NodeActionPreview::running)
                 .toList()));
         describe(row -> !row.holdsLease() && rows.size() > 1, "There is no running session for %s.");
         switch (action) {
-            case EVICT -> consequences.add(Consequences.OF_EVICTION);
+            case EVICT -> consequences.add(ActionWarnings.OF_EVICTION);
             case REVOKE -> describeRevocation(usableTokens);
             case REMOVE -> describeRemoval(usableTokens);
         }
@@ -75,9 +75,9 @@ final class NodeActionPreview {
         return new ActionForm(question, consequences, verb, "/namespaces/" + namespace.name()).withVersion(version());
     }
 
-    private static Consequences.RunningNode running(NodeRow row) {
+    private static ActionWarnings.RunningNode running(NodeRow row) {
         NodeView node = row.registration().orElseThrow();
-        return new Consequences.RunningNode(
+        return new ActionWarnings.RunningNode(
                 row.label(), node.leader(), node.details().metadata().containsKey(SupervisorStatus.ROLE_KEY));
     }
 

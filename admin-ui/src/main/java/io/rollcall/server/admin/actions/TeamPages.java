@@ -16,7 +16,7 @@ import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.NamespaceDeletion;
 import io.rollcall.server.tenant.state.Team;
-import io.rollcall.text.Consequences;
+import io.rollcall.text.ActionWarnings;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -137,7 +137,7 @@ public record TeamPages(TeamOperations operations, ActionPage page) {
     private static ActionForm deletionForm(Team team) {
         return new ActionForm(
                         "Delete the team " + team.name() + "?",
-                        Consequences.OF_DELETING_A_TEAM,
+                        ActionWarnings.OF_DELETING_A_TEAM,
                         "Delete team",
                         "/teams")
                 .withVersion(team.id());

@@ -20,7 +20,7 @@ import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.OverviewFacade;
 import io.rollcall.server.admin.viewer.Viewer;
-import io.rollcall.server.registry.health.Issue;
+import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.tenant.deletion.NamespaceDeleter;
 import java.time.Clock;
 import java.time.Duration;

@@ -3,6 +3,8 @@ package io.rollcall.server.admin.backend;
 import com.github.benmanes.caffeine.cache.Cache;
 import io.rollcall.server.access.transport.GrpcEndpoint;
 import io.rollcall.server.access.trust.TrustPolicies;
+import io.rollcall.server.admin.backend.advice.NamespaceIssues;
+import io.rollcall.server.admin.backend.advice.NodeDiagnoser;
 import io.rollcall.server.admin.backend.events.AuditEvents;
 import io.rollcall.server.admin.backend.history.LastHour;
 import io.rollcall.server.admin.view.ConsoleAddress;
@@ -48,8 +50,8 @@ public record Backend(
         Alarms alarms,
         RegistryActions actions,
         NodeViews views,
-        Diagnoses diagnoses,
-        NamespaceAttention attention,
+        NodeDiagnoser diagnoser,
+        NamespaceIssues issues,
         QuotaUsage quotaUsage,
         AuditEvents events,
         LastHour lastHour,

@@ -75,7 +75,7 @@ public record NodeViews(
     }
 
     /** Returns the first of the nodes that is connected to this gateway from another machine. */
-    Optional<Node> firstRemote(NamespaceName namespace, List<Node> nodes) {
+    public Optional<Node> firstRemote(NamespaceName namespace, List<Node> nodes) {
         LocalNetwork network = new LocalNetwork();
         // Check each host only once, because a check lists this machine's network interfaces, which is slow.
         Set<String> checked = new HashSet<>();

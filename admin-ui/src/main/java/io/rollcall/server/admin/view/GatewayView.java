@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.view;
 
-import io.rollcall.server.registry.health.Issue;
+import io.rollcall.server.registry.advice.Issue;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.rollcall.server.admin.view;
 
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
+import io.rollcall.server.registry.advice.Issue;
+import io.rollcall.server.registry.advice.Severity;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.Health;
-import io.rollcall.server.registry.health.Issue;
-import io.rollcall.server.registry.health.Severity;
 import io.rollcall.server.tenant.state.Mute;
 import java.util.Comparator;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.rollcall.server.admin.viewer;
 
 import io.rollcall.process.Version;
 import io.rollcall.server.admin.backend.Backend;
-import io.rollcall.server.admin.backend.NamespaceAttention;
+import io.rollcall.server.admin.backend.advice.NamespaceIssues;
 import io.rollcall.server.admin.view.BackupView;
 import io.rollcall.server.admin.view.BootstrapPhase;
 import io.rollcall.server.admin.view.GatewayView;
@@ -18,8 +18,8 @@ import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.health.ClusterHealth;
-import io.rollcall.server.registry.health.Issue;
 import io.rollcall.server.registry.health.NodeHealth;
 import io.rollcall.server.registry.leader.LeaderRegister;
 import io.rollcall.server.store.backup.BackupStamp;
@@ -133,7 +133,7 @@ public final class AdminFacade {
                 backend.registry(),
                 backend.lastHour(),
                 backend.cells(),
-                backend.diagnoses().names(),
+                backend.diagnoser().names(),
                 access);
     }
 
@@ -178,7 +178,7 @@ public final class AdminFacade {
         return backend.alarms().all().stream()
                 .filter(alarm ->
                         alarm.subject().namespace().filter(served::contains).isEmpty())
-                .map(alarm -> NamespaceAttention.of(
+                .map(alarm -> NamespaceIssues.of(
                         alarm,
                         alarm.subject().namespace().map(name -> name + ": ").orElse("gateway: ")))
                 .toList();
@@ -374,7 +374,7 @@ public final class AdminFacade {
                 conflict(state.leader()),
                 cluster,
                 backend.mutes().active(name),
-                backend.attention().of(name, cluster));
+                backend.issues().of(name, cluster));
     }
 
     private static boolean hasHost(NodeHealth node, String host) {

@@ -63,7 +63,7 @@ public final class ReportsFacade {
     /** Returns how far a node has progressed, and what stops it. The node does not have to be registered. */
     public Diagnosis diagnosis(String namespace, int id) {
         return find(namespace)
-                .flatMap(found -> nodeId(id).map(node -> backend.diagnoses().of(found.name(), found.state(), node)))
+                .flatMap(found -> nodeId(id).map(node -> backend.diagnoser().of(found.name(), found.state(), node)))
                 .orElse(Diagnosis.UNSEEN);
     }
 
@@ -80,7 +80,7 @@ public final class ReportsFacade {
      * refusal, or if the token's node has received credentials since then.
      */
     public Optional<Problem> lastRefusal(JoinTokenRecord token) {
-        return access.canView(token.namespace().name()) ? backend.diagnoses().of(token) : Optional.empty();
+        return access.canView(token.namespace().name()) ? backend.diagnoser().of(token) : Optional.empty();
     }
 
     /**

@@ -27,9 +27,9 @@ import io.grpc.ServerInterceptors;
 import io.rollcall.server.admin.AdminConsole;
 import io.rollcall.server.admin.AdminPart;
 import io.rollcall.server.admin.backend.Backend;
-import io.rollcall.server.admin.backend.Diagnoses;
 import io.rollcall.server.admin.backend.NodeViews;
 import io.rollcall.server.admin.backend.QuotaUsage;
+import io.rollcall.server.admin.backend.advice.NodeDiagnoser;
 import io.rollcall.server.admin.signin.ApiTokenAuthenticator;
 import io.rollcall.server.admin.signin.AuthFilter;
 import io.rollcall.server.admin.viewer.AdminFacade;
@@ -296,7 +296,7 @@ class ArchitectureTest {
     private static boolean isBehindTheFacade(JavaClass type) {
         return type.getPackageName().startsWith(Backend.class.getPackageName())
                 || type.getName().matches("io.rollcall.server.[a-z]+.[A-Za-z]+Part")
-                || Stream.of(Backend.class, NodeViews.class, Diagnoses.class, QuotaUsage.class, EnrollmentState.class)
+                || Stream.of(Backend.class, NodeViews.class, NodeDiagnoser.class, QuotaUsage.class, EnrollmentState.class)
                         .flatMap(holder -> Stream.of(holder.getDeclaredFields()))
                         .anyMatch(field -> type.isEquivalentTo(field.getType())
                                 && type.getName().startsWith("io.rollcall."));

@@ -3,7 +3,7 @@ package io.rollcall.server.app;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.access.auth.LastRefusals;
 import io.rollcall.server.admin.AdminConsole;
-import io.rollcall.server.admin.backend.NamespaceAttention;
+import io.rollcall.server.admin.backend.advice.NamespaceIssues;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.NamespaceConfig;
@@ -116,7 +116,7 @@ public final class TestGateway implements AutoCloseable {
         if (hook != null
                 && StackWalker.getInstance().walk(frames -> frames.map(StackWalker.StackFrame::getClassName)
                         .takeWhile(name -> !name.equals(LastRefusals.class.getName()))
-                        .anyMatch(NamespaceAttention.class.getName()::equals))) {
+                        .anyMatch(NamespaceIssues.class.getName()::equals))) {
             hook.run();
         }
         return (stoppedAt == null ? Instant.now() : stoppedAt).plus(offset);

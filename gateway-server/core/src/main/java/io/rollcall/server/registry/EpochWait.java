@@ -4,7 +4,7 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.Session;
-import io.rollcall.text.Consequences;
+import io.rollcall.text.ActionWarnings;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -161,7 +161,7 @@ public record EpochWait(
                     + " and gives up their data";
         }
         if (bootstrap.hasDisks()) {
-            return Consequences.INSTEAD_OF_A_RESET;
+            return ActionWarnings.INSTEAD_OF_A_RESET;
         }
         String advice = leaseHolder == null
                 ? "if the cluster is gone, run 'rollcall cluster reset " + namespace + " --force --reason TEXT'"

@@ -1,6 +1,7 @@
 package io.rollcall.server.admin.backend.events;
 
 import io.rollcall.server.access.cert.HandshakeFailure;
+import io.rollcall.server.admin.backend.advice.RefusalAdvice;
 import io.rollcall.server.admin.view.EventId;
 import io.rollcall.server.admin.view.EventPage;
 import io.rollcall.server.admin.view.EventQuery;
@@ -154,7 +155,7 @@ public record AuditEvents(
     /** Returns the number of refusals per reason since startup, most frequent first. */
     public List<RefusalCount> refusalCounts() {
         return Stream.<Enum<?>>concat(Stream.of(Refusal.values()), Stream.of(HandshakeFailure.Reason.values()))
-                .map(reason -> new RefusalCount(reason.name(), audit.refusals(reason), Remedies.of(reason.name())))
+                .map(reason -> new RefusalCount(reason.name(), audit.refusals(reason), RefusalAdvice.of(reason.name())))
                 .filter(refused -> refused.count() > 0)
                 .sorted(Comparator.comparing(RefusalCount::count).reversed())
                 .toList();

@@ -3,6 +3,7 @@ package io.rollcall.server.admin.backend.events;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.primitives.Ints;
+import io.rollcall.server.admin.backend.advice.RefusalAdvice;
 import io.rollcall.server.admin.view.EventId;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventOrigin;
@@ -91,8 +92,8 @@ final class EventDescriber {
                 reason,
                 cause,
                 describer.kind == Kind.LIKELY_CAUSE ? "" : describer.textOr("detail", "message"),
-                Remedies.forCaller(
-                        Remedies.of(cause),
+                RefusalAdvice.forCaller(
+                        RefusalAdvice.of(cause),
                         describer.namespace,
                         describer.nodes().stream().mapToInt(id -> id).findFirst()),
                 changes.map(ChangeDescriber::nodes).orElseGet(describer::nodes),

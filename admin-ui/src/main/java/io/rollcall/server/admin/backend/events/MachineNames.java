@@ -1,7 +1,7 @@
 package io.rollcall.server.admin.backend.events;
 
 import com.google.common.primitives.Ints;
-import io.rollcall.server.registry.health.Issue;
+import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
 import java.time.Instant;

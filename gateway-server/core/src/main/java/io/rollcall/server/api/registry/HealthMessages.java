@@ -1,7 +1,7 @@
 package io.rollcall.server.api.registry;
 
+import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.health.ClusterHealth;
-import io.rollcall.server.registry.health.Issue;
 import io.rollcall.v1.ClusterSummary;
 import java.time.Instant;
 import java.util.List;

@@ -321,13 +321,13 @@ public final class ClusterHealth {
     }
 
     /** Returns whether at least half of the members have stopped, failed or gone silent. */
-    boolean lacksMajority() {
+    public boolean lacksMajority() {
         long absent = awaitedMembers().filter(node -> node.reason().isAbsence()).count();
         return 2 * absent >= awaitedMembers().count() + readyMembers;
     }
 
     /** Returns whether some members are running, but are too few to serve. */
-    boolean hasLostQuorum() {
+    public boolean hasLostQuorum() {
         boolean isAnyRunning = readyMembers > 0
                 || awaitedMembers().anyMatch(node -> !node.reason().isAbsence());
         return health == Health.DOWN
@@ -392,7 +392,7 @@ public final class ClusterHealth {
         return software.kind();
     }
 
-    Machine machine(int id) {
+    public Machine machine(int id) {
         return machines.apply(id);
     }
 
@@ -441,7 +441,7 @@ public final class ClusterHealth {
     }
 
     /** Returns the expected nodes that are not ready, ordered by ID. */
-    Stream<NodeHealth> awaited() {
+    public Stream<NodeHealth> awaited() {
         return awaited.stream();
     }
 
@@ -449,23 +449,23 @@ public final class ClusterHealth {
      * Returns the latest crash of each node in a restart loop, by node ID. Omits the nodes that are joining right now,
      * because {@link NodeHealth#reason} already describes their problem.
      */
-    SortedMap<Integer, Departure> restartLoops() {
+    public SortedMap<Integer, Departure> restartLoops() {
         return restartLoops;
     }
 
     /** Returns the nodes that wait for the end of the current run, ordered by ID (B10). */
-    List<NodeHealth> waitingForAnotherRun() {
+    public List<NodeHealth> waitingForAnotherRun() {
         return notReady()
                 .filter(node -> node.reason() == NodeHealth.Reason.WAITING_FOR_ANOTHER_RUN)
                 .toList();
     }
 
     /** Returns the members that are not ready, without the nodes that join for the first time. */
-    Stream<NodeHealth> awaitedMembers() {
+    public Stream<NodeHealth> awaitedMembers() {
         return awaitedEligible.stream().filter(node -> hasBeenMember(NodeId.of(node.id())));
     }
 
-    boolean hasSilentMember() {
+    public boolean hasSilentMember() {
         return awaitedMembers().anyMatch(node -> node.reason() == NodeHealth.Reason.NO_HEARTBEATS);
     }
 }

@@ -50,7 +50,7 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
         }
 
         /** Returns whether the reason is a fault, as opposed to a normal step of joining. */
-        boolean isFault() {
+        public boolean isFault() {
             return compareTo(SERVER_FAILED) >= 0;
         }
 
@@ -59,7 +59,7 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
         }
 
         /** Returns whether the node's server is not known to be running. */
-        boolean isAbsence() {
+        public boolean isAbsence() {
             return this == SERVER_FAILED || this == NO_HEARTBEATS || this == STOPPED;
         }
     }

@@ -1,4 +1,4 @@
-/** Derives each node's state and each cluster's health from the registry, and the advice that follows from them. */
+/** Derives each node's state and each cluster's health from the registry. */
 @NullMarked
 package io.rollcall.server.registry.health;
 

@@ -1,9 +1,9 @@
 package io.rollcall.server.tenant.incident;
 
 import com.google.common.collect.Comparators;
+import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.Health;
-import io.rollcall.server.registry.health.Issue;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;

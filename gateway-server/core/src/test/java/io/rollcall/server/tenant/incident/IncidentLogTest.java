@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
 import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.advice.Issue;
+import io.rollcall.server.registry.advice.Severity;
 import io.rollcall.server.registry.health.ClusterHealth;
-import io.rollcall.server.registry.health.Issue;
-import io.rollcall.server.registry.health.Severity;
 import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
 import java.time.Instant;
 import java.util.List;

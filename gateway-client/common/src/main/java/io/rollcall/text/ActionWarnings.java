@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The sentences with which both the console and the command line describe a destructive action before they take it. */
-public final class Consequences {
+public final class ActionWarnings {
 
     public static final String OF_EVICTION =
             "An evicted node is no longer listed, but keeps its credentials and can register again. To prevent that, revoke it instead.";
@@ -42,7 +42,7 @@ public final class Consequences {
     /** A node that holds a lease. The label is a text such as {@code node/3 (gpu-17)}. */
     public record RunningNode(String label, boolean isLeader, boolean isSupervised) {}
 
-    private Consequences() {}
+    private ActionWarnings() {}
 
     /** Describes what stops when the sessions of these nodes end. */
     public static List<String> ofStopping(List<RunningNode> nodes) {

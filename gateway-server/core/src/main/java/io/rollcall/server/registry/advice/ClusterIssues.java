@@ -1,4 +1,4 @@
-package io.rollcall.server.registry.health;
+package io.rollcall.server.registry.advice;
 
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
@@ -8,6 +8,9 @@ import io.rollcall.server.registry.EpochWait;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.health.ClusterHealth;
+import io.rollcall.server.registry.health.Health;
+import io.rollcall.server.registry.health.NodeHealth;
 import io.rollcall.server.registry.health.NodeHealth.Reason;
 import io.rollcall.server.registry.leader.LeaderConflict;
 import io.rollcall.server.registry.leader.LeaderRegister;

@@ -1,6 +1,7 @@
-package io.rollcall.server.registry.health;
+package io.rollcall.server.registry.advice;
 
 import com.google.common.base.Joiner;
+import io.rollcall.server.registry.health.NodeHealth;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.UnaryOperator;

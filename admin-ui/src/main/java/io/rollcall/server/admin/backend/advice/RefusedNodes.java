@@ -1,18 +1,17 @@
-package io.rollcall.server.admin.backend;
+package io.rollcall.server.admin.backend.advice;
 
 import io.rollcall.server.access.auth.LastRefusal;
 import io.rollcall.server.access.cert.HandshakeFailure.Reason;
-import io.rollcall.server.admin.backend.events.Remedies;
 import io.rollcall.server.admin.view.Diagnosis.Problem;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.advice.Issue;
+import io.rollcall.server.registry.advice.Severity;
 import io.rollcall.server.registry.health.ClusterHealth;
-import io.rollcall.server.registry.health.Issue;
 import io.rollcall.server.registry.health.NodeHealth;
-import io.rollcall.server.registry.health.Severity;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException;
 import java.time.Instant;
 import java.util.Comparator;
@@ -39,7 +38,7 @@ final class RefusedNodes {
 
     private static final Set<Enum<?>> OTHER_KEY = Set.of(Reason.KEY_NOT_ENROLLED, Reason.KEY_SUPERSEDED);
 
-    private final Diagnoses diagnoses;
+    private final NodeDiagnoser diagnoser;
     private final NamespaceName namespace;
     private final ClusterHealth cluster;
     private final Map<Integer, Finding> byNode = new TreeMap<>();
@@ -53,8 +52,8 @@ final class RefusedNodes {
     private record Finding(int node, String summary, Instant since, String source) {}
 
     /** @param refused the nodes that have a recent refusal, from which some may have recovered */
-    RefusedNodes(Diagnoses diagnoses, NamespaceName namespace, ClusterHealth cluster, Set<NodeId> refused) {
-        this.diagnoses = diagnoses;
+    RefusedNodes(NodeDiagnoser diagnoser, NamespaceName namespace, ClusterHealth cluster, Set<NodeId> refused) {
+        this.diagnoser = diagnoser;
         this.namespace = namespace;
         this.cluster = cluster;
         refused.forEach(this::addRefusal);
@@ -69,7 +68,7 @@ final class RefusedNodes {
             return;
         }
         Optional<Instant> absentSince = cluster.node(id.value()).map(NodeHealth::since);
-        diagnoses
+        diagnoser
                 .unresolved(namespace, id, listed)
                 // Skip unverified refusals, because anyone can claim a node's ID.
                 .filter(refusal -> refusal.evidence() != LastRefusal.Evidence.CLAIMED)
@@ -83,7 +82,7 @@ final class RefusedNodes {
     }
 
     private void addLikelyCause(NodeHealth node) {
-        diagnoses
+        diagnoser
                 .views()
                 .credentials()
                 .likelyCause(namespace, NodeId.of(node.id()))
@@ -102,7 +101,7 @@ final class RefusedNodes {
      * clocks need fixing from those whose credentials expired for other reasons.
      */
     private String origin(NodeId id, Enum<?> cause) {
-        return diagnoses.isDueToClockSkew(namespace, id, cause) ? ", because of clock skew" : "";
+        return diagnoser.isDueToClockSkew(namespace, id, cause) ? ", because of clock skew" : "";
     }
 
     Set<Integer> ids() {
@@ -125,7 +124,7 @@ final class RefusedNodes {
     private Issue issue(Severity severity, List<Finding> findings) {
         List<Integer> ids = findings.stream().map(Finding::node).toList();
         Optional<Problem> problem =
-                diagnoses.of(namespace, cluster.state(), NodeId.of(ids.get(0))).problem();
+                diagnoser.of(namespace, cluster.state(), NodeId.of(ids.get(0))).problem();
         // A caller whose key is not the one enrolled for this node ID may be a different machine, so identify it by its
         // address. The machine name that belongs to the ID would send the operator to the wrong machine.
         String source = findings.get(0).source().replaceFirst(":\\d+$", "");
@@ -140,7 +139,7 @@ final class RefusedNodes {
                         .min(Comparator.naturalOrder())
                         .orElseThrow(),
                 "a refused node may keep running, but other nodes cannot find it; 'rollcall doctor --credentials DIR' on its machine confirms the cause",
-                problem.map(Problem::remedy).orElse(Remedies.DOCTOR),
+                problem.map(Problem::remedy).orElse(RefusalAdvice.DOCTOR),
                 "",
                 ids,
                 "");

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * Finds the commands in the text of a remedy, so that pages can format them as code. Remedies mark commands with single
  * quotes instead of markup, because the same text appears in logs and terminals.
  */
-public final class Advice {
+public final class QuotedCommands {
     /**
      * Matches a quoted command. A remedy may include text that a tenant wrote, so the pattern excludes characters that
      * are special to a shell. A page could otherwise offer a tenant's shell code as a command to copy.
@@ -17,7 +17,7 @@ public final class Advice {
     private static final Pattern COMMAND =
             Pattern.compile("'((?:rollcall|rollcall-gateway|journalctl|systemctl|kubectl|etcdctl) [\\w ./:=,-]+)'");
 
-    private Advice() {}
+    private QuotedCommands() {}
 
     /** A command without its quotes, or the text between two commands. */
     public record Span(String text, boolean isCommand) {}

@@ -1,4 +1,4 @@
-package io.rollcall.server.admin.backend.events;
+package io.rollcall.server.admin.backend.advice;
 
 import io.rollcall.server.access.cert.HandshakeFailure;
 import io.rollcall.server.admin.ConsoleAudit;
@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * The advice that the console displays for each refusal reason. An action that Rollcall can perform comes with its
  * command, in which {@link #forCaller} replaces the words NAMESPACE and NODE.
  */
-public final class Remedies {
+public final class RefusalAdvice {
     /**
      * The advice to run {@code rollcall doctor}. DIR stays a placeholder, because the gateway does not know the path.
      */
@@ -30,17 +30,17 @@ public final class Remedies {
     private static final Map<String, String> BY_REASON = new HashMap<>();
 
     static {
-        register(Refusal.values(), Remedies::of);
-        register(HandshakeFailure.Reason.values(), Remedies::of);
-        register(ConsoleAudit.RefusalReason.values(), Remedies::of);
-        register(EnrollmentRefusedException.Reason.values(), Remedies::of);
+        register(Refusal.values(), RefusalAdvice::of);
+        register(HandshakeFailure.Reason.values(), RefusalAdvice::of);
+        register(ConsoleAudit.RefusalReason.values(), RefusalAdvice::of);
+        register(EnrollmentRefusedException.Reason.values(), RefusalAdvice::of);
         BY_REASON.put(
                 "CONFIGURATION_INVALID",
                 "fix the errors that 'rollcall-gateway check-config' lists on the gateway's host; until then, the gateway uses their last valid versions");
         BY_REASON.put("REQUEST_REJECTED", "correct the request as described in this event's error message");
     }
 
-    private Remedies() {}
+    private RefusalAdvice() {}
 
     private static <E extends Enum<E>> void register(E[] reasons, Function<E, String> remedy) {
         Stream.of(reasons).forEach(reason -> BY_REASON.put(reason.name(), remedy.apply(reason)));

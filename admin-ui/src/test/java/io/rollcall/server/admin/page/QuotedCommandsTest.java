@@ -2,15 +2,15 @@ package io.rollcall.server.admin.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.admin.page.Advice.Span;
+import io.rollcall.server.admin.page.QuotedCommands.Span;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class AdviceTest {
+class QuotedCommandsTest {
     @Test
     void aQuotedCommand_isSeparatedFromTheText() {
-        assertThat(Advice.spans("check the node's clock, and run 'rollcall status alpha' again"))
+        assertThat(QuotedCommands.spans("check the node's clock, and run 'rollcall status alpha' again"))
                 .containsExactly(
                         new Span("check the node's clock, and run ", false),
                         new Span("rollcall status alpha", true),
@@ -20,6 +20,6 @@ class AdviceTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "set it to 'on'", "'rm -r data'", "'rollcall status; sh'", "'rollcall status $(id)'"})
     void otherText_isNotShownAsACommand(String text) {
-        assertThat(Advice.spans(text)).containsExactly(new Span(text, false));
+        assertThat(QuotedCommands.spans(text)).containsExactly(new Span(text, false));
     }
 }

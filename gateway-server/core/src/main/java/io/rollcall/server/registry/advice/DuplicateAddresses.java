@@ -1,4 +1,4 @@
-package io.rollcall.server.registry.health;
+package io.rollcall.server.registry.advice;
 
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;

@@ -1,4 +1,4 @@
-package io.rollcall.server.registry.health;
+package io.rollcall.server.registry.advice;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 

@@ -1,11 +1,11 @@
-package io.rollcall.server.admin.backend;
+package io.rollcall.server.admin.backend.advice;
 
 import io.rollcall.server.access.auth.ConnectionInfo;
 import io.rollcall.server.access.auth.LastRefusal;
 import io.rollcall.server.access.auth.LastRefusals;
 import io.rollcall.server.access.cert.HandshakeFailure.Reason;
+import io.rollcall.server.admin.backend.NodeViews;
 import io.rollcall.server.admin.backend.events.MachineNames;
-import io.rollcall.server.admin.backend.events.Remedies;
 import io.rollcall.server.admin.view.Diagnosis;
 import io.rollcall.server.admin.view.Diagnosis.Problem;
 import io.rollcall.server.admin.view.Diagnosis.RefusalView;
@@ -39,7 +39,7 @@ import java.util.OptionalInt;
  * <p>In a gateway cluster, each gateway knows only the refusals and connections that it has handled itself. Reads only
  * memory. Thread-safe.
  */
-public record Diagnoses(
+public record NodeDiagnoser(
         NodeViews views, LastRefusals refusals, EnrollmentState enrollment, CertificateBlocklist blocklist) {
     /**
      * The time at which a node was last seen is first set when its lease starts, slightly after the recorded time of
@@ -97,7 +97,7 @@ public record Diagnoses(
                 .filter(refusal -> !hasRenewedSince(enrolled, refusal))
                 .map(refusal -> problem(
                         refusal.message(),
-                        Remedies.forCaller(Remedies.of(refusal.cause().name()), namespace, OptionalInt.empty()),
+                        RefusalAdvice.forCaller(RefusalAdvice.of(refusal.cause().name()), namespace, OptionalInt.empty()),
                         refusal));
     }
 
@@ -129,7 +129,7 @@ public record Diagnoses(
     }
 
     boolean isDueToClockSkew(NamespaceName namespace, NodeId id, Enum<?> cause) {
-        return Remedies.isExpiry(cause) && clockSkew(namespace, id).isPresent();
+        return RefusalAdvice.isExpiry(cause) && clockSkew(namespace, id).isPresent();
     }
 
     /**
@@ -191,16 +191,16 @@ public record Diagnoses(
                     caller.namespace().value(), IdentityName.node(caller.node().value()));
         }
         if (isDueToClockSkew(caller.namespace(), caller.node(), cause)) {
-            return "the node's clock blocks its renewal; " + Remedies.of(EnrollmentRefusedException.Reason.CLOCK_SKEW);
+            return "the node's clock blocks its renewal; " + RefusalAdvice.of(EnrollmentRefusedException.Reason.CLOCK_SKEW);
         }
-        String remedy = identity(caller).isPresent() ? Remedies.ofEnrolledNode(cause) : Remedies.of(cause.name());
-        return Remedies.forCaller(
+        String remedy = identity(caller).isPresent() ? RefusalAdvice.ofEnrolledNode(cause) : RefusalAdvice.of(cause.name());
+        return RefusalAdvice.forCaller(
                 remedy, caller.namespace().value(), OptionalInt.of(caller.node().value()));
     }
 
     private static String remedy(EnrolledIdentity identity, EnrollmentRefusedException.Reason reason) {
-        return Remedies.forCaller(
-                Remedies.of(reason),
+        return RefusalAdvice.forCaller(
+                RefusalAdvice.of(reason),
                 identity.namespace().name(),
                 identity.name().nodeId());
     }
@@ -210,7 +210,7 @@ public record Diagnoses(
             return Diagnosis.failed(
                     Stage.HEARTBEAT,
                     "the node has stopped sending heartbeats",
-                    "check that the node is running; to test its connection to the gateway, " + Remedies.DOCTOR);
+                    "check that the node is running; to test its connection to the gateway, " + RefusalAdvice.DOCTOR);
         }
         boolean hasHeartbeat = lastSeen(namespace, node).isAfter(node.joinedAt().plus(REGISTRATION_MARGIN));
         return new Diagnosis(hasHeartbeat ? Stage.WORKING : Stage.HEARTBEAT, Optional.empty());

@@ -1,9 +1,10 @@
-package io.rollcall.server.admin.backend;
+package io.rollcall.server.admin.backend.advice;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.rollcall.net.Host;
 import io.rollcall.server.access.auth.LastRefusal;
+import io.rollcall.server.admin.backend.NodeViews;
 import io.rollcall.server.base.alarm.Alarm;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarms;
@@ -12,11 +13,11 @@ import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.StoreHealth;
+import io.rollcall.server.registry.advice.ClusterIssues;
+import io.rollcall.server.registry.advice.DuplicateAddresses;
+import io.rollcall.server.registry.advice.Issue;
+import io.rollcall.server.registry.advice.Severity;
 import io.rollcall.server.registry.health.ClusterHealth;
-import io.rollcall.server.registry.health.ClusterIssues;
-import io.rollcall.server.registry.health.DuplicateAddresses;
-import io.rollcall.server.registry.health.Issue;
-import io.rollcall.server.registry.health.Severity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ import java.util.TreeMap;
  * {@link ClusterIssues}, and further ones that only administrators may see. Finding them may require scanning every
  * node, so the result is cached for each snapshot of the namespace. Thread-safe.
  */
-public final class NamespaceAttention {
+public final class NamespaceIssues {
 
     /**
      * How long a namespace's issues are cached while a node is not ready or is refused. In that situation, the advice
@@ -45,18 +46,18 @@ public final class NamespaceAttention {
 
     private final StoreHealth store;
     private final Alarms alarms;
-    private final Diagnoses diagnoses;
+    private final NodeDiagnoser diagnoser;
     private final NodeViews views;
 
     /** Keys are weak and compared by identity, so an entry is dropped when its key is garbage collected. */
     private final Cache<ClusterHealth, CachedResult> cache =
             Caffeine.newBuilder().weakKeys().build();
 
-    public NamespaceAttention(StoreHealth store, Alarms alarms, Diagnoses diagnoses) {
+    public NamespaceIssues(StoreHealth store, Alarms alarms, NodeDiagnoser diagnoser) {
         this.store = store;
         this.alarms = alarms;
-        this.diagnoses = diagnoses;
-        this.views = diagnoses.views();
+        this.diagnoser = diagnoser;
+        this.views = diagnoser.views();
     }
 
     /** A cached result is recomputed when one of these values changes. */
@@ -75,8 +76,8 @@ public final class NamespaceAttention {
                 views.policies().apply(name),
                 store.failure(),
                 alarms.forNamespace(Optional.of(name)),
-                diagnoses.refusals().nodesWithClockSkew(name),
-                diagnoses.refusals().nodesOf(name));
+                diagnoser.refusals().nodesWithClockSkew(name),
+                diagnoser.refusals().nodesOf(name));
         Instant now = views.clock().instant();
         CachedResult cached = cache.getIfPresent(cluster);
         if (cached == null || !cached.inputs().equals(inputs) || now.isAfter(cached.expiresAt())) {
@@ -94,7 +95,7 @@ public final class NamespaceAttention {
                 .filter(issue -> !issue.cause().equals("refused")
                         || issue.nodes().stream()
                                 .anyMatch(id -> cluster.node(id).isPresent()))
-                .map(issue -> diagnoses.names().addTo(issue, name.value()))
+                .map(issue -> diagnoser.names().addTo(issue, name.value()))
                 .toList();
     }
 
@@ -110,7 +111,7 @@ public final class NamespaceAttention {
                 node -> views.leases().lastSeen(name, node, now),
                 now);
         RefusedNodes refused =
-                new RefusedNodes(diagnoses, name, cluster, diagnoses.refusals().nodesOf(name));
+                new RefusedNodes(diagnoser, name, cluster, diagnoser.refusals().nodesOf(name));
         List<Issue> issues = new ArrayList<>(refused.issues(rules.severity()));
         issues.addAll(rules.find(refused.ids()));
         return issues;
@@ -120,13 +121,13 @@ public final class NamespaceAttention {
         List<Issue> issues = ofCluster(name, cluster, now);
         ofClockSkew(name, inputs.skewed()).ifPresent(issues::add);
         inputs.alarms().forEach(alarm -> issues.add(of(alarm, "")));
-        inputs.storeFailure().map(NamespaceAttention::ofUnwritableStore).ifPresent(issues::add);
+        inputs.storeFailure().map(NamespaceIssues::ofUnwritableStore).ifPresent(issues::add);
         List<Node> onLoopback = cluster.state()
                 .liveNodes()
                 .filter(node -> Host.isLoopback(node.details().host()))
                 .toList();
-        views.firstRemote(name, onLoopback).map(NamespaceAttention::ofLoopback).ifPresent(issues::add);
-        issues.replaceAll(issue -> diagnoses.names().addTo(issue, name.value()));
+        views.firstRemote(name, onLoopback).map(NamespaceIssues::ofLoopback).ifPresent(issues::add);
+        issues.replaceAll(issue -> diagnoser.names().addTo(issue, name.value()));
         issues.sort(Comparator.comparing(Issue::severity));
         if (cluster.ready() < cluster.total()
                 || !inputs.refused().isEmpty()
@@ -142,7 +143,7 @@ public final class NamespaceAttention {
      */
     private Optional<Issue> ofClockSkew(NamespaceName name, Set<NodeId> skewed) {
         TreeMap<Integer, LastRefusal> byNode = new TreeMap<>();
-        skewed.forEach(id -> diagnoses.clockSkew(name, id).ifPresent(refusal -> byNode.put(id.value(), refusal)));
+        skewed.forEach(id -> diagnoser.clockSkew(name, id).ifPresent(refusal -> byNode.put(id.value(), refusal)));
         List<Integer> ids = List.copyOf(byNode.keySet());
         return Optional.ofNullable(byNode.firstEntry())
                 .map(first -> new Issue(
