@@ -2,9 +2,7 @@ package io.rollcall.server.registry;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
-import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.Session;
-import io.rollcall.text.ActionWarnings;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -139,43 +137,7 @@ public record EpochWait(
         return new EpochWait(Kind.RESET, waitingFor, null, List.of());
     }
 
-    /** Returns how an operator can end the wait, for the log of a waiting node. */
-    public String remedy(NamespaceName namespace, Bootstrap bootstrap) {
-        String lastResort = lastResort(namespace, bootstrap);
-        return kind == Kind.RETIRED && !bootstrap.hasDisks()
-                ? lastResort + "; a cluster that keeps its state only in memory needs no reset after "
-                        + policyCommand(namespace)
-                : lastResort;
-    }
-
-    /** Returns the quoted command that lets an in-memory cluster start again without a reset. */
-    public static String policyCommand(NamespaceName namespace) {
-        return "'rollcall namespace configure " + namespace + " --bootstrap-policy when-empty'";
-    }
-
-    /** Returns the advice for an operator who cannot wait any longer, together with what that action destroys. */
-    public String lastResort(NamespaceName namespace, Bootstrap bootstrap) {
-        if (kind == Kind.RETIRED) {
-            return "all members have left; to start a new cluster, run 'rollcall cluster reset " + namespace
-                    + " --force --reason TEXT' with admin.json, or use the console; this locks out the old members,"
-                    + " and gives up their data";
-        }
-        if (bootstrap.hasDisks()) {
-            return ActionWarnings.INSTEAD_OF_A_RESET;
-        }
-        String advice = leaseHolder == null
-                ? "if the cluster is gone, run 'rollcall cluster reset " + namespace + " --force --reason TEXT'"
-                : "if that node is gone for good, run 'rollcall node evict " + namespace + " " + leaseHolder.id() + "'";
-        String price = leaseHolder == null
-                ? "locks out the old members, and gives up their data"
-                : "stops the node, whose data is lost if a new cluster starts";
-        return advice + " with admin.json, or use the console; this " + price;
-    }
-
-    /**
-     * Returns a hash of the sessions to probe, which the waiting node sends back after its probes have failed. If a
-     * member returns and expires again in the meantime, the hash changes, and the node must probe again.
-     */
+    /** Identifies the sessions to probe. A member that returns and expires again has another session. */
     public long probeId() {
         Hasher hasher = Hashing.sha256().newHasher();
         for (ExpiredMember member : toProbe) {

@@ -10,6 +10,7 @@ import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.advice.ClusterIssues;
+import io.rollcall.server.registry.advice.EpochWaitAdvice;
 import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.Health;
@@ -313,9 +314,8 @@ class ClusterHealthTest {
     void theAdviceForAWaitingNode_namesARecovery_onlyWhileAMemberWithADiskIsExpected(String history, String expected) {
         metadata = SUPERVISED;
         NamespaceState state = play(history + ", join 9").state();
-        String forTheNode = EpochWait.in(state, BootstrapPolicy.ONCE)
-                .orElseThrow()
-                .remedy(new NamespaceName("alpha"), state.bootstrap());
+        EpochWait wait = EpochWait.in(state, BootstrapPolicy.ONCE).orElseThrow();
+        String forTheNode = EpochWaitAdvice.remedy(wait, new NamespaceName("alpha"), state.bootstrap());
 
         List<String> phrases = List.of("cluster reset", "when-empty", "volume recover");
         assertThat(phrases).filteredOn(forTheNode::contains).containsExactly(expected.split(", "));

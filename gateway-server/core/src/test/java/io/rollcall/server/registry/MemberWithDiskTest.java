@@ -7,6 +7,7 @@ import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.advice.EpochWaitAdvice;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -74,7 +75,7 @@ class MemberWithDiskTest {
 
         EpochWait wait = EpochWait.in(alpha.state(), BootstrapPolicy.ONCE).orElseThrow();
 
-        assertThat(wait.remedy(new NamespaceName("alpha"), alpha.state().bootstrap()))
+        assertThat(EpochWaitAdvice.remedy(wait, new NamespaceName("alpha"), alpha.state().bootstrap()))
                 .contains("volume recover")
                 .doesNotContain("reset");
     }

@@ -7,6 +7,7 @@ import io.rollcall.server.app.command.CommandResult;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.EpochWait;
+import io.rollcall.server.registry.advice.EpochWaitAdvice;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.AuditLines;
@@ -181,8 +182,8 @@ class ProvisioningIT {
                     .isEqualTo(1);
             assertReason(admin, "cluster reset " + name + " --reason x", 1, "NODES_RUNNING");
 
-            String advice = new EpochWait(EpochWait.Kind.RESET, "", null, List.of())
-                    .remedy(new NamespaceName(name), new Bootstrap(1, null, true, false, null));
+            EpochWait wait = new EpochWait(EpochWait.Kind.RESET, "", null, List.of());
+            String advice = EpochWaitAdvice.remedy(wait, new NamespaceName(name), new Bootstrap(1, null, true, false, null));
             assertThat(admin.ok(advice.replaceFirst(".*'rollcall ([^']*)'.*", "$1 --yes"))
                             .out())
                     .startsWith("epoch 2 started");

@@ -11,6 +11,7 @@ import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.RequestEpoch;
+import io.rollcall.server.registry.advice.EpochWaitAdvice;
 import io.rollcall.server.registry.leader.LeaderRegister;
 import io.rollcall.server.registry.liveness.Leases;
 import io.rollcall.v1.BootstrapState;
@@ -111,7 +112,7 @@ public record RegistryMessages(Leases leases, Clock clock) {
                 wait.toProbe().forEach(member -> response.addToProbe(probeTarget(member)));
             }
             response.setWaitingFor(wait.waitingFor())
-                    .setRemedy(wait.remedy(namespace, result.state().bootstrap()))
+                    .setRemedy(EpochWaitAdvice.remedy(wait, namespace, result.state().bootstrap()))
                     .setTimeLeftMs(Math.max(0, left.toMillis()));
         });
         return response;

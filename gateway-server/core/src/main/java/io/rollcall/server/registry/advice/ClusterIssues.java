@@ -160,7 +160,7 @@ public record ClusterIssues(
         if (hasDisks && cluster.health() == Health.DOWN) {
             return EpochWait.in(cluster.state(), policy)
                     .filter(wait -> wait.kind() == EpochWait.Kind.RETIRED)
-                    .map(wait -> wait.lastResort(namespace, cluster.state().bootstrap()))
+                    .map(wait -> EpochWaitAdvice.lastResort(wait, namespace, cluster.state().bootstrap()))
                     .orElseGet(advice::forOutage);
         } else if (reason == Reason.CLUSTER_RESET) {
             return advice.forReset();
@@ -197,7 +197,7 @@ public record ClusterIssues(
                         earliest(waiting),
                         outlook(wait, Collections.min(waiting, Comparator.comparing(NodeHealth::since))),
                         remedyFor(wait, isCreatorSilent),
-                        wait.lastResort(namespace, state.bootstrap()),
+                        EpochWaitAdvice.lastResort(wait, namespace, state.bootstrap()),
                         waiting.stream().map(NodeHealth::id).toList(),
                         ""));
     }
@@ -211,7 +211,7 @@ public record ClusterIssues(
     }
 
     private String allowNewCluster() {
-        return "if the cluster keeps its state only in memory, run " + EpochWait.policyCommand(namespace);
+        return "if the cluster keeps its state only in memory, run " + EpochWaitAdvice.policyCommand(namespace);
     }
 
     /**

@@ -1,0 +1,46 @@
+package io.rollcall.server.registry.advice;
+
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.Bootstrap;
+import io.rollcall.server.registry.EpochWait;
+import io.rollcall.server.registry.Node;
+import io.rollcall.text.ActionWarnings;
+
+/** What an operator can do when joining nodes find no ready member, and may not start a new cluster either. */
+public final class EpochWaitAdvice {
+    private EpochWaitAdvice() {}
+
+    /** Returns how an operator can end the wait, for the log of a waiting node. */
+    public static String remedy(EpochWait wait, NamespaceName namespace, Bootstrap bootstrap) {
+        String lastResort = lastResort(wait, namespace, bootstrap);
+        return wait.kind() == EpochWait.Kind.RETIRED && !bootstrap.hasDisks()
+                ? lastResort + "; a cluster that keeps its state only in memory needs no reset after "
+                        + policyCommand(namespace)
+                : lastResort;
+    }
+
+    /** Returns the quoted command that lets an in-memory cluster start again without a reset. */
+    static String policyCommand(NamespaceName namespace) {
+        return "'rollcall namespace configure " + namespace + " --bootstrap-policy when-empty'";
+    }
+
+    /** Returns the action that ends the wait at a price. A reset locks out the members that have the epoch's data. */
+    static String lastResort(EpochWait wait, NamespaceName namespace, Bootstrap bootstrap) {
+        if (wait.kind() == EpochWait.Kind.RETIRED) {
+            return "all members have left; to start a new cluster, run 'rollcall cluster reset " + namespace
+                    + " --force --reason TEXT' with admin.json, or use the console; this locks out the old members,"
+                    + " and gives up their data";
+        }
+        if (bootstrap.hasDisks()) {
+            return ActionWarnings.INSTEAD_OF_A_RESET;
+        }
+        Node leaseHolder = wait.leaseHolder();
+        String advice = leaseHolder == null
+                ? "if the cluster is gone, run 'rollcall cluster reset " + namespace + " --force --reason TEXT'"
+                : "if that node is gone for good, run 'rollcall node evict " + namespace + " " + leaseHolder.id() + "'";
+        String price = leaseHolder == null
+                ? "locks out the old members, and gives up their data"
+                : "stops the node, whose data is lost if a new cluster starts";
+        return advice + " with admin.json, or use the console; this " + price;
+    }
+}
