@@ -266,14 +266,9 @@ public final class EnrollmentFacade {
     /**
      * Creates a managed namespace with a new CA. Requires an administrator of all namespaces, or a {@link #delegation}.
      *
+     * @param idleTime the idle time after which the gateway deletes the namespace, or null to keep it
      * @throws ChangeRefusedException if the name is invalid or in use, or the master key is missing or wrong
      */
-    public void createNamespace(Actor actor, String name, IssuanceRules settings, NamespaceSettings own)
-            throws IOException, ChangeRefusedException {
-        createNamespace(actor, name, settings, own, null);
-    }
-
-    /** @param idleTime the idle time after which the gateway deletes the namespace, or null to keep it */
     public void createNamespace(
             Actor actor, String name, IssuanceRules settings, NamespaceSettings own, @Nullable Duration idleTime)
             throws IOException, ChangeRefusedException {

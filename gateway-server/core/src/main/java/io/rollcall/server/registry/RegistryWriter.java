@@ -51,7 +51,6 @@ final class RegistryWriter implements AutoCloseable {
 
     private static final int TENANTS_PER_BATCH = 64;
     private static final long IDLE_MILLIS = 200;
-    private static final String DISK = "the disk that holds the store or the audit log";
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
 
     private final RegistryStore store;
@@ -179,7 +178,7 @@ final class RegistryWriter implements AutoCloseable {
                 waiting.isEmpty() ? ready.poll(idleMillis, TimeUnit.MILLISECONDS) : Optional.empty();
         runScheduledTasks();
         if (inDoubt != null) {
-            ThreadHeartbeat.whileWaitingFor(DISK, () -> tryWrite(this::resolveInDoubt));
+            ThreadHeartbeat.whileWaiting(() -> tryWrite(this::resolveInDoubt));
         }
         if (first != null) {
             List<Optional<NamespaceRegistry>> woken = new ArrayList<>(List.of(first));
@@ -191,7 +190,7 @@ final class RegistryWriter implements AutoCloseable {
         // loop. That is not enough for a standby, whose writer is never idle while other gateways keep committing, so a
         // busy writer also checks once per second.
         if (inDoubt == null && !health.isWritable() && (first == null || health.isProbeDue())) {
-            ThreadHeartbeat.whileWaitingFor(DISK, this::probe);
+            ThreadHeartbeat.whileWaiting(this::probe);
         }
     }
 
@@ -277,7 +276,7 @@ final class RegistryWriter implements AutoCloseable {
     private void commitAndApply(Batch batch) {
         List<NamespaceChanges> changes = batch.changes();
         if (!changes.isEmpty()) {
-            ThreadHeartbeat.whileWaitingFor(DISK, () -> health.timeCommit(() -> commit(batch, changes)));
+            ThreadHeartbeat.whileWaiting(() -> health.timeCommit(() -> commit(batch, changes)));
         }
         finish(batch);
     }

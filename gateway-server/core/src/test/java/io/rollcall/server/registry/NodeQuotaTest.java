@@ -90,7 +90,7 @@ class NodeQuotaTest {
         assertThatThrownBy(register)
                 .isInstanceOfSatisfying(RefusedException.class, refused -> {
                     assertThat(refused.refusal()).isEqualTo(reason);
-                    assertThat(refused.retryAfter()).isPositive();
+                    assertThat(refused.retryDelay().orElseThrow()).isPositive();
                 })
                 .hasMessageContaining(message);
         assertThat(alpha.state()).isEqualTo(before);

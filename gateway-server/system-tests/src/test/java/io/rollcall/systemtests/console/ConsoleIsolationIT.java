@@ -58,7 +58,7 @@ class ConsoleIsolationIT {
         enrolling
                 .admin()
                 .createNamespace(
-                        EnrollingGateway.ADMIN, MANAGED_NAMESPACE, IssuanceRules.DEFAULT, NamespaceSettings.NONE);
+                        EnrollingGateway.ADMIN, MANAGED_NAMESPACE, IssuanceRules.DEFAULT, NamespaceSettings.NONE, null);
         new EnrollmentClient(MANAGED_NAMESPACE)
                 .enroll(gateway, enrolling.token(MANAGED_NAMESPACE, "node/" + OTHER_NODE_ID));
         ConsoleHttp admin = new ConsoleHttp(gateway);

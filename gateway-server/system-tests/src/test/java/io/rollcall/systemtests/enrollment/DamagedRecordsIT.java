@@ -79,7 +79,7 @@ class DamagedRecordsIT {
         try (EnrollingGateway gateway = EnrollingGateway.start(builder)) {
             admin = DeletionAdmin.signIn(gateway.gateway());
             for (String name : Iterables.concat(DAMAGED, List.of("intact"))) {
-                gateway.admin().createNamespace(ADMIN, name, IssuanceRules.DEFAULT, NamespaceSettings.NONE);
+                gateway.admin().createNamespace(ADMIN, name, IssuanceRules.DEFAULT, NamespaceSettings.NONE, null);
                 refs.put(name, gateway.admin().namespace(name).orElseThrow().ref());
                 nodes.put(name, new EnrollmentClient(name));
                 assertThat(nodes.get(name)
@@ -113,7 +113,7 @@ class DamagedRecordsIT {
                         .contains("damaged");
 
                 assertThat(admin.tryDelete(name).status()).isLessThan(300);
-                gateway.admin().createNamespace(ADMIN, name, IssuanceRules.DEFAULT, NamespaceSettings.NONE);
+                gateway.admin().createNamespace(ADMIN, name, IssuanceRules.DEFAULT, NamespaceSettings.NONE, null);
 
                 assertThat(new EnrollmentClient(name)
                                 .enroll(gateway.gateway(), gateway.token(name, 1))

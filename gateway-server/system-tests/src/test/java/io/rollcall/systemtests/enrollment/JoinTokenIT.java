@@ -561,7 +561,7 @@ class JoinTokenIT {
                 "Alpha",
                 "characters from a-z");
         problems.forEach((name, message) -> assertThatThrownBy(
-                        () -> admin.admin().createNamespace(ADMIN, name, IssuanceRules.DEFAULT, NamespaceSettings.NONE))
+                        () -> admin.admin().createNamespace(ADMIN, name, IssuanceRules.DEFAULT, NamespaceSettings.NONE, null))
                 .as(name)
                 .isInstanceOf(ChangeRefusedException.class)
                 .hasMessageContaining(message));

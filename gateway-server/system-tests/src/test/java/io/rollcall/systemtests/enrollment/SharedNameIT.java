@@ -38,7 +38,7 @@ class SharedNameIT {
         TenantFiles.write(files.yaml, withoutAlpha);
         GatewayBuilder builder = files.gateway(dir).options("--store", "sqlite");
         try (EnrollingGateway admin = EnrollingGateway.start(builder)) {
-            admin.admin().createNamespace(ADMIN, "alpha", IssuanceRules.DEFAULT, NamespaceSettings.NONE);
+            admin.admin().createNamespace(ADMIN, "alpha", IssuanceRules.DEFAULT, NamespaceSettings.NONE, null);
             JoinToken token = admin.token("alpha", 2);
             nodes.add(new EnrollmentClient("alpha").enroll(admin.gateway(), token));
             nodes.add(new EnrollmentClient("alpha").enroll(admin.gateway(), token));

@@ -34,7 +34,7 @@ final class ManagedNamespace implements AutoCloseable {
         dir = Files.createDirectories(parent.resolve(name));
         NamespaceSettings settings =
                 new NamespaceSettings(Map.of("bootstrap-policy", policy)).withInitialTimeouts(NamespaceSettings.NONE);
-        gateway.admin().createNamespace(EnrollingGateway.ADMIN, name, IssuanceRules.DEFAULT, settings);
+        gateway.admin().createNamespace(EnrollingGateway.ADMIN, name, IssuanceRules.DEFAULT, settings, null);
         for (int id = 1; id < OBSERVER; id++) {
             enroll(gateway, id).close();
         }

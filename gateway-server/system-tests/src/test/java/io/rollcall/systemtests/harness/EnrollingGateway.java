@@ -63,7 +63,7 @@ public record EnrollingGateway(InProcessGateway gateway) implements AutoCloseabl
 
     public String newNamespace(IssuanceRules settings) throws IOException, ChangeRefusedException {
         String name = "managed-" + NAMES.incrementAndGet();
-        admin().createNamespace(ADMIN, name, settings, NamespaceSettings.NONE);
+        admin().createNamespace(ADMIN, name, settings, NamespaceSettings.NONE, null);
         return name;
     }
 

@@ -781,11 +781,6 @@ public final class Setting<T> {
         return DECLARED.stream().<String>map(Setting::name).toList();
     }
 
-    /** Returns the quota settings, which a namespace can override. */
-    public static List<Setting<?>> quotas() {
-        return DECLARED.stream().filter(Setting::isQuota).toList();
-    }
-
     /** Returns the position of this setting in {@link #all}. */
     int index() {
         return index;

@@ -93,13 +93,8 @@ public final class RefusedException extends RuntimeException {
         return Optional.ofNullable(diagnosis);
     }
 
-    /** Returns the retry delay, or zero if there is none. */
-    public Duration retryAfter() {
-        return retryAfter == null ? Duration.ZERO : retryAfter;
-    }
-
     /** Returns the retry delay, or empty if there is none. */
-    Optional<Duration> retryDelay() {
+    public Optional<Duration> retryDelay() {
         return Optional.ofNullable(retryAfter);
     }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *   state of the thread                            does this time count toward a hang?
  *   working, after beat()                          yes, until the next beat()
  *   waiting for work, after markIdle()             no
- *   waiting for I/O, inside whileWaitingFor()      no
+ *   waiting for I/O, inside whileWaiting()         no
  * </pre>
  *
  * <p>One thread at a time records heartbeats, and any thread may read the state. Only the watchdog uses the tick
@@ -23,7 +23,7 @@ public final class ThreadHeartbeat {
     private final String name;
     private final AtomicInteger beats = new AtomicInteger();
     private volatile @Nullable Thread thread;
-    private volatile @Nullable String waitsFor;
+    private volatile boolean isWaiting;
     private volatile boolean isIdle;
     private int beatsAtLastTick;
     private int stalledTicks;
@@ -70,34 +70,26 @@ public final class ThreadHeartbeat {
     /**
      * Runs a task that may block for a long time. The watchdog does not count that time against the current thread.
      * Calls may be nested.
-     *
-     * @param resource the resource that the task waits for, such as "the store"
      */
-    public static void whileWaitingFor(String resource, Runnable task) {
+    public static void whileWaiting(Runnable task) {
         ThreadHeartbeat current = CURRENT.get();
         if (current == null) {
             task.run();
         } else {
-            current.runWaiting(resource, task);
+            current.runWaiting(task);
         }
     }
 
-    private void runWaiting(String resource, Runnable task) {
-        String outer = waitsFor;
-        waitsFor = resource;
+    private void runWaiting(Runnable task) {
+        boolean wasWaiting = isWaiting;
+        isWaiting = true;
         try {
             task.run();
         } finally {
             // Record a heartbeat before leaving the waiting state, so that the wait is not counted as a hang.
             beats.incrementAndGet();
-            waitsFor = outer;
+            isWaiting = wasWaiting;
         }
-    }
-
-    /** Returns the resource that the thread is waiting for, or null if it is not waiting. */
-    @Nullable
-    String waitsFor() {
-        return waitsFor;
     }
 
     /**
@@ -106,7 +98,7 @@ public final class ThreadHeartbeat {
      */
     void tick() {
         int now = beats.get();
-        boolean isCounted = now == beatsAtLastTick && !isIdle && waitsFor == null;
+        boolean isCounted = now == beatsAtLastTick && !isIdle && !isWaiting;
         beatsAtLastTick = now;
         stalledTicks = isCounted ? stalledTicks + 1 : 0;
         Thread last = thread;

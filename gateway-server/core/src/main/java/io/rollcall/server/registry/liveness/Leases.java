@@ -149,19 +149,6 @@ public final class Leases implements RegistryListener {
     }
 
     /**
-     * Returns the time since the session's last heartbeat, even if its lease has expired. Returns empty if that time is
-     * not available, for example because another gateway owns the namespace.
-     *
-     * @param now the current {@link Ticker} time
-     */
-    public Optional<Duration> timeSinceHeartbeat(NamespaceName namespace, Session session, long now) {
-        return Optional.ofNullable(namespaces.get(namespace))
-                .map(owned -> owned.byNode().get(session.node()))
-                .filter(lease -> lease.session().equals(session))
-                .map(lease -> Duration.ofNanos(lease.heartbeatAge(now)));
-    }
-
-    /**
      * Returns the time of the node's last heartbeat, for display. If that time is not available, it is estimated from
      * the node's status: an active node is assumed to have just sent a heartbeat.
      */

@@ -53,7 +53,6 @@ import org.slf4j.LoggerFactory;
 public final class Audit implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Audit.class);
 
-    private static final String DISK = "the audit log's disk";
     private static final Duration FLUSH_PERIOD = Duration.ofMillis(100);
     private static final Duration RETENTION_PERIOD = Duration.ofSeconds(1);
     private static final Duration CHECKPOINT_PERIOD = Duration.ofMinutes(5);
@@ -160,7 +159,7 @@ public final class Audit implements AutoCloseable {
     }
 
     private static void repeat(SharedTimer timer, Duration period, Runnable task) {
-        timer.repeat(() -> ThreadHeartbeat.whileWaitingFor(DISK, task), period);
+        timer.repeat(() -> ThreadHeartbeat.whileWaiting(task), period);
     }
 
     private interface Maintenance {

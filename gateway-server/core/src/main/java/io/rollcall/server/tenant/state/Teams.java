@@ -112,11 +112,6 @@ public final class Teams {
         return records.all().stream().sorted(Comparator.comparing(Team::name)).toList();
     }
 
-    /** Returns the ID of the team that a namespace's record names. Costs one map lookup. */
-    public Optional<String> teamIdOf(String namespace) {
-        return namespaces.get(namespace).map(NamespaceRecord::team);
-    }
-
     /** Returns the sorted names of a team's namespaces. Scans all namespaces. */
     public List<String> namespacesOf(String teamId) {
         return namespaces.matching(record -> teamId.equals(record.team())).keySet().stream()

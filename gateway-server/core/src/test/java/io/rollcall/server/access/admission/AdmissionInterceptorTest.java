@@ -212,7 +212,7 @@ class AdmissionInterceptorTest {
     private void assertTooManyCalls() {
         assertThatThrownBy(() -> new TestCall().begin()).isInstanceOfSatisfying(RefusedException.class, refused -> {
             assertThat(refused.refusal()).isEqualTo(Refusal.TOO_MANY_CALLS);
-            assertThat(refused.retryAfter()).isPositive();
+            assertThat(refused.retryDelay().orElseThrow()).isPositive();
         });
     }
 
@@ -415,7 +415,7 @@ class AdmissionInterceptorTest {
         assertThatThrownBy(() -> new TestCall().begin(headers(MAX_CALL_BYTES)))
                 .isInstanceOfSatisfying(RefusedException.class, refused -> {
                     assertThat(refused.refusal()).isEqualTo(Refusal.TOO_MUCH_CALL_MEMORY);
-                    assertThat(refused.retryAfter()).isPositive();
+                    assertThat(refused.retryDelay().orElseThrow()).isPositive();
                 });
         TestCall large = new TestCall().begin(headers(MAX_CALL_BYTES - 2 * OpenCalls.CALL_BYTES));
         assertThatThrownBy(() -> new TestCall().begin())

@@ -58,7 +58,7 @@ class NodeRateLimiterTest {
             assertThat(refusal.getMessage())
                     .isEqualTo(
                             "this node exceeded its write rate limit of 2 per second (with bursts of up to 120 writes); try again later");
-            assertThat(refusal.retryAfter()).isEqualTo(Duration.ofMillis(500));
+            assertThat(refusal.retryDelay()).contains(Duration.ofMillis(500));
         });
     }
 
@@ -67,7 +67,7 @@ class NodeRateLimiterTest {
         countAdmitted(1_000, node(1));
         ticker.advance(Duration.ofMillis(125));
         assertThat(rates.tryAcquire(node(1)))
-                .hasValueSatisfying(refusal -> assertThat(refusal.retryAfter()).isEqualTo(Duration.ofMillis(375)));
+                .hasValueSatisfying(refusal -> assertThat(refusal.retryDelay()).contains(Duration.ofMillis(375)));
     }
 
     @Test

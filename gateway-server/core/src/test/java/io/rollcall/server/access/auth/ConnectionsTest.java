@@ -122,7 +122,7 @@ class ConnectionsTest {
         assertThatThrownBy(() -> connections.requireValid(third, connections.now()))
                 .isInstanceOfSatisfying(RefusedException.class, refused -> {
                     assertThat(refused.refusal()).isEqualTo(Refusal.TOO_MANY_CONNECTIONS);
-                    assertThat(refused.retryAfter()).isEqualTo(Duration.ofSeconds(10));
+                    assertThat(refused.retryDelay()).contains(Duration.ofSeconds(10));
                 })
                 .hasMessageContaining("(expected: at most 2)");
         assertThat(listener.events()).containsExactly("disconnected TOO_MANY_CONNECTIONS");

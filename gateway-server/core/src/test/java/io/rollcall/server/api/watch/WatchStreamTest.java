@@ -150,7 +150,7 @@ class WatchStreamTest {
             watch(fromSnapshot());
             assertThatThrownBy(() -> watch(fromSnapshot())).isInstanceOfSatisfying(RefusedException.class, refused -> {
                 assertThat(refused.refusal()).isEqualTo(Refusal.TOO_MANY_WATCHERS);
-                assertThat(refused.retryAfter()).isPositive();
+                assertThat(refused.retryDelay().orElseThrow()).isPositive();
             });
             end.run();
         }

@@ -53,7 +53,7 @@ class SettingTest {
                         "console-certificate",
                         "console-key-file",
                         "admin-token-sha256");
-        assertThat(Setting.quotas()).hasSize(7).allMatch(Setting::isReloadable);
+        assertThat(Setting.all()).filteredOn(Setting::isQuota).hasSize(7).allMatch(Setting::isReloadable);
     }
 
     @Test

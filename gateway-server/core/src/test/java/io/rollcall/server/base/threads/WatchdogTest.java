@@ -94,13 +94,11 @@ class WatchdogTest {
     void d3_waitingForTheDisk_isNeverCountedAsAHang() {
         watchdog.watch(loop);
         loop.beat();
-        ThreadHeartbeat.whileWaitingFor("the store", () -> {
+        ThreadHeartbeat.whileWaiting(() -> {
             ticks(3 * LIMIT);
-            ThreadHeartbeat.whileWaitingFor("the audit log", () -> ticks(3 * LIMIT));
-            assertThat(loop.waitsFor()).isEqualTo("the store");
+            ThreadHeartbeat.whileWaiting(() -> ticks(3 * LIMIT));
             ticks(3 * LIMIT);
         });
-        assertThat(loop.waitsFor()).isNull();
         assertThat(reports).isEmpty();
         ticks(LIMIT);
         assertThat(reports).as("ticks are counted from the end of the wait").isEmpty();
@@ -112,11 +110,12 @@ class WatchdogTest {
     void d3_aWaitThatThrows_clearsTheWaitingState() {
         watchdog.watch(loop);
         loop.beat();
-        assertThatThrownBy(() -> ThreadHeartbeat.whileWaitingFor("the store", () -> {
+        assertThatThrownBy(() -> ThreadHeartbeat.whileWaiting(() -> {
                     throw new IllegalStateException("disk full");
                 }))
                 .hasMessage("disk full");
-        assertThat(loop.waitsFor()).isNull();
+        ticks(LIMIT + 1);
+        assertThat(reports).hasSize(1);
     }
 
     @Test

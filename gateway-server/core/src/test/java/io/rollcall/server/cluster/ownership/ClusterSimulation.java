@@ -489,9 +489,9 @@ final class ClusterSimulation {
 
             private void requireRenewedByItsNode(Node node) {
                 long sinceContact = read() - Math.max(leasesFrom, lastContactAt.getOrDefault(node.id(), 0L));
-                leases.timeSinceHeartbeat(ALPHA, node.session(), read())
+                TestLease.heartbeatAge(leases, ALPHA, node.session())
                         .ifPresent(sinceHeartbeat -> require(
-                                sinceHeartbeat.toNanos() >= sinceContact,
+                                sinceHeartbeat >= sinceContact,
                                 "T2: the lease of node " + node.id() + " was renewed without a heartbeat"));
             }
 

@@ -139,17 +139,6 @@ class LeasesTest {
     }
 
     @Test
-    void theHeartbeatAge_isAvailableOnlyForTheCurrentSession() {
-        ticker.advance(Duration.ofSeconds(7));
-        assertThat(leases.timeSinceHeartbeat(ALPHA, session(1, 11), ticker.read()))
-                .contains(Duration.ofSeconds(7));
-        assertThat(leases.timeSinceHeartbeat(ALPHA, session(1, 12), ticker.read()))
-                .isEmpty();
-        assertThat(leases.timeSinceHeartbeat(ALPHA, session(3, 11), ticker.read()))
-                .isEmpty();
-    }
-
-    @Test
     void lastSeen_onAStandby_comesFromTheStatusOrTheOwnersReport() {
         Node active = alpha.state().node(NODE_1).orElseThrow();
         Instant now = active.joinedAt().plusSeconds(100);
@@ -227,8 +216,7 @@ class LeasesTest {
         assertThat(leases.all(ALPHA)).isEmpty();
         ticker.advance(Duration.ofMinutes(1));
         promote();
-        assertThat(leases.timeSinceHeartbeat(ALPHA, session(3, 33), ticker.read()))
-                .contains(Duration.ZERO);
+        assertThat(lease(NodeId.of(3), 33).heartbeatAge(ticker.read())).isZero();
     }
 
     private void promote() {

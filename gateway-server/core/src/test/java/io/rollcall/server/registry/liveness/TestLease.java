@@ -2,6 +2,7 @@ package io.rollcall.server.registry.liveness;
 
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -27,6 +28,14 @@ public final class TestLease {
     public static CompletableFuture<Boolean> renew(
             Leases leases, NamespaceName namespace, NodeId node, long incarnation) {
         return renewer(leases).renew(namespace, node, incarnation).thenApply(Optional::isPresent);
+    }
+
+    /** Returns the nanoseconds since the session's last heartbeat, or empty if this gateway has no lease for it. */
+    public static Optional<Long> heartbeatAge(Leases leases, NamespaceName namespace, Session session) {
+        return Optional.ofNullable(leases.find(namespace))
+                .map(owned -> owned.byNode().get(session.node()))
+                .filter(lease -> lease.session().equals(session))
+                .map(lease -> lease.heartbeatAge(leases.now()));
     }
 
     public void seal() {
