@@ -12,6 +12,7 @@ import static io.rollcall.server.admin.RoleMatrixTest.Permission.VIEW_TEAM;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.io.Resources;
 import io.rollcall.server.store.records.RecordStore.Kind;
@@ -277,7 +278,10 @@ class RoleMatrixTest {
     private void check(Row row, Caller caller) throws Exception {
         String path = expand(row.path());
         String body = expand(row.body());
-        List<Object> before = storedState();
+        // After a namespace is deleted, a timer deletes its join tokens and identities up to ten seconds later. Do that
+        // work now, so that it cannot be mistaken for an effect of this request.
+        fixture.gateway.maintainEnrollment();
+        Map<String, Object> before = storedState();
         Response response = send(caller, row.method(), path, body);
         String request = "%n%s: %s %s %s: ".formatted(caller.name(), row.method(), path, body);
 
@@ -291,8 +295,9 @@ class RoleMatrixTest {
         if (!isExpected) {
             violations.add(request + response.status() + " " + excerpt(response.text(), "role=\"alert\""));
         }
-        if ((!isPermitted || row.isRead()) && !storedState().equals(before)) {
-            violations.add(request + "changed the state");
+        Map<String, Object> after = storedState();
+        if ((!isPermitted || row.isRead()) && !after.equals(before)) {
+            violations.add(request + "changed " + Maps.difference(before, after).entriesDiffering().keySet());
         }
         // A refusal may repeat the names in the request, but no others.
         String unrequested = Pattern.compile(TEAM + "[\\w-]*")
@@ -311,15 +316,15 @@ class RoleMatrixTest {
         return text.substring(start, Math.min(text.length(), start + 300));
     }
 
-    private List<Object> storedState() {
-        List<Object> state = new ArrayList<>();
+    private Map<String, Object> storedState() {
+        Map<String, Object> state = new HashMap<>();
         // Ignore the records that change anyway. Any request may update sessions and token uses, and timers write the
         // rest.
         EnumSet.complementOf(
                         EnumSet.of(Kind.SESSION, Kind.API_TOKEN_USE, Kind.UPTIME, Kind.OBSERVED_TIME, Kind.INCIDENTS))
-                .forEach(kind -> state.add(fixture.records(kind)));
+                .forEach(kind -> state.put(kind.name(), fixture.records(kind)));
         if (targets.containsKey("name")) {
-            state.add(fixture.state(targets.get("name")).revision());
+            state.put("the revision", fixture.state(targets.get("name")).revision());
         }
         return state;
     }

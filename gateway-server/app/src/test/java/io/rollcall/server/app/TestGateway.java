@@ -145,6 +145,11 @@ public final class TestGateway implements AutoCloseable {
         offset = offset.plus(time);
     }
 
+    /** Does now what a timer does every ten seconds, such as deleting the identities of deleted namespaces. */
+    public void maintainEnrollment() {
+        gateway.tenants.enrollment().maintain();
+    }
+
     public Rollout rollout() {
         return gateway.tenants.enrollment().rollout().orElseThrow();
     }

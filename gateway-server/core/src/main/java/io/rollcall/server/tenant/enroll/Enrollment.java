@@ -201,11 +201,14 @@ public final class Enrollment implements Reloadable, AutoCloseable {
 
     /** Performs the periodic writes and deletions now. Blocks while it writes to the store. */
     public void maintain() {
-        collector.sweep();
-        uptime.ifPresent(Uptime::update);
-        flush();
-        state.prune();
-        served.releaseDeleted();
+        // Without the lock, a call could conflict with the timer's pass, and return while that pass is still writing.
+        synchronized (writer) {
+            collector.sweep();
+            uptime.ifPresent(Uptime::update);
+            flush();
+            state.prune();
+            served.releaseDeleted();
+        }
     }
 
     /**
