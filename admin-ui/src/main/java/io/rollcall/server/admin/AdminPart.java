@@ -138,8 +138,8 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 access.nodeCredentials(),
                 tenants.quotas()::bootstrapPolicy,
                 clock);
-        NodeDiagnoser diagnoser =
-                new NodeDiagnoser(views, audit.lastRefusals(), tenants.enrollment().state(), tenants.blocklist());
+        NodeDiagnoser diagnoser = new NodeDiagnoser(
+                views, audit.lastRefusals(), tenants.enrollment().state(), tenants.blocklist());
         NamespaceIssues issues = new NamespaceIssues(registry.storeHealth(), base.alarms(), diagnoser);
         base.lifecycle().register(listeners.incidents()).start(registry, issues::causesOf);
         actions = new RegistryActions(

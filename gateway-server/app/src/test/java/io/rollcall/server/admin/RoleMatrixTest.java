@@ -297,7 +297,8 @@ class RoleMatrixTest {
         }
         Map<String, Object> after = storedState();
         if ((!isPermitted || row.isRead()) && !after.equals(before)) {
-            violations.add(request + "changed " + Maps.difference(before, after).entriesDiffering().keySet());
+            violations.add(request + "changed "
+                    + Maps.difference(before, after).entriesDiffering().keySet());
         }
         // A refusal may repeat the names in the request, but no others.
         String unrequested = Pattern.compile(TEAM + "[\\w-]*")

@@ -296,7 +296,12 @@ class ArchitectureTest {
     private static boolean isBehindTheFacade(JavaClass type) {
         return type.getPackageName().startsWith(Backend.class.getPackageName())
                 || type.getName().matches("io.rollcall.server.[a-z]+.[A-Za-z]+Part")
-                || Stream.of(Backend.class, NodeViews.class, NodeDiagnoser.class, QuotaUsage.class, EnrollmentState.class)
+                || Stream.of(
+                                Backend.class,
+                                NodeViews.class,
+                                NodeDiagnoser.class,
+                                QuotaUsage.class,
+                                EnrollmentState.class)
                         .flatMap(holder -> Stream.of(holder.getDeclaredFields()))
                         .anyMatch(field -> type.isEquivalentTo(field.getType())
                                 && type.getName().startsWith("io.rollcall."));

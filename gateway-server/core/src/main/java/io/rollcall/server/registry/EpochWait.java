@@ -137,7 +137,10 @@ public record EpochWait(
         return new EpochWait(Kind.RESET, waitingFor, null, List.of());
     }
 
-    /** Identifies the sessions to probe. A member that returns and expires again has another session. */
+    /**
+     * Returns a hash of the sessions to probe, which the waiting node sends back after its probes have failed. If a
+     * member returns and expires again in the meantime, the hash changes, and the node must probe again.
+     */
     public long probeId() {
         Hasher hasher = Hashing.sha256().newHasher();
         for (ExpiredMember member : toProbe) {

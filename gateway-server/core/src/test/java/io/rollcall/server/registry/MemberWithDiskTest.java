@@ -75,7 +75,8 @@ class MemberWithDiskTest {
 
         EpochWait wait = EpochWait.in(alpha.state(), BootstrapPolicy.ONCE).orElseThrow();
 
-        assertThat(EpochWaitAdvice.remedy(wait, new NamespaceName("alpha"), alpha.state().bootstrap()))
+        assertThat(EpochWaitAdvice.remedy(
+                        wait, new NamespaceName("alpha"), alpha.state().bootstrap()))
                 .contains("volume recover")
                 .doesNotContain("reset");
     }

@@ -183,7 +183,8 @@ class ProvisioningIT {
             assertReason(admin, "cluster reset " + name + " --reason x", 1, "NODES_RUNNING");
 
             EpochWait wait = new EpochWait(EpochWait.Kind.RESET, "", null, List.of());
-            String advice = EpochWaitAdvice.remedy(wait, new NamespaceName(name), new Bootstrap(1, null, true, false, null));
+            String advice =
+                    EpochWaitAdvice.remedy(wait, new NamespaceName(name), new Bootstrap(1, null, true, false, null));
             assertThat(admin.ok(advice.replaceFirst(".*'rollcall ([^']*)'.*", "$1 --yes"))
                             .out())
                     .startsWith("epoch 2 started");

@@ -560,8 +560,8 @@ class JoinTokenIT {
                 "reserved",
                 "Alpha",
                 "characters from a-z");
-        problems.forEach((name, message) -> assertThatThrownBy(
-                        () -> admin.admin().createNamespace(ADMIN, name, IssuanceRules.DEFAULT, NamespaceSettings.NONE, null))
+        problems.forEach((name, message) -> assertThatThrownBy(() ->
+                        admin.admin().createNamespace(ADMIN, name, IssuanceRules.DEFAULT, NamespaceSettings.NONE, null))
                 .as(name)
                 .isInstanceOf(ChangeRefusedException.class)
                 .hasMessageContaining(message));

@@ -60,7 +60,8 @@ class RestoredTokensIT {
         try (EnrollingGateway admin = EnrollingGateway.start(builder)) {
             masterKey = admin.gateway().certs().dir().resolve("master.key");
             admin.admin()
-                    .createNamespace(EnrollingGateway.ADMIN, "shop", IssuanceRules.DEFAULT, NamespaceSettings.NONE, null);
+                    .createNamespace(
+                            EnrollingGateway.ADMIN, "shop", IssuanceRules.DEFAULT, NamespaceSettings.NONE, null);
             used = admin.token("shop", 1);
             usable = admin.token("shop", 2);
             new EnrollmentClient("shop").enroll(admin.gateway(), used);

@@ -40,7 +40,8 @@ final class Tenant implements AutoCloseable {
     Tenant(InProcessGateway gateway, String name) throws Exception {
         this.name = name;
         EnrollingGateway admin = new EnrollingGateway(gateway);
-        admin.admin().createNamespace(EnrollingGateway.ADMIN, name, IssuanceRules.DEFAULT, NamespaceSettings.NONE, null);
+        admin.admin()
+                .createNamespace(EnrollingGateway.ADMIN, name, IssuanceRules.DEFAULT, NamespaceSettings.NONE, null);
         key = new EnrollmentClient(name);
         credentials = key.enroll(gateway, admin.token(name, "node/" + NODE));
         channel = credentials.connect(gateway);

@@ -97,7 +97,8 @@ public record NodeDiagnoser(
                 .filter(refusal -> !hasRenewedSince(enrolled, refusal))
                 .map(refusal -> problem(
                         refusal.message(),
-                        RefusalAdvice.forCaller(RefusalAdvice.of(refusal.cause().name()), namespace, OptionalInt.empty()),
+                        RefusalAdvice.forCaller(
+                                RefusalAdvice.of(refusal.cause().name()), namespace, OptionalInt.empty()),
                         refusal));
     }
 
@@ -191,9 +192,11 @@ public record NodeDiagnoser(
                     caller.namespace().value(), IdentityName.node(caller.node().value()));
         }
         if (isDueToClockSkew(caller.namespace(), caller.node(), cause)) {
-            return "the node's clock blocks its renewal; " + RefusalAdvice.of(EnrollmentRefusedException.Reason.CLOCK_SKEW);
+            return "the node's clock blocks its renewal; "
+                    + RefusalAdvice.of(EnrollmentRefusedException.Reason.CLOCK_SKEW);
         }
-        String remedy = identity(caller).isPresent() ? RefusalAdvice.ofEnrolledNode(cause) : RefusalAdvice.of(cause.name());
+        String remedy =
+                identity(caller).isPresent() ? RefusalAdvice.ofEnrolledNode(cause) : RefusalAdvice.of(cause.name());
         return RefusalAdvice.forCaller(
                 remedy, caller.namespace().value(), OptionalInt.of(caller.node().value()));
     }

@@ -112,7 +112,8 @@ public record RegistryMessages(Leases leases, Clock clock) {
                 wait.toProbe().forEach(member -> response.addToProbe(probeTarget(member)));
             }
             response.setWaitingFor(wait.waitingFor())
-                    .setRemedy(EpochWaitAdvice.remedy(wait, namespace, result.state().bootstrap()))
+                    .setRemedy(EpochWaitAdvice.remedy(
+                            wait, namespace, result.state().bootstrap()))
                     .setTimeLeftMs(Math.max(0, left.toMillis()));
         });
         return response;

@@ -160,7 +160,8 @@ public record ClusterIssues(
         if (hasDisks && cluster.health() == Health.DOWN) {
             return EpochWait.in(cluster.state(), policy)
                     .filter(wait -> wait.kind() == EpochWait.Kind.RETIRED)
-                    .map(wait -> EpochWaitAdvice.lastResort(wait, namespace, cluster.state().bootstrap()))
+                    .map(wait -> EpochWaitAdvice.lastResort(
+                            wait, namespace, cluster.state().bootstrap()))
                     .orElseGet(advice::forOutage);
         } else if (reason == Reason.CLUSTER_RESET) {
             return advice.forReset();

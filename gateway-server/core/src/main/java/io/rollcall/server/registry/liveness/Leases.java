@@ -3,7 +3,6 @@ package io.rollcall.server.registry.liveness;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
-import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
