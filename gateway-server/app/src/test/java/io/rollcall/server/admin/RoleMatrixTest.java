@@ -295,10 +295,11 @@ class RoleMatrixTest {
         if (!isExpected) {
             violations.add(request + response.status() + " " + excerpt(response.text(), "role=\"alert\""));
         }
-        Map<String, Object> after = storedState();
-        if ((!isPermitted || row.isRead()) && !after.equals(before)) {
-            violations.add(request + "changed "
-                    + Maps.difference(before, after).entriesDiffering().keySet());
+        if (!isPermitted || row.isRead()) {
+            Map<String, ?> changed = Maps.difference(before, storedState()).entriesDiffering();
+            if (!changed.isEmpty()) {
+                violations.add(request + "changed " + changed.keySet());
+            }
         }
         // A refusal may repeat the names in the request, but no others.
         String unrequested = Pattern.compile(TEAM + "[\\w-]*")
