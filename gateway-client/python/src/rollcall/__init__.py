@@ -76,7 +76,8 @@ __all__ = [
     "enroll",
 ]
 
-# The names are imported on first use, because torchrun imports this package on every run, and must not load grpc then.
+# Import the public names only on first use. torchrun imports this package on every run, even if the job does not use
+# Rollcall, and that import must not load grpc.
 if not TYPE_CHECKING:
     _MODULES = (
         "_credentials",

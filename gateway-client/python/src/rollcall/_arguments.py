@@ -26,9 +26,10 @@ def instance(name: str, value: object, kind: type[T]) -> T:
 
 
 def text(name: str, value: object) -> str:
-    """Returns a string that can be sent as UTF-8.
+    """Returns the value if it is a string that can be encoded as UTF-8, and raises an error otherwise.
 
-    That excludes lone surrogates, which Python uses for undecodable bytes in arguments and environment variables.
+    A string cannot be encoded if it has lone surrogates, which Python uses for undecodable bytes in command-line
+    arguments and environment variables.
     """
     result = instance(name, value, str)
     try:
@@ -51,7 +52,7 @@ def callback(name: str, value: object) -> None:
 
 
 def listener(value: Any, kind: type[T]) -> T:
-    """Accepts any object that has all the callbacks of the class ``kind``."""
+    """Returns the value if it has all the callback methods of ``kind``, even without inheriting them."""
     names = [name for name in vars(kind) if not name.startswith("_")]
     if isinstance(value, type) or not all(hasattr(value, name) for name in names):
         raise wrong_type("listener", value, f"an instance of a subclass of {kind.__name__}")

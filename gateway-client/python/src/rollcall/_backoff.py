@@ -7,8 +7,8 @@ from ._errors import CredentialsError, EnrollmentError, GatewayError
 
 Failure = Union[GatewayError, CredentialsError]
 
-# The global generator belongs to the application. Drawing from it would make a seeded program irreproducible, and nodes
-# with the same seed would retry in lockstep.
+# Do not use the global generator of the module random, which the application may have seeded. Drawing from it would
+# make the application's results irreproducible, and nodes with the same seed would retry in lockstep.
 jitter = random.SystemRandom()
 
 INITIAL_BACKOFF = 0.25

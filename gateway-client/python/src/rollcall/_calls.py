@@ -22,12 +22,12 @@ _log = logging.getLogger("rollcall")
 _SERVICE = "/rollcall.v1.GatewayService/"
 _HEALTH_CHECK_TIMEOUT = 2.0
 _MAX_MISSED_DEADLINES = 2
-# If calls on a new connection time out, its TLS handshake may be waiting at a busy gateway, so the connection is kept
-# for up to this many seconds. It is not kept longer, because TCP may not have connected at all, which gRPC does not
-# reveal. By then, TCP retries so rarely that a new connection is faster.
+# The longest time, in seconds, for which a new connection is kept although all its calls time out. Its TLS handshake
+# may just be waiting at a busy gateway. But TCP may also not have connected at all, and gRPC does not reveal which is
+# the case. After this time, TCP resends its connection request so rarely that a new connection is faster.
 _HANDSHAKE_TIMEOUT = 15.0
-# If a new connection fails only after this many seconds, the gateway is probably overloaded, so the failure is treated
-# like a timeout.
+# If a connection attempt takes at least this many seconds and then fails, the gateway is probably overloaded, so the
+# failure is treated like a timeout.
 _SLOW_HANDSHAKE = 6.0
 # If the gateway refuses a stream's credentials, the client waits this many seconds for their renewal before it reports
 # an outage.
@@ -304,16 +304,17 @@ class Calls:
         so timeouts may be the only sign that the connection is broken.
         """
         connection.missed_deadlines += 1
-        # A connection that has never responded may still be in its handshake. Keep it for a third of the time that the
-        # outage has lasted so far. Early in an outage, the client thus leaves a frozen gateway behind a load balancer
-        # quickly. If the outage continues, as when all gateways are overloaded, it gives each handshake more time.
+        # A connection that has never responded may still be in its handshake, so keep it for a third of the time that
+        # the outage has lasted so far. Early in an outage, that time is short, so the client soon reconnects, and a
+        # load balancer can route it away from a frozen gateway. If the outage continues, as when all gateways are
+        # overloaded, each handshake gets more time.
         grace_period = min(_HANDSHAKE_TIMEOUT, self._record_outage() / 3)
         is_new = not connection.has_responded and connection.age < grace_period
         is_dead = connection.missed_deadlines >= _MAX_MISSED_DEADLINES and not is_new
         self.connections.fail_over_from(connection, is_dead, try_each_address=True)
 
     def _record_outage(self) -> float:
-        """Returns the seconds since the first failure after the latest reply."""
+        """Records the start of an outage unless one is in progress, and returns the seconds since it began."""
         since = self._failing_since = self._failing_since or time.monotonic()
         return time.monotonic() - since
 
@@ -338,7 +339,8 @@ def _explain(connection: Connection, error: grpc.RpcError) -> GatewayError:
 def _run_off_main_thread(action: Callable[[], None]) -> None:
     """Runs an action on a thread other than the main one, waits for it, and raises its error.
 
-    Without this, closing a channel of grpcio 1.51 could hang while the program was exiting.
+    Calls to the gateway are started this way. With grpcio 1.51, if they were started on the main thread, closing their
+    channel could hang while the program was exiting.
     """
     if threading.current_thread() is not threading.main_thread():
         action()

@@ -26,10 +26,10 @@ class Certificate:
     """Whether the subject shows that an ephemeral join token enrolled the node."""
     public_key_info: bytes
     pem: str
-    """The certificate, encoded again from its parsed form.
+    """The certificate as PEM text, generated from the parsed certificate instead of copied from the input.
 
-    Two parsers could read a malformed input differently. Pass this text to a TLS library instead of the input, so that
-    the library uses exactly the certificate that was checked (E3).
+    Pass this text to a TLS library, not the original input. The library's parser could read a malformed input
+    differently, and then use another certificate than the one that this client has checked (E3).
     """
 
 
@@ -67,6 +67,9 @@ def parse(der: bytes) -> Certificate:
 
 
 def _time(certificate: x509.Certificate, name: str) -> datetime:
-    """Reads a time in any version of cryptography. Version 42 replaced ``name`` with ``name_utc``."""
+    """Reads a time attribute of the certificate, such as ``not_valid_after``.
+
+    Version 42 of the package ``cryptography`` added the suffix ``_utc`` to these attributes, so both names are tried.
+    """
     value: datetime = getattr(certificate, f"{name}_utc", None) or getattr(certificate, name)
     return value.replace(tzinfo=timezone.utc)

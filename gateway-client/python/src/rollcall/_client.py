@@ -131,18 +131,20 @@ class GatewayClient:
         return self._connections.identity.node_id
 
     def local_address(self) -> str:
-        """Returns this machine's IP address on the route to the gateway, or to its proxy. Prefers IPv4.
+        """Returns the local IP address from which this machine reaches the gateway or its proxy.
 
-        Other nodes can usually reach this address, unless the gateway runs on this machine or behind NAT. The gateway
-        is not contacted. Raises a transient GatewayError if its name cannot be resolved, or if there is no route.
+        IPv4 is preferred. Other nodes can usually reach this address, unless the gateway runs on this machine or behind
+        NAT. The gateway is not contacted. Raises a transient GatewayError if the gateway's host name cannot be
+        resolved, or if there is no route to it.
         """
         return local_address(self._connections.targets, self._calls.timeout)
 
     def peer_tls(self) -> PeerTls:
-        """Returns mutual TLS for connections between nodes, with this client's certificate. Only reads files.
+        """Returns an object that secures connections between nodes with mutual TLS.
 
-        The namespace's CAs come from ``bundle.pem`` beside the certificate. Raises CredentialsError if that file is
-        missing or invalid. Keep the client open, because it renews the credentials of an enrolled directory.
+        The object uses this client's certificate, and trusts the namespace's CAs in ``bundle.pem`` beside that
+        certificate. This method does not contact the gateway. Raises CredentialsError if ``bundle.pem`` is missing or
+        invalid. Keep the client open while you use the object, because the client renews enrolled credentials.
         """
         self._connections.require_own_process()
         return PeerTls(PeerFiles(self._connections.credentials, self._connections.identity))
@@ -340,7 +342,8 @@ class GatewayClient:
         """Starts the next epoch, so that the cluster can be bootstrapped again. Requires an operator certificate.
 
         If ``force`` is true, the reset happens even while nodes are running. ``epoch`` is the epoch to end, such as
-        ``stats().revision.epoch``. A repeated call cannot end a second epoch, and fails with the reason EPOCH_MISMATCH.
+        ``stats().revision.epoch``. If that epoch has already ended, the call fails with the reason EPOCH_MISMATCH, so
+        repeating a call cannot end a second epoch.
         """
         reason, force = _arguments.text("reason", reason), _arguments.instance("force", force, bool)
         epoch = _arguments.integer("epoch", epoch, 1)
@@ -353,7 +356,10 @@ class GatewayClient:
                 self._open.remove(resource)
 
     def fail(self, error: Optional[BaseException]) -> None:
-        """Like :meth:`close`, but the open members and sessions report the error; see :meth:`ClusterMember.fail`."""
+        """Like :meth:`close`, but reports to the gateway that the node has failed with ``error``.
+
+        Each open member or session of this client sends the report; see :meth:`ClusterMember.fail`.
+        """
         failure = failure_of(error)
         if self._connections.is_inherited:
             return

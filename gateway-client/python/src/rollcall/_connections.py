@@ -107,7 +107,8 @@ class Connection:
     def track_stream(self, stream: grpc.Call, moved: Optional[threading.Event] = None) -> None:
         """Registers a stream so that :meth:`retire` cancels it.
 
-        For a watch stream, pass the event ``moved``, which :meth:`move_watches` sets before it cancels the stream.
+        For a watch stream, also pass an event as ``moved``. If :meth:`move_watches` cancels the stream to move the
+        watch to another connection, it sets that event first.
         """
         with self._lock:
             self._streams[stream] = moved
@@ -152,7 +153,8 @@ class Connections:
         self._server_name = server_name
         self._stamp = credentials._stamp()
         files = credentials._resolved()
-        # Expired credentials of an enrolled node are renewed before a call.
+        # If the node is enrolled, reloaded credential files are accepted even if they have expired, because the client
+        # renews them before its next call.
         self._is_enrolled = credentials._enrolled_directory() is not None
         self._token = Token(files.token)
         self._token.header()
@@ -213,13 +215,14 @@ class Connections:
             )
 
     def set_health_check(self, health_check: Callable[[Connection], bool]) -> None:
-        """Sets the function that tests whether the first-choice address has recovered after a failover."""
+        """Sets the function that tests, after a failover, whether the first address works again."""
         self._health_check = health_check
 
     def count_untried(self, connection: Connection, tried: Set[Endpoint], lookup_timeout: float) -> int:
         """Returns the number of addresses that a call can still try, counting the given connection's address.
 
-        If the first lookup of the connection's host name is in progress, waits for up to ``lookup_timeout`` seconds.
+        A host name can have several IP addresses, which are known only after a DNS lookup. If the first lookup of the
+        connection's host name is still in progress, this method waits for it for up to ``lookup_timeout`` seconds.
         """
         if own := self._hosts.get(connection.endpoint.target):  # The address may have been replaced in the meantime.
             own.await_first_lookup(lookup_timeout)
@@ -260,9 +263,10 @@ class Connections:
         return connection._token is not self._token
 
     def follow(self, targets: Sequence[str]) -> None:
-        """Replaces the gateway addresses with those that a renewal has announced.
+        """Replaces the gateway addresses with those that the gateway sent with renewed credentials.
 
-        The client stays at its current address if that is still listed, because a new gateway may not be running yet.
+        If the current address is still listed, the client keeps using it even if a new address ranks higher, because
+        the gateway at the new address may not be running yet.
         """
         with self._lock:
             preferred = self._targets[self._preferred]
@@ -338,7 +342,8 @@ class Connections:
 
         If ``is_dead`` is true, the connection is also discarded, so that the next call to its address opens a new
         channel. Reusing the channel would be slow, because grpcio 1.51 takes many seconds to reconnect, whatever the
-        backoff settings. By default, grpcio resolves a channel's host name at most once every 30 s.
+        backoff settings. The old channel would also be slow to notice a changed IP address, because by default grpcio
+        resolves a channel's host name at most once every 30 s.
         """
         failed = connection.endpoint
         with self._lock:
@@ -374,8 +379,9 @@ class Connections:
     def move_watches_to(self, connection: Connection) -> None:
         """Moves all watches to a connection that has just served a call, if it is the preferred one.
 
-        A watch has no deadline and cannot detect a frozen gateway itself, so it follows the client's heartbeats and
-        calls. The other connections stay open, so that the client can return to a slow gateway without a new handshake.
+        A watch has no deadline, so it cannot detect a frozen gateway. It therefore moves to whichever gateway answers
+        the client's heartbeats and other calls. The previous connections stay open, so that the client can return to a
+        gateway that was only slow without a new handshake.
         """
         with self._lock:
             if self._open.get(self._preferred_endpoint()) is not connection:

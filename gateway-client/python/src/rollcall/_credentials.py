@@ -92,8 +92,9 @@ class NodeCredentials:
     ) -> "NodeCredentials":
         """Returns credentials that use ``cert.pem``, ``key.pem``, ``token.jwt`` and ``ca.pem`` in the directory.
 
-        If a PEM file is missing, its name in a Kubernetes TLS secret is tried: ``tls.crt``, ``tls.key`` or ``ca.crt``.
-        If there is no CA file, falls back to ``../../gateway/ca.pem``, where the development credentials keep it.
+        If a PEM file is missing, the name that Kubernetes TLS secrets use for it is tried instead: ``tls.crt``,
+        ``tls.key`` or ``ca.crt``. If the directory has no CA file, ``../../gateway/ca.pem`` is used, which is the CA's
+        location in credentials that were generated for development.
         """
         base = _arguments.path("directory", directory).absolute()
         if ca_certificates is None:
@@ -113,11 +114,12 @@ class NodeCredentials:
         return base if (self.certificate, self.key, self.token) == standard and is_enrolled(base) else None
 
     def _resolved(self) -> "NodeCredentials":
-        """Returns these credentials with the certificate and token paths resolved to the latest ``issued-…`` directory.
+        """Returns a copy whose certificate and token paths point into the latest ``issued-…`` directory.
 
-        In an enrolled directory, both files are links that a renewal redirects, and each token is bound to one
-        certificate. Without resolving them first, a renewal between two reads could pair the old certificate with the
-        new token. Credentials that are not enrolled are returned unchanged.
+        In an enrolled directory, each renewal writes a new ``issued-…`` subdirectory, and the certificate and token
+        files are links into it. A token works only with its own certificate. If the client read both through the links,
+        a renewal between the two reads could pair the old certificate with the new token. Credentials that are not
+        enrolled are returned unchanged.
         """
         base = self._enrolled_directory()
         issued = base and current_issue(base)

@@ -9,8 +9,9 @@ from typing import Optional
 
 from . import _arguments
 
-# These are the gateway's fixed limits. The client checks them too, so that an invalid update raises an exception. The
-# update itself is sent in the background, where the caller would not see the gateway's refusal.
+# The gateway's fixed limits on a node's capabilities and metadata. The client checks them too, so that an invalid
+# update raises an exception at once. Updates are sent in the background, so the caller would not see the gateway's
+# refusal.
 _MAX_ENTRIES = 64
 _MAX_NAME_LENGTH = 128
 _MAX_VALUE_LENGTH = 1024
@@ -57,12 +58,12 @@ class NodeDescription:
     def of(
         cls, address: object, capabilities: object, metadata: object, leader_eligible: object, run: object = None
     ) -> "NodeDescription":
-        """Copies the arguments. Raises a TypeError or a ValueError that names the invalid argument."""
+        """Creates a description from copies of the arguments. Raises TypeError or ValueError."""
         if not isinstance(address, (tuple, list)) or len(address) != 2:
             raise TypeError(f"address: {address!r} (expected: a pair of host and port)")
         if not _arguments.text("host", address[0]):
             raise ValueError("host is empty (expected: the name or IP address at which other nodes reach this node)")
-        # A string is itself a sequence of strings, so it would be split into letters.
+        # Reject a single string, because iterating over it would turn each letter into a capability.
         if isinstance(capabilities, (str, bytes)):
             raise TypeError(f"capabilities: {capabilities!r} (expected: a list, such as [{capabilities!r}])")
         # Iterating over a mapping would silently drop its values.
@@ -83,7 +84,10 @@ class NodeDescription:
 
 
 def printable_message(text: str) -> str:
-    """Truncates a node's message as the gateway does, and replaces the characters that the gateway would refuse."""
+    """Returns a node's failure message or unready reason in a form that the gateway accepts.
+
+    The text is truncated as the gateway would truncate it, and unprintable characters are replaced with "?".
+    """
     refused = _UNPRINTABLE_CATEGORIES | {"Cs", "Cn"}
     line = "".join("?" if unicodedata.category(c) in refused else c for c in text[:_MAX_MESSAGE_LENGTH])
     return line + "…" if len(text) > _MAX_MESSAGE_LENGTH else line

@@ -1,4 +1,7 @@
-"""Tracks a node's details (address, capabilities and metadata): the latest ones, and those that the gateway has."""
+"""Tracks a node's details, which are its address, capabilities and metadata.
+
+The module keeps both the details that the application set last and those that the gateway has accepted.
+"""
 
 import contextlib
 import dataclasses
@@ -26,7 +29,8 @@ class Details:
         self._accepted = description
         self._attempted = description
         self._is_in_doubt = False  # Whether a failed attempt may have replaced the accepted details.
-        # Whether the details have ever changed. If not, a restored backup cannot bring back outdated ones.
+        # Whether the details have ever been updated. If they have not, every backup of the gateway has the same
+        # details, so they need not be sent again after a restore.
         self._has_changed = False
         self.accepted_at: Optional[Revision] = None
 

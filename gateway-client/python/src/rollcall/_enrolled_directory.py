@@ -1,7 +1,8 @@
 """Reads and writes the credentials directory of an enrolled node (docs/reference/protocol.md#enrollment).
 
-Several processes, also of the Java client, may renew one directory concurrently. They need no lock: each writes its own
-``issued-…`` directory and then replaces the link ``current``, and any of the results is valid.
+Several processes, with the Python or the Java client, may renew the credentials in one directory concurrently. They
+need no lock. Each process writes a complete set of credentials into its own ``issued-…`` subdirectory, and then points
+the link ``current`` to it. The directory is therefore valid whichever process finishes last.
 """
 
 import contextlib
@@ -86,8 +87,8 @@ class EnrolledDirectory:
         """Returns the node's key, which signs enrollment and renewal requests. Raises CredentialsError.
 
         This method fails if the process runs as root and the directory belongs to another user. The directory's files
-        determine where a request goes, and which file is sent as a pod's token, so their owner could make root send any
-        file to any server.
+        name the server that receives the request, and the file that the request includes as a pod's service account
+        token. By editing them, that user could make root send any file to any server.
         """
         with self._writing():
             if not _root_guard.check(self.key):
@@ -150,7 +151,10 @@ class EnrolledDirectory:
             _root_guard.check(source / "ca.pem")
 
     def is_writable(self) -> bool:
-        """Returns whether this process may renew the directory. Root treats another user's directory as read-only."""
+        """Returns whether this process may write renewed credentials to the directory.
+
+        A process that runs as root treats another user's directory as read-only.
+        """
         try:
             self._check_owner()
         except PermissionError:
@@ -158,7 +162,10 @@ class EnrolledDirectory:
         return os.access(self.path, os.W_OK, effective_ids=os.access in os.supports_effective_ids)
 
     def prepare(self, generate_key: Callable[[], bytes]) -> None:
-        """Creates the directory and the key for an enrollment. Keeps a key from a failed or concurrent enrollment."""
+        """Creates the directory and the node's key before an enrollment.
+
+        If a failed or concurrent enrollment has already created a key, that key is kept.
+        """
         present = [name for name in _RESERVED_NAMES if os.path.lexists(self.path / name)]
         if present and self.current() is None:
             raise EnrollmentError(
@@ -170,8 +177,8 @@ class EnrolledDirectory:
             self.path.mkdir(0o700, parents=True, exist_ok=True)
             if not _root_guard.check(self.path):  # Another user may have created the directory first.
                 raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT))
-            # Write a new key even if one exists. If the directory is not writable, the enrollment then fails here,
-            # before it has used up the join token.
+            # Write a new key to a temporary file even if the directory already has a key. This proves that the
+            # directory is writable. If it is not, the enrollment fails here, before it has used up the join token.
             temporary = self.path / f".key-{secrets.token_hex(8)}"
             try:
                 _write(temporary, generate_key(), 0o600 | self._group_permission(stat.S_IRGRP))
@@ -188,8 +195,9 @@ class EnrolledDirectory:
         with self._writing():
             try:
                 issued.mkdir()
-                # Set the mode regardless of the umask. Another user of the group may be renewing the credentials, and
-                # the user who owns the key must still be able to read the new files.
+                # Make the new directory readable for everyone, regardless of the umask. If the credentials are shared
+                # with a group, this process may run as a different user than the node, which must still be able to read
+                # the new files.
                 issued.chmod(0o755 | self._group_permission(stat.S_IWGRP))
                 # Write enrollment.json last. If that file is readable, the other files are then known to be complete.
                 for name, text in {**files, ENROLLMENT_STATE: state.to_json()}.items():

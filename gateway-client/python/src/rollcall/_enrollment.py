@@ -26,9 +26,9 @@ from ._join_token import JoinToken
 _log = logging.getLogger("rollcall")
 MAX_REQUEST_TIMEOUT = 10.0
 _MAX_BACKOFF = 5.0
-# If the directory is already enrolled, enroll() checks with a renewal request that its key still works. This is the
-# maximum number of attempts. A retry may reach another gateway through a load balancer, but while all gateways are
-# down, each retry delays the node's start.
+# The maximum number of attempts with which enroll() checks that the key of an already enrolled directory still works.
+# Retrying helps because a load balancer may select another gateway. The number is small because each retry delays the
+# node's start while all gateways are down.
 _MAX_VERIFY_ATTEMPTS = 3
 _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,252}")
 # If a renewal is refused with one of these reasons, the directory enrolls again with the join token. A server that
@@ -36,8 +36,8 @@ _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,252}")
 _NEEDS_TOKEN = ("not_enrolled", "key_expired")
 # The failures that concern one address, so that another address may succeed.
 _ADDRESS_FAULTS = ("unreachable", "wrong_port", "untrusted_server", "wrong_host_name", "invalid_reply")
-# Why a request for a specific node ID was refused. These texts replace the gateway's own advice, which is meant for a
-# directory that has been enrolled before.
+# The explanation to show for each reason with which the gateway can refuse to enroll a specific node ID. It replaces
+# the gateway's own message, whose advice is meant for a directory that has been enrolled before.
 _REFUSED_IDS = {"key_in_use": "the join token does not permit that ID", "identity_in_use": "another key has that ID"}
 
 
@@ -135,11 +135,12 @@ def require_gateway(token: JoinToken, timeout: float) -> None:
 
 
 def enroll_with_any_id(join_token: str, directory: Path, timeout: float) -> NodeCredentials:
-    """Like :func:`enroll`, but an ephemeral node whose id now belongs to another machine enrolls with a new key and id.
+    """Like :func:`enroll`, but an ephemeral node that has lost its id enrolls again with a new key and id.
 
-    Other nodes must not start over like this. An administrator can lock one of them out by enrolling another key for
-    its id, and a new enrollment would undo that. An ephemeral node's key cannot be replaced in that way, so no lockout
-    is undone.
+    An ephemeral node loses its id if the gateway has given that id to another machine. A node that is not ephemeral
+    gets an error in that situation, because an administrator may have locked it out on purpose by enrolling another key
+    for its id. Enrolling again would bypass the lockout. An ephemeral node cannot be locked out in that way, so it may
+    safely start over.
     """
     files = EnrolledDirectory(directory)
     try:
@@ -222,11 +223,12 @@ def _verify(directory: EnrolledDirectory, state: EnrollmentState, fallbacks: Seq
 def _is_for_another_gateway(
     token: JoinToken, directory: EnrolledDirectory, state: EnrollmentState, replace: bool, timeout: float
 ) -> bool:
-    """Returns whether the token is for another gateway than the directory, as after a reinstallation.
+    """Returns whether the token is from another gateway than the one that enrolled the directory.
 
-    A token contains the fingerprint of the gateway's CA. A fingerprint that the directory does not know is not proof of
-    another gateway, because the token may simply predate a CA rotation, and an old token must not prevent a restart.
-    This function therefore also checks that a gateway with that CA responds at the token's addresses.
+    That happens after the gateway is reinstalled. A token contains the fingerprint of the gateway's CA. A fingerprint
+    that the directory does not know is not proof of another gateway, because the token may simply predate a CA
+    rotation, and an old token must not prevent the node from restarting. This function therefore also checks that a
+    gateway with the token's CA responds at the token's addresses.
     """
     is_own_token = token.id is not None and token.id == state.join_token_id
     if is_own_token or pinned_ca(read_certificates(directory.gateway_ca()), token.pin):
@@ -248,8 +250,9 @@ def _use_token(
 ) -> None:
     """Enrolls with the join token, and retries until the timeout.
 
-    If the directory already has a key, the request uses that key. The request can therefore be repeated after a crash,
-    and old credentials can be replaced with a single rename.
+    If the directory already has a key, the request uses that key instead of a new one. A request that is repeated after
+    a crash thus enrolls the same key. And because the key file does not change, a single rename can switch the
+    directory from old credentials to the new ones.
     """
     directory.prepare(_node_key.generate_key)
     give_up_at = time.monotonic() + timeout
@@ -283,8 +286,9 @@ def renew(directory: EnrolledDirectory, state: EnrollmentState, timeout: float, 
 def with_renewal_addresses(state: EnrollmentState, given: Sequence[str], targets: Sequence[str]) -> EnrollmentState:
     """Returns a copy of the state with all enrollment addresses that a renewal should try.
 
-    These are the ``given`` addresses, or the stored ones if none are given. The hosts of the client's ``targets`` are
-    added with the enrollment port, in case the stored addresses no longer exist.
+    These are the ``given`` addresses, or the addresses in ``state`` if none are given. In case those no longer exist,
+    the result also has an address for each of the client's gRPC ``targets``, which consists of the target's host and
+    the enrollment port.
     """
     port = address(state.enroll_addresses[0])[1]
     addresses = {*(given or state.enroll_addresses), *(join_address(address(each)[0], port) for each in targets)}
@@ -318,24 +322,25 @@ def _request(
     name: str = "",
     pinned_cas: Optional[Dict[str, str]] = None,
 ) -> Issued:
-    """Returns credentials from the first address that issues them.
+    """Requests credentials from one address after another, and returns the first that are issued.
 
-    ``token`` is None for a renewal. The addresses are tried in random order, which spreads the load, and then
-    the ``fallbacks``.
+    ``token`` is None for a renewal. The addresses in ``state`` are tried in random order, which spreads the load. The
+    ``fallbacks`` are tried last.
 
     An enrollment with a token first downloads the gateway's CA, and ``pinned_cas`` caches that CA between attempts.
-    Without the cache, each attempt would open two connections. A round-robin load balancer with two gateways would then
-    send every download to one gateway, and every request to the other, even if that one keeps failing.
+    Without the cache, each attempt would open two connections: one for the download, and one for the request. A
+    round-robin load balancer with two gateways would then send every request to the same gateway, even if that one
+    keeps failing.
 
-    The cache has an entry for each address. The token pins only the CA's key, so one server could alter the rest of the
-    certificate, and its copy must not be used for other addresses.
+    The cache has a separate entry for each address. The token verifies only the CA's public key, so a server could
+    alter the rest of the certificate. One server's copy must therefore not be used for other addresses.
     """
     pinned_cas = {} if pinned_cas is None else pinned_cas
     key = directory.signing_key()
     proof, secret = _proof(state, token)
     if token is None:
-        # Send the version of the gateway addresses and CAs that the directory holds. The gateway cannot infer it,
-        # because its earlier replies may not have been installed.
+        # Tell the gateway which version of its addresses and CAs this directory holds. The gateway cannot infer that
+        # from its earlier replies, because the client may not have written them to the directory.
         proof["installed_version"] = state.version
     elif _NAME.fullmatch(name):  # An unusual host name must not prevent the enrollment.
         proof["name"] = name
@@ -374,8 +379,8 @@ def _request(
         and failure.reason in _ADDRESS_FAULTS
         and all(map(is_loopback, token.addresses))
     ):
-        # Keep is_transient, so that the caller still retries. The token may be meant for a gateway on this machine that
-        # is still starting.
+        # Preserve is_transient, so that the caller still retries. The loopback addresses may be correct, if the gateway
+        # runs on this machine and is still starting.
         raise EnrollmentError(
             "the join token has only loopback addresses, so it works only on the gateway's machine. For another"
             " machine, add the gateway's host name to public-addresses in gateway.yaml (and to enroll-addresses, if"
@@ -398,10 +403,11 @@ def _combine(failures: List[EnrollmentError]) -> EnrollmentError:
 
 
 def _proof(state: EnrollmentState, token: Optional[JoinToken]) -> Tuple[Dict[str, Any], Optional[str]]:
-    """Returns the claim with which a request proves that it may receive credentials, and the secret in that claim.
+    """Returns the JWT claim that proves a request's right to credentials, and the secret in that claim.
 
-    The claim holds a pod's service account token or the join token. For a renewal by any other node, it holds only the
-    identity, because the signature with the enrolled key is the proof.
+    For a Kubernetes pod, the claim always holds the pod's service account token. For any other node, it holds the join
+    token when the node enrolls. When such a node renews its credentials, the claim holds only its identity and no
+    secret, because the request's signature with the enrolled key is the proof.
     """
     if state.kubernetes_token_file is not None:
         pod_token = read_file(Path(state.kubernetes_token_file)).decode("ascii", "replace").strip()

@@ -21,7 +21,7 @@ _PARTIAL_CHAIN = 0x80000  # ssl.VERIFY_X509_PARTIAL_CHAIN, which Python 3.9 lack
 
 
 def pinned_ca(candidates: List[Certificate], pin: str) -> Optional[str]:
-    """Returns the certificate whose public key matches the pin as PEM text, or None."""
+    """Returns the PEM text of the certificate whose public key has the fingerprint ``pin``, or None."""
     for certificate in candidates:
         if base64url(hashlib.sha256(certificate.public_key_info).digest()) == pin:
             return certificate.pem

@@ -1,4 +1,4 @@
-"""Obtains the credentials of a client that was given none from environment variables."""
+"""Obtains credentials through environment variables, for a client that was created without any."""
 
 import os
 from pathlib import Path
@@ -27,7 +27,11 @@ def directory() -> Path:
 
 
 def credentials(timeout: float, node_id: Optional[int] = None) -> NodeCredentials:
-    """Enrolls the directory first if there is a join token. A new directory requests ``node_id``, unless it is None."""
+    """Returns the credentials in the directory that ROLLCALL_CREDENTIALS names.
+
+    If ROLLCALL_JOIN_TOKEN is set, the directory is enrolled first. If ``node_id`` is given and the directory has not
+    been enrolled before, the enrollment requests that id.
+    """
     path, token = directory(), join_token()
     if not token:
         return NodeCredentials.from_directory(path)

@@ -1,6 +1,7 @@
 """Requests a new epoch from the gateway while a joining node has no member through which it could join (B4).
 
-Members whose leases have expired may still be running. The gateway therefore has this node probe their ports first.
+Members whose leases have expired may still be running. Before it starts a new epoch, the gateway therefore asks this
+node to check whether those members still accept TCP connections.
 """
 
 import errno
@@ -28,14 +29,17 @@ LOCAL_ERRORS = (errno.EMFILE, errno.ENFILE, errno.ENOBUFS, errno.ENOMEM)
 
 
 class _Wait(NamedTuple):
-    """The circumstances in which the node waits. If one changes, the next request for an epoch is sent immediately."""
+    """The state of a node that waits for a new epoch. If a field changes, the request is repeated at once."""
 
     incarnation: int
     has_live_member: bool
 
 
 class EpochRequester:
-    """Runs a thread only while the node has a reason to send requests. Thread-safe; only :meth:`close` blocks."""
+    """Requests the next epoch on a background thread, which runs only while the node cannot join.
+
+    Thread-safe; only :meth:`close` blocks.
+    """
 
     def __init__(self, calls: Calls, loop: SessionLoop, view: Callable[[], Optional[ClusterView]]) -> None:
         self._calls = calls
@@ -67,7 +71,10 @@ class EpochRequester:
                 self._thread = thread
 
     def describe_wait(self) -> Optional[str]:
-        """Completes the sentence "The node is waiting for", or returns None if the gateway has not stated a reason."""
+        """Returns why the gateway has not started the next epoch, or None if it has not stated a reason.
+
+        The text completes the sentence "The node is waiting for".
+        """
         with self._changed:
             response = self._response
             left = response.time_left_ms / 1000 - (time.monotonic() - self._responded_at)
@@ -75,7 +82,7 @@ class EpochRequester:
         return f"{response.waiting_for}{time_left}; {response.remedy}" if response.waiting_for else None
 
     def close(self) -> None:
-        """Waits for the thread to terminate. The session's loop must have ended."""
+        """Waits for the background thread to terminate. Call this only after the SessionLoop has ended."""
         self.on_change()
         thread = self._thread
         if thread is not None:
@@ -121,9 +128,9 @@ class EpochRequester:
                 )
             if running or wait != self._wait:
                 return response
-        # No expired member has accepted a connection. Report them as gone only when a whole node timeout has passed
-        # since the last probe that succeeded. Members that are running but cut off from the gateway may be probed
-        # thousands of times, and one brief network fault must not end their epoch.
+        # No expired member has accepted a connection this time. Tell the gateway that they are gone only when a whole
+        # node timeout has passed since the last successful probe. Members that are running but cut off from the gateway
+        # may be probed thousands of times, and one brief network fault during a probe must not end their epoch.
         response.time_left_ms = int((self._presumed_running_until - time.monotonic()) * 1000)
         return response if response.time_left_ms > 0 else self._send(wait, response.probe_id)
 

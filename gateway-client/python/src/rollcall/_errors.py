@@ -71,7 +71,8 @@ class GatewayError(Exception):
         self.is_transient = code in _TRANSIENT if is_transient is None else is_transient
 
     def __reduce__(self) -> Tuple[Any, ...]:
-        # By default, unpickling would pass only the message to the constructor.
+        # Tell pickle to pass the code to the constructor too. By default, it would pass only the message, and
+        # unpickling would fail.
         return type(self), (str(self), self.code), vars(self)
 
     @property
@@ -128,9 +129,10 @@ def clock_error(message: str) -> EnrollmentError:
 
 
 def cause_of(error: Optional[Exception]) -> str:
-    """Returns a key by which a repeated failure is recognized.
+    """Returns a key that is equal for repetitions of the same failure.
 
-    That is the message, except for a clock error, whose message contains the time.
+    The key is normally the error's message. All clock errors share one key, because their messages contain a time that
+    differs with each repetition.
     """
     return CLOCK_SKEW if getattr(error, "reason", None) == CLOCK_SKEW else str(error)
 
@@ -138,8 +140,9 @@ def cause_of(error: Optional[Exception]) -> str:
 def combine_failures(failures: List[GatewayError]) -> GatewayError:
     """Combines the errors from all addresses into one error that has all their messages.
 
-    The other attributes come from one of the errors. A transient error is preferred, then the longest retry delay, and
-    then a timeout, because a write that timed out may have been applied.
+    The code, reason and other attributes are copied from a single error. A revocation is chosen first, then a transient
+    error, and then the error with the longest retry delay. If several remain, a timeout is chosen, so that the caller
+    knows that its write may have been applied.
     """
     if len(failures) == 1:
         return failures[0]

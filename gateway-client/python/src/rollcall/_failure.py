@@ -6,7 +6,8 @@ from typing import Optional
 from . import _arguments
 from ._description import printable_message
 
-# By convention, a program that handles a signal may exit with 128 plus the signal's number.
+# The exit codes that mean an orderly stop. They include those for SIGINT and SIGTERM, because by convention a program
+# that handles a signal may exit with 128 plus the signal's number.
 _ORDERLY_EXIT_CODES = (None, 0, 128 + signal.SIGINT, 128 + signal.SIGTERM)
 
 

@@ -1,4 +1,4 @@
-"""Tracks how recent the state is that a client has seen (R1), and that a gateway serves (R2)."""
+"""Tracks the newest revision that a client has seen (R1), and how current a gateway's state is (R2)."""
 
 import threading
 from typing import Any, Callable, NamedTuple, Optional
@@ -7,9 +7,9 @@ from ._backoff import jitter
 from ._model import Revision, age_of
 from .v1 import gateway_pb2 as pb
 
-# If two gateways have the same revision, a client switches only to one whose state is younger by this many seconds.
-# Gateways that lose etcd at the same time report slightly different ages, and without this margin, all clients would
-# move to one of them.
+# If the client's gateway is stale and another gateway has the same revision, the client switches only if the other
+# one's state is more recent by this many seconds. Gateways that lose contact with etcd at the same time report slightly
+# different ages, and without this margin, all clients would move to one of them.
 _MIN_AGE_DIFFERENCE = 5.0
 _MIN_SEARCH_INTERVAL = 1.0
 _MAX_SEARCH_INTERVAL = 30.0
@@ -39,9 +39,10 @@ class ReadPosition:
             return previous
 
     def rewind(self, lost: Revision, revision: Revision) -> None:
-        """Lowers the recorded revision to ``revision``, because a restored backup lacks the revision ``lost``.
+        """Lowers the recorded revision from ``lost`` to ``revision``, after a backup was restored.
 
-        Does nothing if another reply has changed the recorded revision since the caller read ``lost``.
+        Does nothing if the recorded revision is no longer ``lost``, because another reply has changed it in the
+        meantime.
         """
         with self._lock:
             if self.highest == lost:
@@ -78,9 +79,10 @@ class GatewayState(NamedTuple):
         return self.age == 0
 
     def is_fresher_than(self, stale: "GatewayState") -> bool:
-        """Returns whether a client should leave the gateway with ``stale`` for the one with this state.
+        """Returns whether this state is fresher than ``stale``, so that the client should switch gateways.
 
-        The revisions are compared first, because a gateway that has only just lost etcd still reports an age of zero.
+        The revisions are compared before the ages. A gateway that has only just lost contact with etcd still reports an
+        age of zero, even if it lacks recent changes.
         """
         if self.revision.registry_id != stale.revision.registry_id:
             return self.is_current

@@ -34,7 +34,7 @@ class HeartbeatStream:
         self.response_count = 0
         self.failure: Optional[GatewayError] = None
         self.is_canceled = False
-        """True if the client has ended the stream by replacing its connection, for example after a renewal."""
+        """True if the client ended the stream by replacing its connection, as after renewing credentials."""
         self._calls = calls
         self._connection = connection
         self._on_broken = on_broken

@@ -1,7 +1,7 @@
 """Parses a gateway's address, and looks up the IP addresses of its host name.
 
-gRPC skips an address that refuses connections, but waits for an address that does not respond. After a timeout, the
-client therefore tries the addresses of a host name individually.
+If a host name has several IP addresses, gRPC skips one that refuses connections, but keeps waiting for one that does
+not respond. After a timeout, the client therefore connects to each IP address itself, and needs to know them.
 """
 
 import logging
@@ -105,7 +105,7 @@ class HostAddresses:
         self._first_lookup.set()
 
     def await_first_lookup(self, timeout: float) -> None:
-        """Waits for the first lookup. If the wait times out, later calls do not wait again."""
+        """Waits for the first DNS lookup. Once a wait has timed out, later calls return immediately."""
         if not self._first_lookup.wait(timeout):
             self._first_lookup.set()
 

@@ -1,7 +1,8 @@
 """Opens connections and makes HTTPS requests that are bounded in time and size, and that another thread can cancel.
 
-urllib is unsuitable, because it follows redirects, and its proxy rules differ from gRPC's. The timeout of http.client
-applies to each read, so a slow server could prolong a request indefinitely. Only its parser is used.
+urllib is unsuitable, because it follows redirects, and its proxy rules differ from gRPC's. The connections of
+http.client are unsuitable too: their timeout applies to each read, so a slow server could prolong a request
+indefinitely. This module therefore uses http.client only to parse responses.
 """
 
 import contextlib
@@ -38,7 +39,10 @@ class Deadline:
         return Deadline((self._expires_at - time.monotonic()) / count, self._canceled)
 
     def run(self, operation: Callable[[], T]) -> T:
-        """Repeats an operation for as long as it times out. Raises socket.timeout when the deadline expires."""
+        """Calls a socket or future operation again each time that its own short timeout expires.
+
+        Returns the operation's result. Raises socket.timeout when this deadline expires.
+        """
         while time.monotonic() < self._expires_at and not self._canceled.is_set():
             with contextlib.suppress(socket.timeout, futures.TimeoutError):
                 return operation()
@@ -68,9 +72,10 @@ def request(
 
 
 def connect(target: str, proxy: Optional[Proxy], deadline: Deadline) -> socket.socket:
-    """Returns a connection to ``host:port``, whose operations need :meth:`Deadline.run`. Raises OSError.
+    """Returns a socket that is connected to ``host:port``. Raises OSError.
 
-    With a proxy, the connection is a tunnel (RFC 9110 §9.3.6), so TLS still ends at the gateway (E3).
+    The socket has a very short timeout, so wrap each operation on it in :meth:`Deadline.run`, which retries until the
+    deadline. With a proxy, the connection is a tunnel (RFC 9110 §9.3.6), so TLS still ends at the gateway (E3).
     """
     if proxy is None:
         return _connect(target, deadline)

@@ -13,9 +13,9 @@ from ._errors import CredentialsError, EnrollmentError, clock_error
 from ._files import read_file
 from ._hosts import address_list
 
-# If this machine's clock is ahead, the credentials seem to expire sooner than the gateway assumes, perhaps before the
-# renewal time that it has set. They are therefore renewed at the latest after this fraction of the lifetime that
-# remains according to this machine's clock.
+# The client renews its credentials at the time that the gateway has set, but no later than after this fraction of their
+# remaining lifetime, as measured by this machine's clock. If that clock is ahead, the credentials could otherwise
+# appear expired here before the gateway's renewal time.
 _MAX_SHARE_BEFORE_RENEWAL = 0.75
 
 
@@ -28,7 +28,11 @@ class Issued:
 
     @classmethod
     def parse(cls, content: bytes, target: str, public_key_info: bytes, previous: EnrollmentState) -> "Issued":
-        """Raises EnrollmentError if the reply is malformed, or the credentials are invalid on this machine's clock."""
+        """Parses and validates the gateway's reply to an enrollment or a renewal.
+
+        Raises EnrollmentError if the reply is malformed, or if the credentials are expired or not yet valid according
+        to this machine's clock.
+        """
         now = time.time()
         try:
             reply: Any = json.loads(content)
@@ -47,8 +51,8 @@ class Issued:
             if not all(text.isascii() for text in files.values()):
                 raise ValueError("a certificate is not in PEM format")
             latest = _MAX_SHARE_BEFORE_RENEWAL * (leaf.not_after.timestamp() - now)
-            # Also keep the address that has just worked. If an administrator has mistyped the announced addresses, the
-            # node could not otherwise fetch the corrected ones.
+            # Store the address that has just worked in addition to the enrollment addresses in the reply. If an
+            # administrator has mistyped those, the node can still reach the gateway and fetch corrected ones.
             addresses = dict.fromkeys([*address_list(reply["enroll_addresses"]), target])
             state = replace(
                 previous,
@@ -79,8 +83,9 @@ class Issued:
         return (
             not leaf.not_before.timestamp() <= time.time() < min(state.renew_at, leaf.not_after.timestamp())
             or (state.version, state.kubernetes_token_file) != (self.state.version, self.state.kubernetes_token_file)
-            # Comparing the versions is not enough. If the node enrolled again and the reply was lost, the version can
-            # be the same although the node has become ephemeral, or the namespace was recreated with another CA.
+            # Equal versions do not prove that the directory is up to date. The node may have enrolled again without
+            # receiving the reply. It may then have become ephemeral, or belong to a recreated namespace with another
+            # CA, so compare both of these too.
             or leaf.is_ephemeral != certificates(self.files["cert.pem"])[0].is_ephemeral
             or read_file(issued / "bundle.pem") != self.files["bundle.pem"].encode()
         )

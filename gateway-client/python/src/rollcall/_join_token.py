@@ -30,7 +30,11 @@ class JoinToken:
 
     @classmethod
     def parse(cls, text: str) -> "JoinToken":
-        """Ignores white space around the token. Raises CredentialsError, whose message never quotes the text."""
+        """Parses a join token, ignoring white space around it.
+
+        Raises CredentialsError if the token is malformed. The message never quotes the token, which can contain a
+        secret.
+        """
         text = text.strip()
         if not text.startswith(_PREFIX):
             raise CredentialsError(

@@ -33,7 +33,10 @@ T = TypeVar("T")
 
 
 class UnusedStartCheck:
-    """Warns if the result of ``start`` is discarded, as Python does for a coroutine that is never awaited."""
+    """Warns if the application calls ``member.start()`` without using the result in a ``with`` statement.
+
+    This resembles Python's warning about a coroutine that is never awaited.
+    """
 
     def __init__(self, statement: str) -> None:
         self._statement = statement
@@ -86,8 +89,8 @@ class ClusterMember:
         )
         self._loop = SessionLoop(calls, node_id, description, listener, self._on_session_event, self._on_session_end)
         self._reports = MemberReports(calls, self._loop, self._wakeups.notify)
-        # self.view omits the nodes of other runs, so give the requester the unfiltered view. It must see the ready
-        # members of another run, because it is pointless to request the next epoch while there are any.
+        # Give the requester the unfiltered view, because self.view omits the nodes of other runs. The requester must
+        # see them, since it is pointless to request the next epoch while another run still has ready members.
         self._requester = EpochRequester(calls, self._loop, lambda: self._stream.unfiltered_view)
         self._lock = threading.Lock()  # Guards the fields below.
         # The cluster that the epoch file records, from which the node must restart.
@@ -118,8 +121,8 @@ class ClusterMember:
     def view(self) -> Optional[ClusterView]:
         """The namespace's latest known state, without the nodes of other runs, or None if none is known yet.
 
-        The view is kept during an outage. It follows the gateway with a delay, also for this node's own changes; use
-        :meth:`wait_for_view` to wait for one.
+        During an outage, the last view remains available. Changes appear in the view with a delay, even those that this
+        node has made. Use :meth:`wait_for_view` to wait until a change has appeared.
         """
         return self._stream.status.view
 
@@ -143,11 +146,12 @@ class ClusterMember:
         return watch
 
     def start(self) -> ContextManager[ClusterStart]:
-        """Calls :meth:`wait_for_start` before a ``with`` block, and :meth:`report_ready` after it.
+        """Returns a context manager for the ``with`` block that creates or joins the cluster.
 
-        The block must create or join the cluster, and the node may serve after the block. If a step raises,
-        :meth:`fail` is called, so that another node can take over the bootstrap immediately (B3). After an
-        EpochEndedError, discard the cluster that the block has created or joined.
+        Entering the block calls :meth:`wait_for_start`, and leaving it calls :meth:`report_ready`. The node may serve
+        after the block. If either call or the block itself raises, :meth:`fail` is called, so that another node can
+        take over the bootstrap immediately (B3). After an EpochEndedError, discard the cluster that the block has
+        created or joined.
 
         Without ``with``, this method has no effect, and discarding its result causes a RuntimeWarning.
         """
@@ -174,14 +178,16 @@ class ClusterMember:
     def wait_for_start(self, *, timeout: Optional[float] = None) -> ClusterStart:
         """Waits until this node must either bootstrap the cluster or join at least one ready member.
 
-        May be called again to get the current members; a node that has been ready is not told to bootstrap again. If
-        the epoch file names an epoch, returns a restart immediately, even without a gateway. Otherwise the file is
-        written before this method returns.
+        May be called again to get the current members; a node that has been ready is not told to bootstrap again.
+
+        If the node's epoch file already records an epoch, this method immediately returns a :class:`ClusterStart` with
+        ``is_restart`` set, even if no gateway is reachable. If the file records none yet, this method writes the epoch
+        to it before returning.
 
         After ``timeout`` seconds, raises a TimeoutError that states what the node is waiting for. Also raises:
 
         - GatewayError or CredentialsError if the first registration fails permanently;
-        - EpochEndedError if the member has ended with its epoch;
+        - EpochEndedError if the epoch to which the member belongs has ended;
         - ValueError if the member was closed, replaced or evicted;
         - OSError if the epoch file cannot be written.
         """
@@ -197,7 +203,8 @@ class ClusterMember:
         if self.state.is_terminal:
             return True
         registration = self._loop.latest
-        # A lower epoch counts too. It means that the gateway has lost its data, and no longer knows the cluster.
+        # The cluster has ended if the gateway is in any other epoch, even a lower one. A lower epoch means that the
+        # gateway has lost its data, and no longer knows the cluster.
         is_other_epoch = registration is not None and registration.revision.epoch != start.epoch
         return not self._has_been_ready and (is_other_epoch or self._reports.is_refused(start))
 
@@ -270,11 +277,12 @@ class ClusterMember:
     def fail(self, error: Optional[BaseException]) -> None:
         """Like :meth:`close`, but the node stays listed as failed, so that its cluster is degraded or down (H2).
 
-        Every node of the namespace can read the report, so it contains the exception's type but not its message. As
-        with ``close``, stop the node's server first, because a new cluster may start once all members have left (B4).
+        Every node of the namespace can read the failure report, so it contains the exception's type but not its
+        message. As with ``close``, stop the node's server before you call this method, because a new cluster may start
+        once all members have left (B4).
 
-        These values report an orderly stop instead: None, KeyboardInterrupt, a cancellation, and SystemExit with the
-        code None, 0, 130 or 143.
+        The node reports an orderly stop instead of a failure if ``error`` is None, a KeyboardInterrupt, a cancellation,
+        or a SystemExit with the code None, 0, 130 or 143.
         """
         self._loop.failure = failure_of(error)
         self.close()
@@ -408,7 +416,11 @@ class ClusterMember:
         return "the gateway" if outage is None else f"the gateway ({outage})"
 
     def _wait(self, limit: float, result: Callable[[], Optional[T]], missing: Callable[[], str]) -> Wait[T]:
-        """Waits until there is a result, and logs regularly what is missing. Calls ``result`` with the lock held."""
+        """Waits until ``result()`` returns a value, or for at most ``limit`` seconds.
+
+        ``result`` is called with the lock held. ``missing()`` describes what the node is waiting for, which is logged
+        regularly.
+        """
         began, next_log = time.monotonic(), _FIRST_LOG_DELAY
         while True:
             with self._lock:

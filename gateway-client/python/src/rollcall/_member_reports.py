@@ -63,9 +63,9 @@ class MemberReports:
         self._lock = threading.Lock()  # Never held during a call.
         self._ready: Optional[ReadyReport] = None
         self._leader: Optional[_Leader] = None
-        # The registration during which the gateway gave its final answer to the leader report. The report is not
-        # repeated while that registration lasts. After a new registration it is sent again, because the gateway forgets
-        # the leader when the leader's session ends (L3).
+        # The registration during which the gateway settled the leader report, which means that it gave an answer that a
+        # retry would not change. The report is not repeated while that registration lasts. After a new registration it
+        # is sent again, because the gateway forgets the leader when the leader's session ends (L3).
         self._settled_in: Optional[Registration] = None
         self._answered_at = 0  # The revision in the reply that settled the leader report.
         self._undone_at = 0  # The revision of the latest view that has contradicted that report since it was sent.
@@ -92,7 +92,10 @@ class MemberReports:
                 self._repeat_ready()
 
     def _repeat_ready(self) -> None:
-        """Sends the ready report again, unless the first one is still pending and a caller waits for its result."""
+        """Sends the ready report again, with the member's current state (ready or unready).
+
+        Does nothing while the node's very first ready report is pending, because a caller is waiting for its result.
+        """
         if self._ready is not None and (self._ready.has_been_ready or self._ready.is_acknowledged):
             self._ready, self._settled_in = ReadyReport(self._ready.start, True), None
             self.send_soon()
@@ -105,8 +108,9 @@ class MemberReports:
         report = self._ready
         if report is None or report.refusal is None or report.refused_in is None:
             return False
-        # The refusal no longer applies after a new registration. Compare the revision objects, because the registration
-        # itself is also replaced, with a copy, when the heartbeat interval changes.
+        # A refusal no longer applies once the node has registered again. To detect that, compare the identity of the
+        # registrations' revision objects. Comparing the Registration objects would not work, because the session also
+        # replaces its Registration with a copy when the heartbeat interval changes.
         if report.refused_in.revision is not self._loop.registration.revision:
             return False
         return report.refusal.reason == "EPOCH_ENDED" and is_same_cluster(report.start, start)
@@ -147,7 +151,7 @@ class MemberReports:
         self._has_news.set()
 
     def close(self) -> None:
-        """Waits for the thread to terminate. The session's loop must have ended."""
+        """Waits for the background thread to terminate. Call this only after the SessionLoop has ended."""
         self.send_soon()
         if self._thread.is_alive():
             self._thread.join()

@@ -143,8 +143,9 @@ class NodeList(List[Node]):
 class LeaderConflict:
     """Two nodes were reported as the leader of one ``term``, so the cluster may have split (L2).
 
-    The gateway has recorded ``leader_id``, and has refused the report of ``claimant_id`` by the node ``reported_by``.
-    If ``term`` is 0, both nodes keep reporting themselves without a term (L5).
+    ``leader_id`` is the leader that the gateway has recorded. The node ``reported_by`` then reported ``claimant_id`` as
+    the leader, and the gateway refused that report. If ``term`` is 0, the two nodes each keep reporting themselves as
+    the leader without a term (L5).
     """
 
     term: int
@@ -263,11 +264,11 @@ class Registration:
     """The gateway's response to a registration.
 
     If ``is_bootstrap`` is true, this node must bootstrap the cluster. At most one node per epoch is told to do so, and
-    all other nodes join that node's cluster. ``members`` are the namespace's other nodes as of the registration.
-    For a :class:`ClusterMember`, ``members`` is empty, because its view lists the nodes.
+    all other nodes join that node's cluster. ``members`` are the namespace's other nodes as of the registration. For a
+    :class:`ClusterMember`, ``members`` is empty; use :attr:`ClusterMember.view` instead.
 
-    ``heartbeat_interval`` and ``node_timeout`` are in seconds. If the namespace changes them, the session replaces its
-    registration with a copy that has the values of the last acknowledged heartbeat.
+    ``heartbeat_interval`` and ``node_timeout`` are in seconds. If these settings of the namespace change, the session
+    learns the new values from the reply to a heartbeat, and replaces this object with an updated copy.
     """
 
     node_id: int
@@ -307,12 +308,13 @@ class Registration:
 class ClusterStart:
     """Tells a node whether to create the cluster of ``epoch``, join it, or restart. See :class:`ClusterMember`.
 
-    If ``is_restart`` is true, the node must start from its storage, because its :class:`EpochFile` names this epoch.
-    ``is_bootstrap`` then means that the node created the cluster, but stopped before its ready report was acknowledged.
+    If ``is_restart`` is true, the node must start from its storage, because its :class:`EpochFile` names this epoch. If
+    ``is_bootstrap`` is true as well, the node created the cluster, but stopped before its ready report was
+    acknowledged.
 
-    Otherwise, the node must create the cluster if ``is_bootstrap`` is true, or else join it through ``members``. These
-    are the other ready members, ordered by id. A node that must join always gets at least one member, and any other
-    node gets none.
+    If ``is_restart`` is false, the node must create the cluster if ``is_bootstrap`` is true, or else join it through
+    ``members``. These are the other ready members, ordered by id. A node that must join always gets at least one
+    member. For a node that creates the cluster or restarts, ``members`` is empty.
     """
 
     epoch: int

@@ -15,7 +15,10 @@ _PARTIAL_CHAIN = 0x80000  # Python 3.9 lacks the constant ssl.VERIFY_X509_PARTIA
 
 
 class Snapshot(NamedTuple):
-    """One version of the files. Each version gets new contexts, because a CA cannot be removed from an SSLContext."""
+    """One version of the certificate, key and CA files, with the SSL contexts that were built from it.
+
+    Each version needs new contexts, because a CA cannot be removed from an existing SSLContext.
+    """
 
     material: TlsMaterial
     client: ssl.SSLContext
@@ -23,9 +26,10 @@ class Snapshot(NamedTuple):
 
 
 class PeerFiles:
-    """Supplies the latest usable version of the files. Thread-safe.
+    """Supplies the latest usable version of the certificate, key and CA files. Thread-safe.
 
-    The constructor raises CredentialsError if they cannot be used. Later, unusable files only cause a warning.
+    The constructor raises CredentialsError if the files cannot be used. If they become unusable later, a warning is
+    logged, and the previous version stays in use.
     """
 
     def __init__(self, credentials: NodeCredentials, identity: Identity, alpn: Tuple[str, ...] = ()) -> None:

@@ -14,8 +14,8 @@ from ._credentials import TlsMaterial
 from ._keepalive import keepalive_options
 from ._peer_files import PeerFiles
 
-# All times are in seconds. The ping timeout is long for two reasons: a ping can be queued behind a large message, and
-# grpcio closes even a busy connection after a network outage of this length.
+# All times are in seconds. The ping timeout is long for two reasons. A ping can be queued behind a large message. Also,
+# grpcio closes a connection, even one with calls in progress, if a network outage lasts as long as the ping timeout.
 _PING_TIMEOUT = 20
 _CHANNEL_PING_INTERVAL = 10
 _SERVER_PING_INTERVAL = 30
@@ -29,7 +29,8 @@ def channel_options(overrides: Sequence[Tuple[str, object]]) -> Dict[str, object
 
 def server_options(overrides: Sequence[Tuple[str, object]]) -> List[Tuple[str, object]]:
     options: Dict[str, object] = {
-        # By default, a server disconnects a client that pings more often than every five minutes during a quiet call.
+        # Permit the keepalive pings of other nodes' channels. By default, a server disconnects a client that pings more
+        # often than every five minutes while no data is being sent.
         "grpc.http2.min_ping_interval_without_data_ms": _CHANNEL_PING_INTERVAL * 1000 // 2,
         # Pings on an idle connection keep a NAT from forgetting it, and release the socket if the peer is gone.
         "grpc.keepalive_permit_without_calls": 1,
@@ -75,8 +76,9 @@ class PeerInterceptor(grpc.ServerInterceptor):
                 context.abort(grpc.StatusCode.UNIMPLEMENTED, "the method requires exactly one request message")
             return behavior(request, context, *rest)
 
-        # Register every method as if its requests were streamed. For a unary request, grpcio would receive and
-        # deserialize the message before it runs the check, even if the caller is not authorized.
+        # Register every method as if its requests were streamed, so that the caller is checked before any message is
+        # read. For a unary request, grpcio would receive and deserialize the message first, even from an unauthorized
+        # caller.
         is_stream = handler.response_streaming
         create = grpc.stream_stream_rpc_method_handler if is_stream else grpc.stream_unary_rpc_method_handler
         return create(checked, handler.request_deserializer, handler.response_serializer)
@@ -85,9 +87,10 @@ class PeerInterceptor(grpc.ServerInterceptor):
 class FailureDetector:
     """Decides from the outcomes of a channel's calls when to replace the channel. Not thread-safe.
 
-    If a NAT has forgotten the connection, missed deadlines are the only sign. One missed deadline is not enough,
-    though. The peer may just be slow, and reconnecting after each call would cost it a handshake per call. A handshake
-    that takes longer than the deadline would never complete.
+    If a NAT device has dropped its entry for the connection, the only symptom is that calls miss their deadlines. A
+    single missed deadline does not justify a new channel, though, because the peer may just be slow. Reconnecting after
+    each slow call would burden that peer with a handshake per call, and would abort every handshake that takes longer
+    than a call's deadline.
     """
 
     def __init__(self) -> None:
@@ -109,10 +112,11 @@ class FailureDetector:
 
 
 class PeerChannel(grpc.Channel):
-    """Starts each call on a channel that has the current credentials. Thread-safe.
+    """A channel that starts each call on an underlying grpcio channel with the current credentials.
 
-    This class does not close a channel that it has replaced; grpcio does so when the channel's last call releases it.
-    An explicit ``close`` after that call could deadlock, because it would run on the thread for which ``close`` waits.
+    Thread-safe. When this class replaces the underlying channel, it does not close the old one; grpcio does so once no
+    call refers to it anymore. Closing it from the completion callback of its last call could deadlock, because
+    ``close`` waits for the thread that runs that callback.
     """
 
     def __init__(self, files: PeerFiles, target: str, options: Dict[str, object]) -> None:

@@ -10,9 +10,12 @@ _HANDSHAKE_TIMEOUT = 10.0
 
 
 class PeerContext(ssl.SSLContext):
-    """Creates each connection from the latest ``files``, and passes it to ``check`` after the handshake.
+    """An SSLContext that uses the latest ``files`` for each connection, and checks the peer.
 
-    This context itself has no certificate and trusts no CA, so a library that bypasses its methods cannot connect.
+    ``check`` receives the connection after the handshake, and raises to refuse the peer.
+
+    The overridden methods delegate to contexts from ``files``. This object itself has no certificate and trusts no CA,
+    so a library that bypasses those methods fails to connect instead of skipping the check.
     """
 
     def __init__(self, protocol: int, files: PeerFiles, check: Callable[[Any], object]) -> None:

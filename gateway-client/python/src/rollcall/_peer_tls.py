@@ -23,9 +23,10 @@ _parse = functools.lru_cache(maxsize=256)(parse)  # A gRPC server checks the cer
 class PeerTls:
     """Secures connections between nodes. Obtain it from :meth:`GatewayClient.peer_tls`. Immutable and thread-safe.
 
-    Servers accept only the nodes of this namespace and trust domain, and clients only the node that they name. Servers,
-    channels and contexts follow renewals and CA rotations, and never contact the gateway. If new files are invalid or
-    have another identity, the previous ones stay in use.
+    A server accepts only the nodes of this namespace and trust domain. A client accepts only the node whose id you
+    pass. The servers, channels and contexts that this object creates reload the credential files after a renewal or a
+    CA rotation, and never contact the gateway. If the new files are invalid or have another identity, the previous ones
+    stay in use.
     """
 
     def __init__(self, files: PeerFiles, allowed: FrozenSet[str] = frozenset()) -> None:
@@ -56,14 +57,17 @@ class PeerTls:
         return server, server.add_secure_port(address, server_credentials(self._files))
 
     def grpc_channel(self, node_id: int, address: str, *, options: Sequence[Tuple[str, object]] = ()) -> grpc.Channel:
-        """Returns a channel to the node at ``host:port``, which the caller must close. ``options`` are grpcio's.
+        """Returns a gRPC channel to the node ``node_id`` at ``address``, which has the form ``host:port``.
+
+        The caller must close the channel. ``options`` are grpcio's channel options.
 
         Calls fail with UNAVAILABLE if the server is not that node. After UNAVAILABLE, the next call connects without a
-        backoff. A call keeps the credentials with which it started, so a call with ``wait_for_ready`` needs a timeout,
-        or it could keep trying with expired ones.
+        backoff. Give a timeout to every call that uses ``wait_for_ready``. A call keeps the credentials with which it
+        started, so it could otherwise keep trying after they have expired.
 
         The channel reconnects if all of its calls have missed their deadlines for 5 s. During a call, it also sends a
-        ping every 10 s, which the server must permit. If the reply takes 20 s, the call fails with UNAVAILABLE.
+        ping every 10 s, which the server must permit. If a ping is not answered within 20 s, the call fails with
+        UNAVAILABLE.
         """
         name = node_dns_name(self._files.identity.namespace, _arguments.node_id("node_id", node_id))
         target = canonical(_arguments.text("address", address), default_port=0)
@@ -79,11 +83,16 @@ class PeerTls:
         return PeerChannel(self._files, f"dns:///{quote(target, ':[]')}", settings)
 
     def server_context(self) -> ssl.SSLContext:
-        """Returns a TLS 1.3 context for accepted sockets or asyncio. Raises ValueError unless this client is a node.
+        """Returns a server-side TLS 1.3 context, for accepted sockets or for asyncio.
 
-        ``wrap_socket`` needs a connected, blocking socket. It always completes the handshake, within the socket's
-        timeout or else 10 s, and raises OSError if it refuses the peer. Of the context's settings, only
-        ``set_alpn_protocols`` has an effect. It raises CredentialsError if it has to read files that are unusable.
+        Raises ValueError unless this client is a node.
+
+        The context's ``wrap_socket`` needs a connected, blocking socket. It always performs the handshake before it
+        returns, and raises OSError if it refuses the peer. The handshake is limited by the socket's timeout, or to 10 s
+        if the socket has none.
+
+        Changes to the context's settings have no effect, except for ``set_alpn_protocols``. That method may have to
+        read the credential files again, and raises CredentialsError if they are unusable.
         """
         self._require_node()
         return PeerContext(ssl.PROTOCOL_TLS_SERVER, self._files, self.node_id)
@@ -101,8 +110,9 @@ class PeerTls:
     def node_id(self, peer: Any) -> Optional[int]:
         """Returns the peer's node id, or None for a reader or operator that :meth:`allowing` has added.
 
-        ``peer`` is a ``grpc.ServicerContext``, ``ssl.SSLSocket`` or ``ssl.SSLObject`` from this object's servers or
-        contexts, which have verified the chain. Raises ``ssl.SSLCertVerificationError`` for any other identity.
+        ``peer`` is a ``grpc.ServicerContext``, ``ssl.SSLSocket`` or ``ssl.SSLObject``. It must come from a server or
+        context that this object created, because this method does not verify the certificate chain again. Raises
+        ``ssl.SSLCertVerificationError`` if the peer is neither a node of this namespace nor an allowed identity.
         """
         uris = _certificate_of(peer).uris
         match = SPIFFE_ID.fullmatch(uris[0]) if len(uris) == 1 and uris[0].startswith(self._prefix) else None

@@ -1,7 +1,8 @@
-"""Lets torchrun agents check without the gateway whether another agent is still in a round. Needs no torch.
+"""Lets a torchrun agent check, without the gateway, whether another agent is still in a round.
 
-An agent answers each connection to its registered address with its node id and its round. Merely connecting to torch's
-store would not prove that: the store outlives a round, and the kernel accepts connections even for a frozen process.
+Each agent listens at its registered address, and answers every connection with its node id and its current rendezvous
+round. A successful connection to the agent's torch store would not be enough: the store outlives a round, and the
+kernel accepts connections even for a frozen process. This module does not import torch.
 """
 
 import contextlib
@@ -50,7 +51,10 @@ def answer_of(node_id: int, number: int) -> bytes:
 
 
 class Responder:
-    """Listens on a random port of all addresses, like torch's store, and sends ``answer``. Never reads."""
+    """Answers the probes of other agents by sending ``answer`` on each connection. Never reads.
+
+    Like torch's store, it listens on a random port on all of the machine's addresses.
+    """
 
     def __init__(self) -> None:
         self.answer = b""
@@ -81,9 +85,11 @@ class Responder:
 
 
 class Prober:
-    """Probes peers repeatedly on a background thread, which also calls ``reaches_gateway`` and ``timeout``.
+    """Probes the other agents repeatedly on a background thread, to find out which have left the round.
 
-    A peer that has answered counts as present for ``timeout()`` more seconds, so that a short fault ends no round.
+    A peer that has answered counts as present for ``timeout()`` more seconds, so that a brief network fault does not
+    end the round. ``reaches_gateway()`` shows whether this agent's own network works. Both functions are called on the
+    background thread.
     """
 
     def __init__(self, reaches_gateway: Callable[[], bool], timeout: Callable[[], float]) -> None:

@@ -20,12 +20,16 @@ _log = logging.getLogger("rollcall")
 _DEFAULT_PORT = 443
 
 direct_targets: Set[str] = set()
-"""The addresses of the gateways that this process has started for tests, which a proxy could not reach."""
+"""The addresses of test gateways that this process has started. Connections to them use no proxy."""
 
 
 @dataclass(frozen=True)
 class Proxy:
-    """A proxy at ``host:port``, the variable that names it, and the value of its Proxy-Authorization header."""
+    """An HTTP proxy.
+
+    ``address`` is its ``host:port``, ``variable`` is the environment variable that configured it, and ``authorization``
+    is the value to send in the Proxy-Authorization header.
+    """
 
     address: str
     variable: str

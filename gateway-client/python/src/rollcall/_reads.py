@@ -24,11 +24,13 @@ class Reads:
         self._schedule = SearchSchedule(time.monotonic)
 
     def read(self, method: Method, request: Any) -> Any:
-        """Makes a read, and returns the reply. It is stale only if no fresher gateway is known. Raises GatewayError.
+        """Makes a read-only call, and returns the reply. Raises GatewayError.
+
+        The reply has stale state only if no fresher gateway is known.
 
         Each request names the highest revision that this client has seen. If a backup was restored, the reply can be
-        older than that revision, and the read is then repeated at the next address. If the last attempt is also older,
-        the client accepts that the newer changes are lost, and continues from the reply's revision.
+        older than that revision, and the read is then repeated at the next address. If the reply to the last attempt is
+        also older, the client accepts that the newer changes are lost, and continues from that reply's revision.
         """
         deadline = time.monotonic() + self._calls.timeout
         position = self._calls.position.highest if accepts_position(request) else None
@@ -62,10 +64,10 @@ class Reads:
         return reply
 
     def leave_if_stale(self, connection: Connection, state: GatewayState, deadline: float) -> bool:
-        """Searches for a fresher gateway if the state is stale and a search is due.
+        """Searches for a fresher gateway if the connection's gateway has stale ``state``, and a search is due.
 
-        Blocks for at most a share of the time until ``deadline``, a ``time.monotonic`` value. Returns whether the state
-        is stale and the client no longer uses the connection.
+        The search uses only a fraction of the time until ``deadline``, a ``time.monotonic`` value, so that the caller
+        can still repeat its read. Returns True if the state is stale and the client has stopped using the connection.
         """
         if state.is_current:
             self._schedule.reset_interval()

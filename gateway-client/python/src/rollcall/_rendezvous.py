@@ -1,4 +1,8 @@
-"""Takes one torchrun agent from round to round, by the protocol that ``_rounds`` describes. Needs no torch."""
+"""Performs the rendezvous of one torchrun agent, in which a job's agents agree on the next round.
+
+A round is one start of the job's workers on a fixed set of agents. The module ``_rounds`` describes the protocol. This
+module does not import torch.
+"""
 
 import functools
 import logging
@@ -71,13 +75,19 @@ class ClosedError(Exception):
 
 @dataclass(frozen=True)
 class _Pending:
-    """The result of a step that must be repeated. ``missing`` completes the sentence "The agent is waiting for"."""
+    """The result of a rendezvous step that cannot finish yet, and must be repeated.
+
+    ``missing`` is text for log and error messages. It completes the sentence "The agent is waiting for ...".
+    """
 
     missing: str
 
 
 def await_local_address(client: GatewayClient, timeout: float) -> str:
-    """Retries for ``timeout`` seconds, because an agent may start before the gateway's name can be resolved."""
+    """Returns the local IP address from which this machine reaches the gateway.
+
+    Retries for ``timeout`` seconds, because an agent may start before the gateway's host name can be resolved.
+    """
     deadline, delay = time.monotonic() + timeout, _RETRY_DELAY
     while True:
         try:
@@ -147,10 +157,13 @@ class Rendezvous:
         return self._is_job_finished or self._session.state.is_terminal
 
     def next_round(self) -> Round:
-        """Leaves the current round, and waits until this agent runs in a new one. The workers must have stopped.
+        """Leaves the current round, and waits until this agent is a member of a new one.
 
-        Raises ClosedError, or TimeoutError after ``join_timeout``. The time during which other agents hold a round does
-        not count, so a spare agent waits for as long as the job runs.
+        The agent's workers must have stopped before this call.
+
+        Raises ClosedError if the job has finished or the session has ended, and TimeoutError after ``join_timeout``.
+        Time in which other agents are running a round does not count toward that timeout. A spare agent, which the job
+        does not need yet, therefore waits for as long as the job runs.
         """
         self._round = None
         self._deadline = self._clock() + self._job.join_timeout
@@ -163,11 +176,14 @@ class Rendezvous:
     def restart_reasons(self) -> int:
         """Returns the number of agents that have left the current round or could enlarge it. Never blocks.
 
-        torchrun restarts the workers if the result is not 0. A member whose lease has expired and that answers no probe
-        is counted only if enough agents remain for a new round without it. If too few remain, a restart would not help,
-        and the member may still return with its workers.
+        torchrun restarts the workers if the result is not 0.
 
-        Raises ClosedError if the session has ended, because the agent then no longer holds the round.
+        When a member's lease has expired, this agent probes that member directly. If the member does not answer, it
+        counts as having left, but only if enough other agents remain to form a new round. If too few remain, a restart
+        would not help, and the member may still return with its workers.
+
+        Raises ClosedError if this agent's session has ended, because the other agents may then start a new round
+        without it.
         """
         self._require_session()
         view, current = self._view, self._round
@@ -187,9 +203,9 @@ class Rendezvous:
             return 0
         self._silent_members = []
         if absent or len(active) < len(current.members):
-            # Do not count the members whose leases have expired but that still answer probes. They have only lost the
-            # gateway, and could not enter a new round. For the same reason, waiting agents cause no restart until those
-            # members have reached the gateway again.
+            # Do not count the members whose leases have expired but that still answer probes. They have only lost their
+            # connection to the gateway, and without it they could not enter a new round. Until they have reconnected,
+            # do not count the agents that are waiting to join the job either.
             return len(absent) - len(cut_off)
         return min(self._job.max_agents - len(current.members), len(waiting))
 
@@ -199,10 +215,13 @@ class Rendezvous:
         self._silent_members = members
 
     def close(self, is_job_finished: bool = False, error: Optional[BaseException] = None) -> None:
-        """Deregisters the agent, whose workers must have stopped. A finished job is announced to the other agents.
+        """Deregisters the agent, whose workers must have stopped.
 
-        After an ``error``, the agent stays listed as failed. The other agents could mistake that for an expired lease,
-        and would probe it and wait for its return. It therefore first announces that it has left its round.
+        If ``is_job_finished`` is true, the agent first tells the other agents that the job has finished.
+
+        If ``error`` is given, the gateway keeps listing the agent, as failed. An agent whose lease has expired is
+        listed in the same way, so the other agents would probe this agent and wait for its return. To prevent that, the
+        agent announces that it has left its round before it deregisters.
         """
         phase = FINISHED if is_job_finished else FAILED if failure_of(error) else None
         if phase is not None and self._round is not None and not self._session.state.is_terminal:
@@ -245,9 +264,10 @@ class Rendezvous:
             self._peers.pop(before.id, None)  # The node was removed while it had a lease, so it has left.
 
     def _restore_leader(self, view: ClusterView) -> bool:
-        """Makes rank 0 report itself as the leader again. Returns False if the report must be retried.
+        """Reports this agent as the leader again if it is rank 0 and the gateway lists no leader.
 
-        The gateway clears the leader when its lease expires (L3), although the round may continue.
+        When the lease of rank 0 expires, the gateway clears the namespace's leader (L3), although the round may
+        continue. Returns False if the report has failed and must be retried.
         """
         current = self._round
         is_rank_0 = current is not None and (current.number, current.members[0]) == (view.term, self.node_id)
@@ -271,12 +291,15 @@ class Rendezvous:
         return _Pending("its registration") if node is None else node.joined_at.timestamp()
 
     def _try_round(self, number: int) -> Optional[Round]:
-        """Returns None if the round forms without this agent, or is abandoned before it starts."""
+        """Tries to enter the round with the given number, and returns that round.
+
+        Returns None if the round forms without this agent, or is abandoned before it starts.
+        """
         self._last_call_ends, self._claimed_members, self._key = math.inf, (), secrets.token_hex(8)
         self._last_leader = None
-        # Adopt the number of the job's latest round from the other agents, even if this agent has never run. The job
-        # that ran most recently has precedence in the namespace, and this agent must be able to claim that precedence
-        # if all members of the round are lost.
+        # Copy the number of the job's latest round from the job's other agents, even if this agent has never run. If
+        # several jobs wait in one namespace, the job with the highest such number gets the next round. The job must
+        # keep that precedence even if all agents that ran in its latest round are lost.
         self._last_round = max(self._last_round, self._repeat(lambda view: last_round_of(view, self._job.id)))
         self._publish(AgentState(self._job.id, WAITING, number))
         announced = self._repeat(lambda view: self._find_round(view, number))
@@ -305,7 +328,8 @@ class Rendezvous:
         has_minimum = len(waiting) >= job.min_agents
         last_call_ends = min(self._last_call_ends, self._clock() + job.last_call_timeout)
         self._last_call_ends = last_call_ends if has_minimum else math.inf
-        # Probing a dead host takes seconds, so start now, while the other members are still leaving the round.
+        # Start to probe the members whose leases have expired now, while the other members are still leaving the round,
+        # because probing a dead host takes seconds.
         cut_off = self._prober.remaining(expired_holders(view) + ([] if blocking else self._unlisted_rank_0(view)))
         if blocking:
             self._extend_deadline()
@@ -378,7 +402,10 @@ class Rendezvous:
             self._published = state
 
     def _repeat(self, step: Callable[[ClusterView], Union[T, _Pending]]) -> T:
-        """Runs the step on the latest view until the step has a result, and logs regularly what is missing."""
+        """Calls ``step`` with the latest view until it returns something other than _Pending.
+
+        Returns that result. In the meantime, regularly logs what the agent is waiting for.
+        """
         began, next_log = self._clock(), _FIRST_LOG_DELAY
         while True:
             self._changed.clear()

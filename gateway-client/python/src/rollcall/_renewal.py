@@ -14,7 +14,8 @@ from ._errors import LOCKED_OUT, REVOKED, CredentialsError, EnrollmentError, Gat
 from ._renewal_schedule import RenewalSchedule
 
 _log = logging.getLogger("rollcall")
-# The thread polls, because it would otherwise notice neither a jump of the wall clock nor a renewal by another process.
+# The seconds between two checks by the renewal thread. If the thread slept until the renewal is due, it would notice
+# neither a jump of the wall clock nor a renewal by another process.
 _POLL_INTERVAL = 1.0
 _MIN_REQUEST_TIMEOUT = 3.0
 
@@ -41,7 +42,10 @@ class Renewal:
         self._thread.start()
 
     def await_valid_credentials(self, timeout: float) -> None:
-        """Waits up to ``timeout`` seconds for a renewal if the credentials have expired. Raises the renewal's error."""
+        """If the credentials have expired, waits up to ``timeout`` seconds for their renewal.
+
+        If they are still expired after that, raises an error that states why the renewal has failed.
+        """
         if not self._connections.certificate_validity.has_expired():
             return
         self._connections.reload()
@@ -70,10 +74,13 @@ class Renewal:
             self._wake()
 
     def await_renewal_after(self, refusal: GatewayError, timeout: float) -> GatewayError:
-        """Waits up to ``timeout`` seconds for a due renewal, after the gateway has refused the credentials.
+        """Waits up to ``timeout`` seconds for a renewal, after the gateway has refused the credentials.
 
-        Returns the error to report, which is ``refusal`` together with the renewal's failure, if it failed. That error
-        is transient for as long as a renewal may still fix the refusal.
+        Does not wait if no renewal is due.
+
+        Returns the error that the caller should report. That is ``refusal``, with the renewal's error appended if the
+        renewal has failed. The returned error is marked as transient for as long as a renewal may still make the
+        gateway accept the client.
         """
         if not self.is_possible():
             return refusal
@@ -153,7 +160,11 @@ class Renewal:
         return self._connections.identity.uri.endswith(f"/ns/{state.namespace}/{state.identity}")
 
     def state(self) -> EnrollmentState:
-        """Reads the directory. Raises CredentialsError, also if it now belongs to another identity."""
+        """Returns the enrollment state that is stored in the directory.
+
+        Raises CredentialsError if the state cannot be read, or if the directory has been enrolled with another identity
+        since this client started.
+        """
         state = EnrollmentState.read(self._directory.require_current())
         if not self._is_own(state):
             raise CredentialsError(
@@ -163,10 +174,15 @@ class Renewal:
         return state
 
     def renew_now(self, addresses: Sequence[str] = ()) -> None:
-        """Renews on the calling thread, at the given addresses or else at the stored ones."""
+        """Renews the credentials on the calling thread.
+
+        The renewal tries the enrollment ``addresses``, or the ones that are stored in the directory if none are given.
+        If the client was created with explicit targets, it also tries the enrollment port of their hosts.
+        """
         state, validity = self.state(), self._connections.certificate_validity
         targets = self._connections.targets if self._has_explicit_targets else ()
-        # Give each address a quarter of the remaining lifetime, so that one that hangs leaves time for the others.
+        # Limit the request to each gateway address to a quarter of the certificate's remaining lifetime. If one address
+        # hangs, there is then still time to try the others before the certificate expires.
         share = (validity.expires_at.timestamp() - time.time()) / 4
         timeout = MAX_REQUEST_TIMEOUT if share <= 0 else min(MAX_REQUEST_TIMEOUT, max(_MIN_REQUEST_TIMEOUT, share))
         renew(self._directory, with_renewal_addresses(state, addresses, targets), timeout, self.closed)

@@ -8,12 +8,13 @@ from ._credentials import Validity
 _MAX_RETRY_DELAY = 55.0  # Together with the poll interval, this stays below the minute that the protocol allows.
 _MIN_RETRY_DELAY = 1.0
 _MIN_RETRIES_BEFORE_EXPIRY = 4
-# When a gateway refuses the credentials, the client renews them early. In case new credentials do not help, it does so
-# at most once in this many seconds.
+# When a gateway refuses the credentials, the client renews them early. The new credentials may be refused too, so at
+# least this many seconds must pass between two such renewals.
 _MIN_REFUSAL_INTERVAL = 30.0
-# If a gateway still refuses the certificate after a renewal, that gateway may have lost etcd and be out of date. For
-# this many seconds, the refusal therefore counts as transient. A load balancer stops using such a gateway within this
-# time. The value is below _MIN_REFUSAL_INTERVAL, so that a lasting refusal is reported before the next renewal.
+# For this many seconds after a refusal has triggered a renewal, the client treats further refusals of its certificate
+# as transient. The gateway that refuses it may have lost contact with etcd and have outdated state, and a load balancer
+# stops using such a gateway within this time. The value is below _MIN_REFUSAL_INTERVAL, so that a lasting refusal is
+# reported before the next renewal restarts this period.
 _MAX_GATEWAY_LAG = 20.0
 
 
@@ -56,7 +57,10 @@ class RenewalSchedule:
         self._schedule(delay * jitter.uniform(0.5, 1.0))
 
     def hurry(self) -> bool:
-        """Makes the renewal due and returns True, unless an attempt has failed too recently."""
+        """Makes the renewal due immediately, and returns True.
+
+        If a renewal has failed very recently, changes nothing and returns False.
+        """
         if self._monotonic() < self._no_hurry_until:
             return False
         self._schedule(0.0)
@@ -69,10 +73,11 @@ class RenewalSchedule:
             self._schedule(0.0)
 
     def is_gateway_lag_plausible(self) -> bool:
-        """Returns whether a refusal has recently caused a renewal.
+        """Returns whether a refusal of the certificate may only mean that the gateway's state is outdated.
 
-        If that renewal has succeeded, a gateway that still refuses the certificate has probably lost etcd, and does not
-        know the key or the namespace yet.
+        That is the case shortly after an earlier refusal has triggered a renewal. If that renewal has succeeded, a
+        gateway that refuses the new certificate has probably lost contact with etcd, and does not know the key or the
+        namespace yet.
         """
         return self._monotonic() - self._refused_at < _MAX_GATEWAY_LAG
 

@@ -16,10 +16,13 @@ _MAX_LINKS = 40  # Linux has the same limit.
 
 
 def check(path: Path) -> bool:
-    """Raises PermissionError if this process runs as root, and the path is another user's.
+    """Returns whether the path exists, after checking that it is safe for root to use.
 
-    Returns whether the path exists. Use this result instead of a separate test, because in a directory such as /tmp,
-    another user could create the path between the two.
+    Raises PermissionError if this process runs as root, and another user owns the file or a directory or link that
+    leads to it.
+
+    Use the result instead of testing separately whether the path exists. In a directory such as /tmp, another user
+    could create the path between this check and that test.
     """
     if not _is_root():
         return os.path.exists(path)
@@ -35,14 +38,22 @@ def check(path: Path) -> bool:
 
 
 def open_file(path: Path) -> BinaryIO:
-    """Opens a file for reading. As root, raises PermissionError if another user's link leads out of its directory."""
+    """Opens a file for reading.
+
+    If this process runs as root, raises PermissionError if the path includes a symbolic link that another user
+    controls, and that link points outside the directory that contains it or to a file that root owns.
+    """
     resolved = _resolve_if_exposed(path)
     return resolved.open() if resolved else open(path, "rb")
 
 
 @contextlib.contextmanager
 def pinned(path: Path) -> Iterator[Path]:
-    """Like :func:`open_file`, but yields a name of the open file, for a function that accepts only paths."""
+    """Opens a file with the checks of :func:`open_file`, and yields a path instead of a file object.
+
+    Use this for a function that accepts only paths. If this process runs as root and another user could replace the
+    file, the yielded path is ``/dev/fd/N``, which always refers to the file that was checked.
+    """
     resolved = _resolve_if_exposed(path)
     if resolved is None:
         yield path
@@ -67,7 +78,8 @@ def _resolve_if_exposed(path: Path) -> Optional["_ResolvedPath"]:
 class _ResolvedPath:
     """Resolves a path one name at a time, as the kernel does, and records who can influence the result.
 
-    Each directory is examined before its entries, so a part that only root can write to cannot change afterward.
+    Each directory is examined before its entries. If only root can write to a directory, no other user can therefore
+    replace one of its entries after that entry has been examined.
     """
 
     def __init__(self, path: Path) -> None:
@@ -86,15 +98,17 @@ class _ResolvedPath:
             try:
                 self._examine(self._real)
             except OSError as e:
-                # Record the error, but continue. The missing directory may be created later, and a following ".." can
-                # lead from it to an existing directory, whose owner must be checked.
+                # Record the error, but examine the rest of the path. If this directory is missing, it may be created
+                # later. A ".." further on in the path could then lead back to an existing directory, whose owner must
+                # be checked.
                 self.failure = self.failure or e
 
     def _examine(self, entry: Path) -> None:
         status = entry.lstat()
         is_link = stat.S_ISLNK(status.st_mode)
-        # Treat the owner of "/" as root too. In a user namespace, the files of the host's root have another ID, and
-        # whoever owns "/" could replace any program anyway.
+        # Treat the owner of "/" as root too. Inside a Linux user namespace, the files of the host's root user appear
+        # with a user ID other than 0. Trusting the owner of "/" is safe, because that user could replace any program
+        # anyway.
         is_roots = status.st_uid == 0 or status.st_uid == os.stat("/").st_uid
         if not is_roots:
             self.first_of_other_user = self.first_of_other_user or (entry, status.st_uid)

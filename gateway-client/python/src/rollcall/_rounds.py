@@ -1,6 +1,10 @@
-"""Decides from a view of the namespace which torchrun agents form the next round. Makes no calls, and needs no torch.
+"""Decides from a view of the namespace which torchrun agents form the next round.
 
-A round is a term, and its rank 0 is the leader of that term. Each agent publishes its state as node metadata::
+This module makes no calls to the gateway, and does not import torch.
+
+A round is one start of a job's workers on a fixed set of agents, its members. The round's number is the namespace's
+leader term, and its rank 0 is the leader of that term. An agent that may be running workers in a round is called a
+holder of that round. Each agent publishes its state as node metadata, and a round forms in these steps::
 
     1. An agent whose workers are not running publishes "waiting" for round T + 1, where T is the current term.
     2. When round T has no holder, the first waiting agent reports itself as the leader of term T + 1. The gateway
@@ -8,15 +12,17 @@ A round is a term, and its rank 0 is the leader of that term. Each agent publish
     3. The leader publishes "running", with the members that it has chosen. Each member then publishes "running" too.
     4. The workers start once a single view shows the leader in its term, and all members as running.
 
-A holder is an agent that may be running workers in a round. The leader is one from step 2, and the other members from
-step 3, until they publish another state or leave the namespace. Because of step 4, every member is a holder before the
-leader can cease to be one, so a running round always has a holder.
+The leader becomes a holder in step 2, and the other members become holders in step 3. Each remains a holder until it
+publishes another state or leaves the namespace. Step 4 ensures that workers start only if all members became holders
+while the leader still was one, so a running round always has a holder.
 
-A member whose lease has expired may only have lost the gateway, so it remains a holder for as long as it answers probes
-(see ``_presence``). Step 2 thus waits for every member of round T that has a lease or is reachable.
+A member whose lease has expired may only have lost its connection to the gateway. It therefore remains a holder for as
+long as it answers the other agents' probes (see ``_presence``). Step 2 thus waits for every member of round T that has
+a lease or is reachable.
 
-Between two rounds, a job has no holder, so another job could take over the namespace. Its agents therefore also publish
-the job's latest round, and in step 2, a job waits for the agents of any job that has run more recently.
+Between two rounds, a job has no holder, so another job could take over the namespace. To prevent that, each agent also
+publishes the number of its job's latest round. In step 2, an agent does not report itself as the leader while agents of
+a job with a higher number are waiting.
 """
 
 from dataclasses import dataclass
@@ -51,10 +57,14 @@ class AgentState:
 
     @classmethod
     def of(cls, node: Optional[Node]) -> Optional["AgentState"]:
-        """Returns None if there is no node, or the node is not an agent."""
+        """Parses the agent's state from the node's metadata.
+
+        Returns None if ``node`` is None, or is not a torchrun agent.
+        """
         if node is None:
             return None
-        # Successive views share their unchanged nodes, so the result is kept on the node, like a cached property.
+        # Cache the parsed state on the Node object. Successive views reuse the objects of unchanged nodes, so each
+        # node's metadata is parsed only once.
         cache: Dict[str, Optional[AgentState]] = vars(node)
         if "_agent_state" not in cache:
             cache["_agent_state"] = cls._parse(node.metadata)
@@ -156,10 +166,11 @@ def expired_holders(view: ClusterView) -> List[Peer]:
 
 
 def queue(view: ClusterView, job: str) -> List[int]:
-    """Returns the job's agents that wait for the next round and are not suspected.
+    """Returns the job's agents that are waiting for the next round and are not suspected.
 
-    The agents that registered first come first. A new agent therefore does not take the place of a member of the
-    previous round, and does not become rank 0 while it lacks the model's state.
+    The list is ordered by the time of each agent's first registration, and the next round takes its members and ranks
+    from the front. A new agent therefore does not displace a member of the previous round. Nor does it become rank 0
+    while it lacks the state of the model that is being trained.
     """
     waiting = [
         (state.since, node.id)
@@ -187,7 +198,8 @@ def absent_members(view: ClusterView, current: Round) -> List[int]:
 class Attendance:
     """Caches which agents of a running round are absent, active or waiting.
 
-    torchrun polls many times per second, and the view has rarely changed.
+    The cache is useful because torchrun asks many times per second whether it must restart its workers, and the view
+    rarely changes between two such calls.
     """
 
     def __init__(self, view: ClusterView, current: Round, job: str) -> None:

@@ -1,4 +1,4 @@
-"""Finds the address that a node advertises by default, and detects its loss."""
+"""Finds the IP address that a node advertises by default, and detects when the machine loses it."""
 
 import errno
 import ipaddress
@@ -47,7 +47,10 @@ class AdvertisedAddress:
         self._local_host = ""  # The host of the previous check, if the machine had it.
 
     def detect_loss(self, host: str) -> bool:
-        """Returns True once for each loss. Resolves no name, because a lookup could delay a heartbeat."""
+        """Returns True if the machine had the IP address ``host`` at the previous call, and has lost it.
+
+        Always returns False for a host name, because a DNS lookup could delay a heartbeat.
+        """
         was_local = host == self._local_host
         try:
             address = ipaddress.ip_address(host.strip("[]"))

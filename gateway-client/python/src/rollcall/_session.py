@@ -15,11 +15,12 @@ from .v1 import gateway_pb2 as pb
 class NodeSession:
     """A node's registration, kept alive by a background thread. Thread-safe.
 
-    The session ends if another process registers as the same node, or if the node is evicted. To form a cluster, use
-    a :class:`ClusterMember` instead.
+    The session ends if another process registers as the same node, or if the node is evicted. To form a cluster, use a
+    :class:`ClusterMember` instead.
 
-    When the session is used as a context manager, leaving the block closes the session and removes the node. An
-    exception is reported as by :meth:`ClusterMember.fail`.
+    When the session is used as a context manager, leaving the block closes the session and removes the node. If the
+    block raises an exception, the session reports it to the gateway as the node's failure, as
+    :meth:`ClusterMember.fail` does.
     """
 
     def __init__(self, calls: Calls, loop: SessionLoop) -> None:
@@ -75,8 +76,9 @@ class NodeSession:
     ) -> None:
         """Replaces the given details of the node, and keeps the others. Never blocks.
 
-        The latest details are sent in the background, and retried during an outage and at the rate limit, so peers may
-        not see every value. If the gateway refuses them, the listener receives :meth:`SessionListener.update_refused`.
+        The session sends the details in the background, and retries if the gateway is unreachable or the node has
+        exceeded its rate limit. It sends only the latest details, so peers may not see every intermediate value. If the
+        gateway refuses the details, the listener receives :meth:`SessionListener.update_refused`.
 
         Raises ValueError if the session has ended or the details are invalid. A node may have 64 capabilities, and 64
         metadata entries with 16 KiB in total. Names have 1 to 128 printable characters, and values at most 1,024.
@@ -118,9 +120,10 @@ class EligibleSession(NodeSession):
         capabilities: Optional[Sequence[str]] = None,
         metadata: Optional[Mapping[str, str]] = None,
     ) -> Registration:
-        """Like :meth:`update`, but sends the details once on the calling thread. Raises GatewayError.
+        """Like :meth:`update`, but sends the details on the calling thread, in a single attempt.
 
-        After a transient failure, the session keeps the new details for its next registration or update.
+        Raises GatewayError if the attempt fails. If the failure is transient, the session keeps the new details, and
+        sends them with its next registration or update.
         """
         return self._loop.update_now(address, capabilities, metadata)
 

@@ -42,11 +42,13 @@ class SessionState(enum.Enum):
 class SessionListener:
     """Receives the events of a session.
 
-    Callbacks run on the session's thread, or on the thread whose call caused the event. Callbacks must return quickly,
-    because a running callback delays heartbeats. If a callback raises, the exception is logged and then ignored.
+    Callbacks run on the session's thread, or on the application thread whose call caused the event. Callbacks must
+    return quickly, because a running callback delays heartbeats.
 
-    On the session's thread, this includes SystemExit, because ``sys.exit`` would terminate only that thread. On the
-    caller's thread, SystemExit and KeyboardInterrupt propagate to the caller; ``register`` first removes the node.
+    If a callback raises an exception, the exception is logged and then ignored. On the session's thread, even
+    SystemExit is ignored, because ``sys.exit`` would terminate only that thread. On an application thread, SystemExit
+    and KeyboardInterrupt propagate to the application. If that happens during ``register``, the node is removed from
+    the gateway before the exception propagates.
     """
 
     def registered(self, registration: Registration) -> None:
@@ -56,10 +58,13 @@ class SessionListener:
         """
 
     def lease_lost(self) -> None:
-        """Called when the gateway states that the session has expired or is unknown. The node then registers again.
+        """Called when the gateway states that the session has expired or is unknown.
 
-        Peers may have treated the node as failed. No local timer causes this event, because an outage of the gateway
-        does not count against a lease (T4). A node that is cut off therefore receives it only after it has reconnected.
+        Peers may have treated the node as failed. The node then registers again.
+
+        The client never concludes from elapsed time alone that its lease has expired, because the gateway may be down,
+        and that time does not count against a lease (T4). A node that cannot reach the gateway therefore receives this
+        event only after it has reconnected.
         """
 
     def outage(self, cause: Failure) -> None:
@@ -80,7 +85,8 @@ class SessionListener:
     def credentials_expire_soon(self, path: str, expires_at: datetime) -> None:
         """Called when the client certificate or the token is about to expire.
 
-        The warning comes when less than a tenth of the lifetime is left, and less than a day.
+        That is the case when the time until the expiry is both less than a tenth of the total lifetime and less than a
+        day.
         """
 
     def address_lost(self, host: str) -> None:
@@ -105,7 +111,10 @@ class SessionListener:
 
 
 def checked_listener(listener: Optional[SessionListener]) -> SessionListener:
-    """Returns the listener, or a listener that does nothing for None. Raises TypeError if it cannot be called."""
+    """Returns ``listener`` after validating it. For None, returns a listener that does nothing.
+
+    Raises TypeError if ``listener`` cannot be used as a SessionListener.
+    """
     return SessionListener() if listener is None else _arguments.listener(listener, SessionListener)
 
 

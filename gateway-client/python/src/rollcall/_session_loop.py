@@ -28,8 +28,8 @@ _LEAVE_TIMEOUT = 3.0
 _MIN_HEARTBEAT_INTERVAL = 0.02
 # The interval in seconds at which the credential files are checked for changes during a long backoff.
 _FILE_POLL_INTERVAL = 1.0
-# The seconds between updates once the node has hit a rate limit. Updates then use only half of a node's default write
-# rate, which leaves the rest to its ready and leader reports.
+# The seconds between two updates of the node's details, once the node has hit a rate limit. At this interval, updates
+# use only half of a node's default write rate limit, and leave the other half for its ready reports and leader reports.
 _THROTTLED_UPDATE_INTERVAL = 2.0
 
 # Read at import time, because an upgrade of the installed package does not change the code of a running process.
@@ -102,7 +102,8 @@ class SessionLoop:
         self._retry_not_before = 0.0
         self._is_heartbeat_due = False  # Whether send_heartbeat_soon was called since the last heartbeat began.
         self._awaits_first_heartbeat = False  # Whether no heartbeat has confirmed the latest registration.
-        # The highest epoch of each registry that any reply has carried since the last heartbeat was scheduled.
+        # The highest epoch that the gateway's replies have shown since the last heartbeat was scheduled, by registry
+        # ID.
         self._seen_epochs: Dict[str, int] = {}
         self._call_lock = threading.RLock()  # Serializes the session's registrations and heartbeats across threads.
         # Held while a registration or an update is sent, so that an older update cannot reach the gateway after a newer
@@ -207,9 +208,9 @@ class SessionLoop:
             self._updater.wake()
 
     def _send_update(self) -> Optional[float]:
-        """Sends the node's latest details, on the thread for updates.
+        """Sends the node's latest details to the gateway. Runs on the session's update thread.
 
-        During an outage, it sends nothing until a heartbeat has succeeded.
+        During an outage, this method sends nothing until a heartbeat has succeeded.
         """
         with self._register_lock:
             if self.state is not SessionState.REGISTERED or not self._details.is_pending:
@@ -219,12 +220,14 @@ class SessionLoop:
                 self._update_replies.append(self._send_registration(self._calls.timeout, self.registration.incarnation))
             except GatewayError as e:
                 if e.code == "FAILED_PRECONDITION" or self._details.refusals:
-                    # The session's thread then learns why the session has ended, or passes the refusal to the listener.
+                    # Wake the session's thread for a heartbeat. If the session has ended, the heartbeat's reply states
+                    # why. If the gateway has refused the details, that thread tells the listener.
                     self.send_heartbeat_soon()
                 self._is_throttled |= e.code == "RESOURCE_EXHAUSTED"
                 raise
-        # The update has renewed the lease. The gateway treats a broken heartbeat stream as a crash only if that stream
-        # carried the last renewal, so send a heartbeat on it again.
+        # Send a heartbeat now, so that the gateway can still detect a crash quickly. The gateway treats a broken
+        # heartbeat stream as a crash only if the lease was last renewed on that stream, and the update has just renewed
+        # the lease through a separate call.
         self.send_heartbeat_soon()
         return _THROTTLED_UPDATE_INTERVAL if self._is_throttled else None
 
@@ -385,11 +388,12 @@ class SessionLoop:
     def _is_revoked(self, failure: Failure, stamp_before_call: object) -> bool:
         """Returns whether a failed call shows that the node was revoked, so that its session must end.
 
-        The refusal comes from the call itself, or from the attempt to renew expired credentials (see LOCKED_OUT).
+        The gateway reports a revocation by refusing either the call itself or the attempt to renew expired credentials
+        (see LOCKED_OUT).
 
-        It does not end the session of a node that has never registered or been a member, because the caller receives an
-        exception instead. It is also ignored if the credential files changed during the call, because it may apply only
-        to the previous certificate.
+        Despite such a refusal, the result is False in two cases. If the node has never registered or been a member, the
+        application receives an exception instead. If the credential files changed during the call, the revocation may
+        apply only to the previous certificate.
         """
         return (
             isinstance(failure, GatewayError)
@@ -418,8 +422,9 @@ class SessionLoop:
         else:
             self._awaits_first_heartbeat = False
             if self._details.on_heartbeat(Revision._of(reply), accepted_at):
-                # Send the details again, but slowly. If gateways with different histories answer in turn, every
-                # heartbeat could suggest a lost update, which must not cause a busy loop.
+                # The reply suggests that the gateway has lost an update of the node's details, so send them again, at a
+                # limited rate. If gateways with different histories answer in turn, every reply could suggest a lost
+                # update, and resending without a limit would be a busy loop.
                 self._is_throttled = True
                 self._updater.start()
             self._schedule_heartbeat()
@@ -434,7 +439,10 @@ class SessionLoop:
             self.latest = dataclasses.replace(known, heartbeat_interval=interval, node_timeout=timeout)
 
     def _end_if_final(self, cause: int) -> bool:
-        """Ends the loop if the cause of the session's end forbids another registration. Returns whether it ended."""
+        """Ends the loop if the node must not register again, and returns whether the loop has ended.
+
+        ``cause`` is the reason that the gateway has given for the end of the node's session.
+        """
         if cause == pb.SESSION_END_REPLACED:
             self._end(SessionState.REPLACED)
         elif cause == pb.SESSION_END_REMOVED:
@@ -541,10 +549,11 @@ class SessionLoop:
         self._on_response()
         self._updater.wake()
         self.notifier.registered(registration)
-        # Send the first heartbeat immediately, because it opens the stream whose closing tells the gateway that this
-        # process has crashed. But if the previous session already ended at its first heartbeat, wait for a normal
-        # interval. The address may lead to two gateways with different registries, each of which refuses the other's
-        # session, and the node would then register in a busy loop.
+        # Send the first heartbeat immediately, because it opens the heartbeat stream, and the gateway detects a crash
+        # of this process when that stream closes. However, if the gateway refused the very first heartbeat of the
+        # previous session, wait for a normal interval. The gateway's address may lead to two gateways with different
+        # registries, each of which refuses the other's sessions. Without the wait, the node would then register in a
+        # busy loop.
         if not self._awaits_first_heartbeat:
             self._is_heartbeat_due = True
         self._awaits_first_heartbeat = True
@@ -573,16 +582,20 @@ class SessionLoop:
                 self._schedule(0.0)
 
     def _on_stream_broken(self, cause: GatewayError) -> None:
-        """Schedules an early heartbeat, which opens a new stream. Runs on the stream's reader thread."""
+        """Handles a broken heartbeat stream by scheduling an early heartbeat, which opens a new stream.
+
+        Runs on the thread that was reading the broken stream.
+        """
         if self._state is SessionState.REGISTERED:
             self._honor_retry_delay(cause)
             self._schedule(min(INITIAL_BACKOFF * jitter.uniform(0.2, 1.0), self.heartbeat_interval))
 
     def _on_failure(self, cause: Failure, stamp: object) -> None:
-        """Reports a failure and schedules a retry.
+        """Reports a failed heartbeat or registration, and schedules a retry.
 
-        ``stamp`` identifies the version of the credential files before the failed attempt. If the failure needs
-        intervention, the session retries after a long backoff, or as soon as the files no longer match ``stamp``.
+        ``stamp`` identifies the version of the credential files before the failed attempt. Some failures, such as
+        invalid credentials, last until someone fixes their cause. After such a failure, the session retries only after
+        a long backoff, or as soon as the files no longer match ``stamp``.
         """
         self.notifier.record_failure(cause)
         if needs_intervention(cause):

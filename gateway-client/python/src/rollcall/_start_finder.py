@@ -30,10 +30,10 @@ def is_outdated(registration: Registration, view: ClusterView) -> bool:
 
 
 def is_stalled(registration: Registration, view: ClusterView) -> bool:
-    """Returns whether a joining node has no way to become a member in this epoch, so it should request the next one.
+    """Returns whether a joining node cannot become a member in this epoch, and should request a new one.
 
-    This applies only to a leader-eligible node. It is the case if the cluster has formed but has no ready member, or if
-    the node that holds the unconfirmed bootstrap grant is suspected.
+    That is the case if the cluster has formed but has no ready member, or if the node that holds the unconfirmed
+    bootstrap grant is suspected. The result is always False for a node that is not leader-eligible.
     """
     if not _includes(view, registration) or is_outdated(registration, view):
         return False
@@ -53,9 +53,9 @@ def _includes(view: ClusterView, registration: Registration) -> bool:
 
 
 def describe_wait(view: ClusterView, node_id: int, obstacle: Optional[str]) -> str:
-    """Completes the sentence "The node is waiting for".
+    """Describes what a joining node is waiting for, as the end of the sentence "The node is waiting for".
 
-    ``obstacle`` is what prevents the next epoch according to the gateway, if the node has requested it.
+    If the node has requested a new epoch, ``obstacle`` is the gateway's explanation of what still prevents that epoch.
     """
     has_begun = view.bootstrap_confirmed or view.bootstrap_node_id is not None
     if has_begun and node_id in view.nodes and view.nodes[node_id].run != view.run:

@@ -1,7 +1,9 @@
-"""Issues the credentials of :class:`rollcall.testing.Gateway`, in the form that docs/guides/identity.md requires.
+"""Issues the credentials of :class:`rollcall.testing.Gateway`.
 
-The test gateway does not use enrollment, which keeps the CA in the gateway's store. A test may restart the gateway with
-an empty store, and its clients' credentials must stay valid.
+The credentials have the form that docs/guides/identity.md requires.
+
+The test gateway does not issue credentials through enrollment, because enrollment keeps the CA in the gateway's store.
+A test may restart the gateway with an empty store, which would lose that CA and invalidate the clients' credentials.
 """
 
 import ipaddress
@@ -31,7 +33,10 @@ Files = Dict[str, bytes]
 
 
 class Issuer:
-    """Keeps a CA and its clients in a directory, which threads and processes may share. The CA also signs tokens."""
+    """Issues test credentials, and stores them with their CA in a directory.
+
+    Threads and processes may share the directory. The CA signs both the certificates and the tokens.
+    """
 
     def __init__(self, directory: Path) -> None:
         self._directory = directory
@@ -40,7 +45,11 @@ class Issuer:
         self._key = NodeKey(self._ca / "key.pem", read_file(self._ca / "key.pem"))
 
     def gateway_settings(self, directory: Path, hosts: Iterable[str]) -> Dict[str, object]:
-        """Creates a directory with a gateway's certificate, and returns the settings for TLS and the namespace."""
+        """Issues a server certificate for ``hosts`` into ``directory``.
+
+        Returns the gateway settings that configure TLS with that certificate, and that make the test namespace trust
+        this CA.
+        """
         _create_once(directory, lambda: self._leaf([ExtendedKeyUsageOID.SERVER_AUTH], map(_general_name, hosts))[1])
         trust = {"trust-bundle": str(self._ca / "ca.pem"), "jwks": str(self._ca / "jwks.json"), "issuer": _TRUST_DOMAIN}
         return {
@@ -135,7 +144,11 @@ def _general_name(host: str) -> x509.GeneralName:
 
 
 def _create_once(directory: Path, create: Callable[[], Files]) -> Path:
-    """Creates the directory with all its files in one rename, unless it exists. Returns the directory."""
+    """Creates the directory with the files that ``create`` returns, unless the directory exists.
+
+    The files are written to a temporary directory that is then renamed, so that they all appear at once. Returns the
+    directory.
+    """
     if not directory.exists():
         with tempfile.TemporaryDirectory(dir=directory.parent) as temporary:
             staged = Path(temporary, "files")

@@ -52,8 +52,8 @@ class RollcallHandler(RendezvousHandler):
             self._server = TCPStore(self._host, 0, is_master=True, wait_for_workers=False, timeout=_STORE_TIMEOUT)
             self._rendezvous = Rendezvous(self._client, (self._host, self._server.port), self._job)
             on_failure.pop_all()
-        # After a signal, torchrun stops the workers but does not call shutdown. Without deregistration, the other
-        # agents would have to wait for this agent's lease to expire.
+        # Deregister the agent when the process exits. After a signal, torchrun stops the workers but does not call
+        # shutdown, so the other agents would otherwise have to wait for this agent's lease to expire.
         atexit.register(self._close, is_job_finished=False)
 
     def get_backend(self) -> str:
@@ -103,8 +103,9 @@ class RollcallHandler(RendezvousHandler):
         self._close(is_job_finished=True)
 
     def shutdown(self) -> bool:
-        # torchrun calls this method from a finally block, with an exception in flight unless the workers succeeded.
-        # An agent that has failed does not end the job, so that the others can continue.
+        # torchrun calls this method from a finally block, so a current exception means that the workers did not
+        # succeed. Mark the job as finished only if there is no exception. The other agents can then continue the job
+        # after this agent has failed.
         error = sys.exc_info()[1]
         # A spare agent exits with RendezvousClosedError when the job has finished without it.
         is_orderly = isinstance(error, (RendezvousClosedError, SignalException))
@@ -118,9 +119,10 @@ class RollcallHandler(RendezvousHandler):
 
 
 def _call_store(call: Callable[[], T]) -> T:
-    """Runs the call on a daemon thread, because TCPStore ignores its timeout if the server stops responding.
+    """Runs a TCPStore call on a daemon thread, so that this agent can stop waiting for the call.
 
-    An agent that hung here would keep its lease, and so would prevent every later round.
+    TCPStore ignores its own timeout if the store's server stops responding. An agent that hung in such a call would
+    keep its lease, and so would prevent every later round.
     """
     result: "futures.Future[T]" = futures.Future()
 
@@ -139,7 +141,8 @@ def _call_store(call: Callable[[], T]) -> T:
 
 
 def _job_of(parameters: RendezvousParameters) -> Job:
-    # torchrun always adds "timeout", which is 900 unless the user has set it.
+    # Accept "timeout" although it is not one of this backend's settings. torchrun always adds it to the configuration,
+    # with the value 900 unless the user has set it.
     unknown = sorted(set(parameters.config) - {*_SETTINGS, "timeout"})
     if unknown:
         raise ValueError(f"--rdzv-conf: unknown setting {unknown[0]} (expected: any of {', '.join(_SETTINGS)})")

@@ -20,16 +20,19 @@ _REPORT_DELAY = 15.0
 # renewal after _FIRST_RENEWAL failed checks, and then after every _RENEWAL_INTERVAL further failed checks.
 _FIRST_RENEWAL = 2
 _RENEWAL_INTERVAL = 8
-# If the checks time out, only one in this many causes a renewal, which is at most one in five minutes. A gateway that
-# accepts connections but does not respond is most likely overloaded, and renewals would add to its load.
+# If the gateway accepts connections but the checks time out, try a renewal only once per this many checks, which is at
+# most once in five minutes. Such a gateway is most likely overloaded, and renewals would add to its load.
 _TIMEOUTS_PER_RENEWAL = 11
 
 
 class UpdateCheck:
-    """Asks a gateway regularly whether the directory's addresses and CAs are current, and renews it if they are not.
+    """Regularly asks a gateway whether an enrolled directory has the current gateway addresses and CAs.
 
-    Each check sends the version of the addresses and CAs that the directory holds. It causes at most one renewal, and
-    the intervals are random, so that the nodes do not all renew at once. The thread runs until the renewal is closed.
+    Each check sends the version of the addresses and CAs that the directory holds. If that version is outdated, the
+    check renews the directory's credentials, which also fetches the current addresses and CAs.
+
+    A check causes at most one renewal. The intervals between checks are random, so that the nodes do not all renew at
+    once. The checks run on a background thread until the given :class:`Renewal` is closed.
     """
 
     def __init__(self, renewal: Renewal, calls: Calls) -> None:
@@ -57,14 +60,16 @@ class UpdateCheck:
     def check(self) -> bool:
         """Performs one check, and renews the credentials if necessary.
 
-        Returns True if the directory now has new addresses or CAs, so that the next check should report that soon.
+        Returns True if the directory now has new addresses or CAs. The caller then runs the next check early, to tell
+        the gateway that they are installed.
         """
         version = self._renewal.state().version
         try:
             reply = self._calls.call(HEALTH_CHECK, pb.HealthCheckRequest(enrollment_version=version))
         except GatewayError as e:
-            # After several failures, try a renewal, which also fetches the current addresses. The node port may have
-            # moved while the enrollment port has not, or an administrator may have corrected its address.
+            # After several failed checks, try a renewal, which goes to the enrollment port and also fetches the current
+            # addresses. The checks may be failing because the node port has moved, or because the directory holds a
+            # wrong address for that port, which an administrator has since corrected.
             if not self._count_failure(e) or e.retry_after is not None:
                 raise
             self._renewal.renew_now()
@@ -89,6 +94,9 @@ class UpdateCheck:
         return failure.code == "DEADLINE_EXCEEDED" and any(accepts_connections(target, closed) for target in targets)
 
     def join(self) -> None:
-        """Waits for the thread. Close the renewal and the connections first, which cancels a check in flight."""
+        """Waits for the background thread to terminate.
+
+        The caller must first close the :class:`Renewal` and the connections, which cancels a check in flight.
+        """
         if self._thread is not threading.current_thread():
             self._thread.join()

@@ -1,4 +1,4 @@
-"""Waits that either a thread or an asyncio task can perform."""
+"""Lets a thread or an asyncio task wait for a condition, with the same code for both."""
 
 import contextlib
 import queue
@@ -10,15 +10,16 @@ _MAX_SLEEP = 86_400.0  # A timeout must be finite.
 T = TypeVar("T")
 
 Wait = Generator[float, None, T]
-"""A generator that checks a condition without blocking, and returns the result once the condition holds.
+"""A generator that checks a condition without blocking, and returns a result once the condition holds.
 
-Until then, it yields the maximum number of seconds before the next check, which may be infinite. It must not hold a
-lock while it yields. A wait that is abandoned at a ``yield`` has consumed nothing.
+While the condition is false, the generator yields the maximum number of seconds before the next check, which may be
+infinite. It must not hold a lock while it yields. The caller may abandon the generator at any ``yield`` without losing
+a result, because the generator has not consumed anything at that point.
 """
 
 
 class Wakeups:
-    """Wakes up the waits for an object whenever the state of that object has changed. Thread-safe."""
+    """Wakes the threads and tasks that are waiting for an object's state to change. Thread-safe."""
 
     def __init__(self) -> None:
         self._callbacks: set[Callable[[], None]] = set()
@@ -42,9 +43,9 @@ class Wakeups:
 
     def run(self, wait: Wait[T]) -> T:
         """Blocks the calling thread until the wait has a result."""
-        # A threading.Event acquires its lock in Python code. A KeyboardInterrupt can leave that lock held, which blocks
-        # the notifying thread forever, and a signal handler that calls close() can deadlock on it. SimpleQueue is
-        # reentrant, and its put method never blocks.
+        # Use a SimpleQueue instead of a threading.Event, because an Event acquires its lock in Python code. A
+        # KeyboardInterrupt can leave that lock held, which blocks the notifying thread forever, and a signal handler
+        # that calls close() can deadlock on it. SimpleQueue is reentrant, and its put method never blocks.
         wakeups: queue.SimpleQueue[None] = queue.SimpleQueue()
 
         def wake() -> None:

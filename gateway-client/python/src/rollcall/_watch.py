@@ -50,9 +50,10 @@ class WatchListener:
         """Called when the gateway responds again after an outage."""
 
     def staleness_changed(self, age: float) -> None:
-        """Called when the gateway has lost etcd, and again when its state is current (R2).
+        """Called when the gateway has lost contact with etcd, and again when it has caught up (R2).
 
-        ``age`` is the age of the state in seconds, or 0 if the state is current again.
+        In between, the gateway's state may be outdated. ``age`` is the age of that state in seconds, or 0 if the state
+        is current again.
         """
 
 
@@ -144,7 +145,8 @@ class ClusterWatch:
         self._wakeups.notify()
         self._stream.detach(self)
         self._on_close()
-        # A listener does not wait here, because two listeners that close the same client would wait for each other.
+        # Do not wait for the listener's thread if the caller is itself a listener. Two listeners that closed the same
+        # client would otherwise wait for each other forever.
         is_called_by_listener = threading.current_thread().name.startswith("rollcall-")
         if self._thread is not None and self._thread.is_alive() and not is_called_by_listener:
             self._thread.join()
@@ -224,11 +226,12 @@ class _GapError(Exception):
 class WatchStream:
     """Reads the gateway's watch stream on a background thread, for any number of watches. Thread-safe.
 
-    The callbacks run on that thread, and must not block. ``on_change`` is called after each new status. ``on_node`` is
-    called earlier, for every change of a node, even one that a later change in the same message replaces. It is not
-    called for the nodes of a snapshot.
+    The callbacks ``on_change`` and ``on_node`` run on that thread, and must not block. ``on_change`` is called after
+    each update of ``status``. ``on_node`` is called before that update, once for every change of a node, even if a
+    later change in the same message overwrites it. ``on_node`` is not called for the nodes of a snapshot.
 
-    ``view_filter`` derives the published view from ``unfiltered_view``, which has all nodes of the namespace.
+    The attribute ``unfiltered_view`` has all nodes of the namespace. The function ``view_filter`` derives from it the
+    view that the watches receive.
     """
 
     def __init__(
@@ -322,7 +325,8 @@ class WatchStream:
                     if self.status.outage is not None:
                         _log.info("The watch has reconnected to the gateway")
                     failures, can_resume = 0, True
-                    # Listeners and iterators recognize an unchanged view by its identity.
+                    # If the view has not changed, publish the same object again. Listeners and iterators detect a
+                    # change by comparing object identity.
                     filtered = self.status.view if view is self.unfiltered_view else self._view_filter(view, changes)
                     self.unfiltered_view = view
                     self._publish(_Status(filtered, time.monotonic() - age, age))
@@ -347,7 +351,11 @@ class WatchStream:
             del cause  # Its traceback would keep the previous connection in memory during the next stream.
 
     def _sleep(self, seconds: float, stamp: Optional[object]) -> None:
-        """Sleeps until the time elapses, the watch is closed, or the credential files stop matching a given stamp."""
+        """Sleeps for ``seconds``, or until the watch is closed.
+
+        If ``stamp`` is given, it identifies a version of the credential files, and the sleep also ends when those files
+        change.
+        """
         deadline = time.monotonic() + seconds
         while time.monotonic() < deadline and not self._closed.wait(min(1.0, max(0.0, deadline - time.monotonic()))):
             if stamp is not None and self._calls.connections.credentials._stamp_with_token() != stamp:
@@ -356,7 +364,10 @@ class WatchStream:
     def _read_stream(
         self, can_resume: bool, is_retry: bool
     ) -> Iterator[tuple[ClusterView, Optional[NodeChanges], float]]:
-        """Yields the view, its changes and its age after each message that completes or confirms the view."""
+        """Opens a watch stream, and yields the view, its node changes and its age in seconds.
+
+        A value is yielded for each message from the gateway, except while a snapshot is still incomplete.
+        """
         previous_view = self.unfiltered_view if can_resume else None
         request = pb.WatchNodesRequest()
         if previous_view is not None:
@@ -366,9 +377,9 @@ class WatchStream:
         set_not_before(request, self._calls.position.highest)
         builder = _ViewBuilder(previous_view, self._on_node)
         with self._calls.connection(self._calls.timeout) as connection:
-            # On the first attempt, wait only for a share of the timeout, so that the watch leaves an unresponsive
-            # address quickly. On a retry, wait for the whole timeout, so that the watch can start even if every gateway
-            # is slow.
+            # On the first attempt, wait for the stream's first message for only a part of the timeout, so that the
+            # watch quickly moves on from an unresponsive address. On a retry, wait for the whole timeout, so that the
+            # watch can start even if every gateway is slow.
             timeout = self._calls.timeout
             if not is_retry:
                 timeout = self._calls.share(time.monotonic() + timeout, connection, set())
@@ -442,7 +453,11 @@ class _ViewBuilder:
         self._parts_revision: Optional[Revision] = None
 
     def apply(self, message: pb.WatchNodesResponse) -> Optional[ClusterView]:
-        """Returns the view, which is the same object unless it has changed, or None until a snapshot is complete."""
+        """Applies one message of the stream, and returns the resulting view.
+
+        Returns the same object as before if the message has not changed the view. Returns None while a snapshot is
+        incomplete.
+        """
         revision = Revision._of(message)
         event = message.WhichOneof("event")
         if event == "resync":

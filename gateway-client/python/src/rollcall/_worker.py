@@ -26,7 +26,7 @@ class Worker:
         self._failures = 0
 
     def start(self) -> None:
-        """Does nothing if the worker has already been started or closed."""
+        """Starts the background thread, unless the worker has already been started or closed."""
         with self._changed:
             if self._thread.ident is None and not self._is_closed:
                 self._thread.start()

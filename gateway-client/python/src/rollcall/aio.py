@@ -10,17 +10,20 @@
             ...  # Create the cluster if start.is_bootstrap, or else join start.members.
         await member.wait_for_end()
 
-Heartbeats and watches run on their own threads, so a blocked event loop does not lose the lease. A listener runs on
-such a thread too, and must use ``loop.call_soon_threadsafe`` to reach the event loop. Calls to the gateway use the
-loop's default executor. Waits and iterations use no thread, and raise the built-in TimeoutError.
+Heartbeats and watches run on their own threads, so the node keeps its lease even if the event loop is blocked. A
+listener runs on such a thread too, and must use ``loop.call_soon_threadsafe`` to reach the event loop. Calls to the
+gateway use the loop's default executor. The ``wait_for_...`` methods and ``async for`` loops use no thread, and a
+timeout raises the built-in TimeoutError.
 
-Cancellation has these effects:
+If a task is canceled, the effect depends on what it is awaiting:
 
-- A wait or an iteration stops immediately, and loses no view and no start. A ready report is still sent.
-- A call stops immediately, but its request may still take effect, as after a timeout.
-- ``register`` first awaits the attempt in flight, and removes the node if that attempt has succeeded.
-- ``start`` and an ``async with`` block close their object, and report no failure.
-- ``close`` and ``fail`` first complete.
+- A ``wait_for_...`` method or an ``async for`` loop stops immediately. The next call can still receive the view or the
+  ClusterStart that the task was waiting for.
+- ``report_ready`` stops waiting immediately, but the report is still sent.
+- A call to the gateway stops immediately, but its request may still take effect, as after a timeout.
+- ``register`` waits for the registration attempt in flight, and removes the node if that attempt has succeeded.
+- ``start`` and any other ``async with`` block close their object, and report no failure to the gateway.
+- ``close`` and ``fail`` finish their work before they raise CancelledError.
 """
 
 import asyncio
@@ -63,7 +66,10 @@ class _Closing:
 
 
 class _Views(AsyncIterator[ClusterView]):
-    """Unlike an asynchronous generator, this iterator remains usable after a cancellation."""
+    """An asynchronous iterator over the views of a watch.
+
+    This is a class because an asynchronous generator could not be used again after the task that awaits it is canceled.
+    """
 
     def __init__(self, watch: _watch.ClusterWatch) -> None:
         self._watch = watch
@@ -77,7 +83,10 @@ class _Views(AsyncIterator[ClusterView]):
 
 
 class ClusterWatch(_Closing):
-    """A :class:`rollcall.ClusterWatch` for ``async for``. A condition runs on the event loop."""
+    """The asyncio version of :class:`rollcall.ClusterWatch`, which supports ``async for``.
+
+    The condition that is passed to ``wait_for_view`` runs on the event loop.
+    """
 
     def __init__(self, watch: _watch.ClusterWatch) -> None:
         self._watch = watch
@@ -107,9 +116,10 @@ class ClusterWatch(_Closing):
 
 
 class ClusterMember(_Closing):
-    """A :class:`rollcall.ClusterMember` whose waits are coroutines.
+    """A :class:`rollcall.ClusterMember` whose blocking methods are coroutines.
 
-    The epoch file is written on the event loop, so that a cancellation cannot separate the write from its result.
+    The member writes its epoch file on the event loop, and not on another thread. A task therefore cannot be canceled
+    after the file has been written but before the task has received the result.
     """
 
     def __init__(self, member: _member.ClusterMember) -> None:
@@ -378,7 +388,11 @@ async def _complete(call: Callable[[], None]) -> None:
 
 
 async def _outlast_cancellation(future: "asyncio.Future[Any]") -> None:
-    """Waits for the future despite further cancellations. The caller must then raise the first CancelledError."""
+    """Waits until the future is done, on behalf of a task that has already been canceled.
+
+    Further cancellations of the task are ignored. Afterward, the caller must re-raise the CancelledError that it has
+    caught.
+    """
     while not future.done():
         with contextlib.suppress(asyncio.CancelledError):
             await asyncio.wait([future])

@@ -44,8 +44,9 @@ class Gateway:
     holds. ``settings`` are keys of the gateway's configuration file, such as ``{"node-timeout": "90s"}``. The gateway's
     certificate is valid for ``host``, loopback, this machine's host name and any further ``names``.
 
-    ``directory`` keeps the credentials and their CA, which are valid for a year. By default, the gateways of a process
-    share a directory that is deleted at exit. Either way, a client can reconnect to the next gateway at its address.
+    The credentials and their CA are stored in ``directory``, and are valid for a year. By default, all gateways of this
+    process share one directory that is deleted at exit. In both cases, the credentials outlast the gateway, so a client
+    can reconnect when another gateway starts at the same address.
 
     A ``with`` block calls :meth:`start` and :meth:`stop`. Only :meth:`credentials` is thread-safe.
     """
@@ -81,7 +82,10 @@ class Gateway:
         return self._issuer.client(f"node/{_arguments.node_id('node_id', node_id)}")
 
     def start(self) -> None:
-        """Returns when the gateway serves. Raises RuntimeError, with the gateway's output, if it fails to start."""
+        """Starts the gateway, and waits until it is serving.
+
+        Raises RuntimeError, with the gateway's output, if the gateway fails to start.
+        """
         if self._cleanup is not None:
             raise RuntimeError("the gateway has already been started")
         program = shutil.which(_PROGRAM)
@@ -92,7 +96,8 @@ class Gateway:
             cleanup.callback(shutil.rmtree, work)
             log = work / "gateway.log"
             process = _spawn([program, "serve", "--config", str(self._write_configuration(work))], log, cleanup)
-            # This shell terminates the gateway if Python is killed, which closes the shell's standard input.
+            # Start a shell that terminates the gateway if this Python process is killed. The shell waits in "read"
+            # until its standard input closes, which happens when this process dies.
             _spawn(["/bin/sh", "-c", f"read line; kill {process.pid}"], log, cleanup)
             self.port = _await_port(process, log)
             self._exited = _exit_event(process)
@@ -153,7 +158,8 @@ def _spawn(command: List[str], log: Path, cleanup: contextlib.ExitStack) -> "sub
 def _exit_event(process: "subprocess.Popen[bytes]") -> threading.Event:
     """Returns an event that is set when the process exits.
 
-    Another thread waits for the process, because ``Popen.wait`` holds a lock that ``stop`` needs in a signal handler.
+    ``Popen.wait`` runs on a separate thread, because it holds a lock that ``stop`` also needs. If it ran on the main
+    thread, a signal handler that calls ``stop`` would deadlock.
     """
     exited = threading.Event()
 
@@ -185,6 +191,9 @@ def _shared_directory() -> Path:
 
 
 def _at_exit(action: Callable[[], None]) -> Callable[[], None]:
-    """Registers and returns an exit handler that does nothing in a forked process."""
+    """Registers ``action`` to run when this process exits, but not when a forked child exits.
+
+    Returns the handler that was registered with ``atexit``.
+    """
     owner = os.getpid()
     return atexit.register(lambda: action() if os.getpid() == owner else None)

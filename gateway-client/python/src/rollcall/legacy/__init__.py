@@ -1,13 +1,14 @@
-"""An adapter that implements the legacy Python client's interface by calling :class:`rollcall.GatewayClient`.
+"""An adapter that implements the legacy Python client's interface with :class:`rollcall.GatewayClient`.
 
-To migrate an existing node, change its import and supply credentials, with the argument ``credentials=DIR`` or the
-environment variable ``ROLLCALL_CREDENTIALS``. With ``ROLLCALL_JOIN_TOKEN``, the first registration enrolls the
-variable's directory with the node's id.
+To migrate an existing node, change its import, and name a credentials directory with the argument ``credentials=DIR``
+or the environment variable ``ROLLCALL_CREDENTIALS``. If ``ROLLCALL_JOIN_TOKEN`` is set, the node enrolls under its id
+when it first registers, and stores its credentials in the directory that ``ROLLCALL_CREDENTIALS`` names.
 
 Method names, arguments and return values follow the legacy client. A failed request returns None or False instead of
 raising, except in :meth:`GRPCGatewayClient.discover_cluster`.
+
 ``python -m rollcall.legacy`` provides the legacy command line. :class:`GRPCGatewayServer` starts a gateway for tests,
-and supplies the credentials of the clients in its process.
+and supplies credentials to the clients that run in the same Python process.
 """
 
 from ._client import GRPCGatewayClient

@@ -42,15 +42,16 @@ class GRPCGatewayClient:
     After a successful registration, a background thread sends heartbeats. The thread keeps retrying during a gateway
     outage, and registers the node again if the gateway has no record of the node.
 
-    The client confirms a bootstrap grant immediately. If the node has lost its lease as the leader, the client reports
-    it again, unless the client has seen another leader or epoch in the meantime.
+    The client confirms a bootstrap grant immediately. If the node's lease expires while it is the leader, the client
+    reports the node as the leader again, unless it has seen another leader or epoch in the meantime.
 
-    Under the bootstrap policy ``when-empty``, a new client can start the next cluster (B4). Its registration waits up
-    to ``timeout`` seconds for the grant or a ready peer. If the result has neither, register again to keep waiting, or
-    call :meth:`shutdown`. A client that has bootstrapped or joined belongs to that cluster, so each run needs a new
-    client.
+    Under the bootstrap policy ``when-empty``, a new client can create a new cluster after all members of the previous
+    one are gone (B4). Its registration waits up to ``timeout`` seconds for the bootstrap grant or a ready peer. If the
+    result has neither, register again to keep waiting, or call :meth:`shutdown`. A client that has created or joined a
+    cluster belongs to that cluster, so create a new client for each new cluster.
 
-    If an exception ends the program, the node reports a failure when it unregisters, or else when the process exits.
+    If an exception ends the program, the client reports the node as failed. It does so when the program unregisters the
+    node, or otherwise when the process exits.
     """
 
     def __init__(
@@ -108,9 +109,10 @@ class GRPCGatewayClient:
         return join_address(self.gateway_host, self.gateway_port)
 
     def _get_client(self, node_id: Optional[int] = None) -> GatewayClient:
-        """Returns the client, which the first call creates.
+        """Returns the underlying GatewayClient, and creates it on the first call.
 
-        ``node_id`` is the ID to enroll with, or whose credentials to use if this process runs a test gateway.
+        If the node must enroll, it enrolls as ``node_id``. If this process runs a test gateway, the client uses that
+        gateway's credentials for ``node_id``.
         """
         node_id = self.node_id if node_id is None else node_id
         with self._lock:
@@ -153,7 +155,8 @@ class GRPCGatewayClient:
     def peer_tls(self, node_id: Optional[int] = None) -> PeerTls:
         """See :meth:`rollcall.GatewayClient.peer_tls`. Raises ValueError if ``node_id`` is not this node's id.
 
-        Pass ``node_id`` if the node has not registered yet, and must enroll or uses a GRPCGatewayServer.
+        Before the node has registered, the client may need ``node_id`` to obtain the node's credentials. That is the
+        case if the node has yet to enroll, or if it gets its credentials from a GRPCGatewayServer.
         """
         return (self._get_client() if node_id is None else self._get_node_client(node_id)).peer_tls()
 
@@ -183,8 +186,8 @@ class GRPCGatewayClient:
     def health_check(self) -> Optional[Dict[str, Any]]:
         """Returns the gateway's health, or None if the check fails.
 
-        A node that has not enrolled yet can check only the enrollment port. The result then has the local time, and an
-        empty version.
+        A node that has not enrolled yet can check only that the gateway's enrollment port responds. In the result,
+        ``timestamp`` is then this machine's time, and ``version`` is empty.
         """
         return self._call_or_none("The health check", self._health)
 
@@ -338,10 +341,10 @@ class GRPCGatewayClient:
             self._join_lock.release()
 
     def _for_application(self, reply: Registration) -> Registration:
-        """Returns the reply as the legacy application must see it.
+        """Returns a copy of a registration reply, with only what the legacy application may see.
 
-        A bootstrap grant is hidden until the node is ready, because it could still pass to another node. Once the node
-        is ready, every reply in the same session shows the grant (B1).
+        If the node has the bootstrap grant, the copy hides it until the node is ready, because the grant could still
+        pass to another node. Once the node is ready, every reply in the same session shows the grant (B1).
         """
         joined = self._joined
         return dataclasses.replace(
@@ -402,7 +405,11 @@ class GRPCGatewayClient:
         }
 
     def remove_node(self, node_id: int) -> bool:
-        """Removes a node. If it is this node, an exception in flight (as in ``finally``) marks it as failed."""
+        """Removes a node from the gateway.
+
+        If this node removes itself while an exception is being handled, as in a ``finally`` block, the gateway marks
+        the node as failed.
+        """
         if self.is_registered and node_id == self.node_id:
             # Stop the heartbeats first. A heartbeat after the removal could make the session register the node again.
             self.stop_heartbeat()
@@ -456,7 +463,8 @@ class GRPCGatewayClient:
     def shutdown(self) -> None:
         """Stops the heartbeats and closes the connection. The node stays registered until its lease expires.
 
-        Under ``when-empty``, it is no longer offered to joining nodes, and a node that is still waiting is removed.
+        Under the bootstrap policy ``when-empty``, a member is also marked as unready, so that new nodes do not try to
+        join through it. A node that is still waiting for a cluster is removed immediately.
         """
         if self._join is not None and self._is_waiting:
             self._join.member.close()  # Otherwise, the node could hold the grant until its lease expires.
@@ -512,9 +520,10 @@ class _LegacyListener(SessionListener):
 
 
 def _explain_missing_grant(registration: Registration, namespace: str, is_new: bool) -> None:
-    """Warns if the node has no grant and finds no active leader, because it may then wait forever.
+    """Logs a warning if the node has no bootstrap grant and finds no active leader.
 
-    Listed peers do not show that the cluster is running, since they may be waiting too.
+    Such a node may wait forever. The warning is logged even if the registration lists peers, because they may be
+    waiting too.
     """
     if registration.is_bootstrap or (registration.leader and registration.leader.status is NodeStatus.ACTIVE):
         return
@@ -530,9 +539,11 @@ def _explain_missing_grant(registration: Registration, namespace: str, is_new: b
 
 
 def _notify(callback: Optional[Callable[[T], None]], argument: T) -> None:
-    """Runs the callback if it is set. Its exceptions are logged, so that they are not mistaken for a failed request.
+    """Runs the application's callback, if it is set.
 
-    A request that the callback makes does not run the same callback again, which could recurse without end.
+    An exception from the callback is logged and not raised, so that it is not mistaken for a failed request. If the
+    callback makes a request that would trigger the same callback, that nested call is skipped, to prevent endless
+    recursion.
     """
     running = getattr(_this_thread, "callbacks", ())
     if callback is not None and callback not in running:

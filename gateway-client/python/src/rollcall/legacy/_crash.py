@@ -1,4 +1,7 @@
-"""Reports the exception that ends a legacy program, whose interface has no ``with`` block that could do so (H2)."""
+"""Reports a legacy node as failed when an exception ends its program (H2).
+
+The current client does that when a ``with`` block exits, but the legacy interface has no such block.
+"""
 
 import atexit
 import contextlib
@@ -57,12 +60,13 @@ def failure_request(session: EligibleSession, failure: str) -> pb.RemoveNodeRequ
 def _report_uncaught_exception() -> None:
     """Reports the exception that has ended the program, for each node that is still listed.
 
-    Once a member has reported a failure, a waiting node may start a new cluster without probing it (B4), so the
-    member's server must be about to stop. Unlike ``sys.excepthook``, this function runs only after all threads that
-    keep the process alive have terminated.
+    Once a member has reported a failure, a waiting node may start a new cluster without checking whether that member is
+    still reachable (B4). The failure must therefore be reported only when the member's server is about to stop. That is
+    why this function is an exit handler: unlike ``sys.excepthook``, it runs only after all threads that keep the
+    process alive have terminated.
 
-    The lease is left to expire if the server may outlive the program: if the program has a child process, or if another
-    process accepts connections at the node's address.
+    If the server may outlive the program, this function reports nothing, and lets the lease expire. That is the case if
+    the program has a child process, or if another process accepts connections at the node's address.
     """
     failure = current_failure()
     if not failure or not _sessions or _has_child_process():
@@ -82,7 +86,8 @@ def _report_uncaught_exception() -> None:
 def _has_socket_at(port: int) -> bool:
     """Returns whether this process has a socket that is bound to the port."""
     for descriptor in os.listdir("/dev/fd"):
-        # Most descriptors are not sockets, and the one that listed the directory is already closed.
+        # Ignore the descriptors that cannot be used as sockets. Most are not sockets, and the one that os.listdir used
+        # to read /dev/fd is already closed.
         with contextlib.suppress(OSError):
             candidate = socket.socket(fileno=int(descriptor))
             try:

@@ -15,24 +15,28 @@ _CRASH_DETECTION_TIME = 5.0  # With default settings, a watch shows an exited pr
 
 
 class LegacyJoin:
-    """One node's join under ``when-empty``. Only one thread at a time may wait.
+    """Joins a legacy node to its cluster under the bootstrap policy ``when-empty``.
 
-    A legacy application cannot discard a cluster once it has started one. This class therefore reports ready first, and
-    only then reveals the grant or the peers to the application.
+    Only one thread at a time may call the methods that wait.
 
-    The member keeps waiting between calls, because the gateway may start the next epoch only after the node has been
-    connected for longer than one call lasts (B4).
+    A legacy application cannot discard a cluster once it has started one. This class therefore reports the node as
+    ready first, and only then reveals the grant or the peers to the application.
+
+    When a call times out, the underlying ClusterMember stays registered and keeps waiting. Before the gateway starts a
+    new epoch, it may require the node to have been connected for longer than the timeout of one call (B4).
     """
 
     def __init__(self, member: ClusterMember, previous: Optional[Node], timeout: float) -> None:
-        """Waits for one attempt to register. If that fails, closes the member and raises the failure.
+        """Waits for the result of the member's first attempt to register.
+
+        If that attempt fails, closes the member and raises the error.
 
         ``previous`` is what the gateway listed under this node's id before the member registered, such as the entry of
         a crashed process.
         """
         self.member = member
         self.result: Optional[Registration] = None
-        """The node's grant or its ready peers, or None while it is waiting."""
+        """The registration with the node's bootstrap grant or its ready peers, or None while the node waits."""
         self._reported: Optional[ClusterStart] = None  # The start whose ready report may have been applied.
         # If this node's previous process is still listed as ready, the whole cluster may have just crashed, so its
         # peers' entries may be outdated too. A node that joined those dead peers would keep their epoch alive, and no
@@ -74,7 +78,11 @@ class LegacyJoin:
             )
 
     def wait_until_ready(self, deadline: float) -> Registration:
-        """Raises a TimeoutError that states what the node is waiting for. ``deadline`` is a monotonic time."""
+        """Waits until the node can create or join the cluster, reports it as ready, and returns ``result``.
+
+        ``deadline`` is a ``time.monotonic`` value. When it has passed, raises a TimeoutError that states what the node
+        is waiting for.
+        """
         self._wait_for_crash_detection(deadline)
         while self.result is None:
             start = self._reported = self._reported or self.member.wait_for_start(timeout=_until(deadline))
@@ -91,8 +99,8 @@ class LegacyJoin:
     def wait_for_leader(self, deadline: float) -> Optional[Node]:
         """Waits briefly for a leader, and returns None if there is none.
 
-        Legacy nodes expect the bootstrap node to be the leader from the start (B6), but that node can report itself
-        only after it is ready.
+        Legacy nodes expect the bootstrap node to be the leader from the start (B6). The wait is necessary because the
+        bootstrap node can report itself as the leader only after it has become ready.
         """
 
         def has_leader(view: ClusterView) -> bool:

@@ -20,21 +20,22 @@ class _Claim(NamedTuple):
 
     revision: Revision
     reported_in: Optional[int]
-    """Which of the node's registrations, by count, was current when the gateway accepted the leader report.
+    """How many times the node had registered when the gateway accepted its leader report.
 
-    None if the report has not been accepted yet.
+    If the node has registered again since, the report must be repeated. None if the report has not been accepted yet.
     """
 
 
 class LeaderReporter:
     """Sends the leader reports of one session. Thread-safe.
 
-    When a lease expires, the gateway clears the node's leadership (L3) and passes on its unconfirmed grant (B3). A
-    legacy node notices neither, so this class confirms a grant immediately, and repeats the node's report of itself
-    after each registration.
+    When a node's lease expires, the gateway no longer lists it as the leader (L3), and gives its unconfirmed bootstrap
+    grant to another node (B3). A legacy application notices neither. This class therefore confirms a grant immediately.
+    If the node is the leader, this class also reports that again after each registration.
 
     Legacy reports have no term, so the latest one wins, and a repeated report could displace a newer leader. This class
-    therefore reads the leader whenever the namespace has changed, and stops repeating at the first sign of another one.
+    therefore asks the gateway for the leader whenever the namespace has changed. It stops repeating the report as soon
+    as it sees that another node leads.
     """
 
     def __init__(self, client: GatewayClient) -> None:
@@ -73,9 +74,10 @@ class LeaderReporter:
         self._worker.wake()
 
     def on_ready(self, registration: Registration) -> None:
-        """Called when the node becomes ready. It claims to be the leader only if it has bootstrapped the cluster.
+        """Called when the node becomes ready. Claims leadership if the node has bootstrapped the cluster.
 
-        This replaces any claim from an earlier registration, because the gateway may have canceled that grant since.
+        Any claim that rests on the bootstrap grant of an earlier registration is discarded, because the gateway may
+        have canceled that grant since.
         """
         with self._lock:
             self._claim = _Claim(registration.revision, None) if registration.is_bootstrap else None
@@ -91,14 +93,18 @@ class LeaderReporter:
             self._worker.attempt()
 
     def report(self, leader_id: int) -> bool:
-        """Sends the application's report, and returns whether it was accepted. Raises GatewayError."""
+        """Reports the leader that the application has elected, and returns whether the gateway accepted it.
+
+        Raises GatewayError if the call fails.
+        """
         self._client._connections.require_own_process()
         is_own = _arguments.node_id("leader_id", leader_id) == self._client.node_id
         with self._call_lock:
             with self._lock:
                 registrations = self._registrations
-                # Replace the claim before the call. The application's election has happened even if the call fails, so
-                # the background thread must not report this node again after another node has won.
+                # Update this node's claim to be the leader before calling the gateway, because the election's result
+                # holds even if the call fails. If another node has won, the background thread must stop reporting this
+                # node as the leader.
                 self._claim = _Claim(self._session.registration.revision, None) if is_own else None
             report = self._session.report_leader(leader_id)
             with self._lock:

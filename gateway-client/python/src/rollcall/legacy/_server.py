@@ -6,9 +6,10 @@ from ..testing import Gateway
 
 
 class GRPCGatewayServer(Gateway):
-    """A :class:`rollcall.testing.Gateway` with the legacy arguments, which also accepts that class's keyword arguments.
+    """A :class:`rollcall.testing.Gateway` whose constructor takes the legacy server's arguments.
 
-    ``max_workers`` has no effect, because the gateway sizes its own thread pools.
+    The constructor also accepts the keyword arguments of :class:`rollcall.testing.Gateway`. ``max_workers`` has no
+    effect, because the gateway sizes its own thread pools.
     """
 
     def __init__(self, host: str = "localhost", port: int = 8090, max_workers: int = 10, **options: Any) -> None:

@@ -36,8 +36,9 @@ public record FieldRules(Function<String, RuntimeException> refusal) {
     }
 
     /**
-     * Checks the name of a run. The gateway includes the name in its advice to operators, so spaces are refused: a node
-     * could otherwise insert its own instructions there.
+     * Checks the name of a run (one repetition of an experiment). The gateway includes the name in the troubleshooting
+     * advice that it shows to operators. Spaces are therefore refused, because a node could otherwise choose a name
+     * that reads like a part of that advice.
      */
     public void checkRun(String run) {
         checkText("run", run, 1, MAX_NAME_LENGTH);
@@ -46,7 +47,11 @@ public record FieldRules(Function<String, RuntimeException> refusal) {
         }
     }
 
-    /** Checks a count of {@code unit}, which is a plural such as "entries". */
+    /**
+     * Checks that a field's {@code count} does not exceed {@code max}.
+     *
+     * @param unit what is counted, as a plural noun for the error message, such as "entries"
+     */
     public void atMost(String field, int count, int max, String unit) {
         if (count > max) {
             throw refusal.apply(field + ": " + count + " " + unit + " (expected: at most " + max + ")");

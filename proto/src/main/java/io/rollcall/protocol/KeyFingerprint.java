@@ -5,7 +5,10 @@ import java.security.NoSuchAlgorithmException;
 import java.security.PublicKey;
 import java.util.Base64;
 
-/** Identifies a public key: the node's key in the gateway's records, and the gateway's CA in a {@link JoinToken}. */
+/**
+ * Computes the fingerprint that identifies a public key. The gateway's records use it to identify a node's key, and a
+ * {@link JoinToken} uses it to identify the key of the gateway's CA.
+ */
 public final class KeyFingerprint {
     private KeyFingerprint() {}
 

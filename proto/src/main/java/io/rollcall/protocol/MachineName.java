@@ -8,7 +8,9 @@ import java.util.regex.Pattern;
  * for a part of the message or the command in which it appears.
  */
 public final class MachineName {
-    /** The rule, for error messages. The length is that of a DNS name (RFC 1035 §2.3.4). */
+    /**
+     * Describes the valid names, for use in error messages. The maximum length is that of a DNS name (RFC 1035 §2.3.4).
+     */
     public static final String EXPECTED =
             "1 to 253 letters, digits, dots, underscores and hyphens, starting with a letter or digit";
 

@@ -8,7 +8,7 @@ public enum NodeState {
     READY,
     /** The node sends heartbeats, but has not joined its cluster since it started. */
     JOINING,
-    /** The node sends heartbeats, but has taken back its ready report (B9). */
+    /** The node sends heartbeats and remains a member, but has reported that it currently cannot serve (B9). */
     UNREADY,
     /** The node has missed heartbeats, but still holds a lease. */
     SUSPECTED,
@@ -20,9 +20,10 @@ public enum NodeState {
     private final String label = name().toLowerCase(Locale.ROOT);
 
     /**
-     * Returns the state of a listed node. The gateway and {@code rollcall node watch} share this rule.
+     * Returns the state of a node that appears in its namespace's node list. Both the gateway and
+     * {@code rollcall node watch} call this method, so that they show the same state.
      *
-     * @param status the protocol's status of the node's lease
+     * @param status the status of the node's lease, as the gRPC API reports it: "active", "suspected" or "failed"
      * @param isJoining whether the node has not reported ready yet, or is waiting for the current epoch's bootstrap
      */
     public static NodeState of(String status, boolean isUnready, boolean isJoining) {

@@ -5,17 +5,18 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What {@code rollcall run} publishes in a member's metadata, for the other members and for operators. A value that
- * does not apply is empty. A node can publish any text, so readers must not trust the values.
+ * The status that the supervisor ({@code rollcall run}) publishes in its node's metadata, for the other members and for
+ * operators. A value that does not apply is empty. A node can publish any text, so readers must not trust the values.
  *
- * @param cluster identifies the cluster that the node's data belongs to
- * @param serverCluster the ID that the server itself has for that cluster
+ * @param cluster the supervisor's ID for the cluster that the node's data belongs to
+ * @param serverCluster the ID that the supervised server, such as etcd, uses for that cluster
  * @param ca the fingerprint of the cluster's CA, or {@value #NO_CA}
- * @param members the IDs that the node accepts as members, such as {@code 1,2,3}
- * @param role the role in which the running server was started
- * @param offer what the node offers for restarting a stopped cluster, which includes how recent its data is
- * @param waitingFor completes the sentence "The server is stopped, and the node is waiting for"
- * @param check why the check of the running server keeps failing
+ * @param members the node IDs that this node accepts as members, such as {@code 1,2,3}
+ * @param role the role in which the running server was started, such as creating the cluster or joining it
+ * @param offer the node's entry in the election that decides which member starts first after all servers have stopped.
+ *     It includes how recent the node's data is
+ * @param waitingFor what the node is waiting for before it starts its server, as a phrase that can follow "waiting for"
+ * @param check the reason why the running server's health check keeps failing
  */
 public record SupervisorStatus(
         String cluster,
@@ -59,8 +60,8 @@ public record SupervisorStatus(
     public static final String BY_POSITION = "position";
 
     /**
-     * The metadata key under which a client library publishes why its member is unready. If the metadata has no
-     * {@code check}, this value is used instead.
+     * The metadata key under which a client library publishes why its member is unready. When a status is read from
+     * metadata that has no entry for the {@code check} component, this key's value becomes the status's {@code check}.
      */
     public static final String UNREADY_REASON_KEY = PREFIX + "unready-reason";
 

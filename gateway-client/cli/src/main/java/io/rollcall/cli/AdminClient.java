@@ -49,7 +49,10 @@ final class AdminClient {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /** The JDK's message for a proxy that opened no tunnel. The HTTP status follows. */
+    /**
+     * The start of the JDK's error message when an HTTP proxy does not open the requested tunnel. The rest of the
+     * message is the proxy's HTTP status code.
+     */
     private static final String TUNNEL_FAILED = "Tunnel failed, got: ";
 
     /** The start of the JDK's messages for a connection that was closed before its TLS handshake had completed. */
@@ -92,9 +95,10 @@ final class AdminClient {
             if (file.authorities().isEmpty()) {
                 return SSLContext.getDefault();
             }
-            // If the setting console-certificate is used, the console has two certificates. It presents the one from
-            // the gateway's CA only to a client that lists this CA in the handshake (RFC 8446 §4.2.4), so turn that TLS
-            // extension on. The JDK reads the property only once, before its first handshake.
+            // If the gateway has the setting console-certificate, the console has two certificates: the configured one,
+            // and one from the gateway's CA. It presents the latter only to a client that names the gateway's CA in the
+            // TLS extension certificate_authorities (RFC 8446 §4.2.4), so enable that extension. The JDK reads this
+            // system property only once, before its first handshake.
             System.getProperties().putIfAbsent("jdk.tls.client.enableCAExtension", "true");
             return ServerTrust.in(file.path().toString(), file.authorities()).sslContext();
         } catch (GeneralSecurityException e) {
@@ -125,8 +129,8 @@ final class AdminClient {
     }
 
     /**
-     * Sends a dry run. Unlike {@link #send}, it does not warn that a change may have been applied if no response
-     * arrives.
+     * Sends a request for a dry run, which changes nothing. If no response arrives, {@link #send} warns that the change
+     * may have been applied, but this method does not.
      */
     JsonNode preview(String path, Map<String, ?> body) {
         return call(request("POST", path, body), false);
@@ -141,8 +145,9 @@ final class AdminClient {
 
     private HttpRequest.Builder request(String path) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(file.url() + "/api/v1" + path));
-        // Set the proxy's credentials as a header, which the JDK sends only to the proxy. The usual way is an
-        // Authenticator, but with one, Java 17 drops the request's Authorization header.
+        // Pass the proxy's credentials in a header, which the JDK sends only to the proxy. The usual way is an
+        // Authenticator, but if the HTTP client has one, Java 17 drops the Authorization header that carries the API
+        // token.
         route.proxyCredentials()
                 .map(it -> (it.getUserName() + ":" + new String(it.getPassword())).getBytes(StandardCharsets.UTF_8))
                 .map(Base64.getEncoder()::encodeToString)
@@ -180,14 +185,16 @@ final class AdminClient {
 
     /** Returns whether no connection was established, and another attempt may reach a gateway. */
     private static boolean isUnavailable(ExecutionException failure) {
-        // The connect timeout includes the TLS handshake, which a frozen gateway never completes.
+        // A frozen gateway never completes the TLS handshake. That case also shows up as a connect timeout, because the
+        // timeout includes the handshake.
         boolean isSilentOrRefused = causedBy(failure, HttpConnectTimeoutException.class)
                 || (causedBy(failure, ConnectException.class) && !causedBy(failure, UnresolvedAddressException.class));
-        // A load balancer accepts the connection, and closes it if its gateway is down.
+        // If the gateway behind a load balancer is down, the load balancer accepts the connection and then closes it
+        // during the TLS handshake.
         boolean isClosed = causes(failure)
                 .anyMatch(cause -> cause instanceof SSLHandshakeException
                         && String.valueOf(cause.getMessage()).startsWith(HANDSHAKE_CLOSED));
-        // A proxy reports a refused connection with a status of 500 or more.
+        // If an HTTP proxy cannot connect to the gateway, it responds to the tunnel request with a 5xx status.
         return isSilentOrRefused
                 || isClosed
                 || String.valueOf(failure.getMessage()).contains(TUNNEL_FAILED + "5");

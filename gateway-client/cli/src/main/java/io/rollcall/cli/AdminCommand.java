@@ -91,7 +91,7 @@ abstract class AdminCommand implements Callable<Integer> {
         return object.hasNonNull(field) ? object.path(field).asText() : "-";
     }
 
-    /** Returns a field that holds a time, in whole seconds. */
+    /** Returns a timestamp field as text, without the fraction of a second. */
     static String time(JsonNode object, String field) {
         return text(object, field).replaceFirst("\\.\\d+Z$", "Z");
     }

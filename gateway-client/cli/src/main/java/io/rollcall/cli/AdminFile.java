@@ -132,7 +132,7 @@ record AdminFile(
         return new AdminException(ExitCode.CREDENTIALS, path + ": " + problem);
     }
 
-    /** Returns the content of a file for the same gateway, with another token. */
+    /** Returns the JSON text of a new {@code admin.json}, which has this file's URL and CA but the given API token. */
     String jsonWith(String otherToken) {
         return JsonNodeFactory.instance
                         .objectNode()

@@ -181,7 +181,10 @@ final class ApiTokenCommand {
         }
     }
 
-    /** Returns a token's roles by namespace or {@code team/NAME}, where {@code *} stands for all namespaces. */
+    /**
+     * Returns an API token's roles, keyed by where each applies. A key is a namespace's name, {@code team/NAME} for a
+     * team, or {@code *} for all namespaces.
+     */
     private static Map<String, String> roles(JsonNode token) {
         Map<String, String> roles = new TreeMap<>();
         token.at("/access/teams").forEachEntry((team, role) -> roles.put("team/" + team, role.asText()));

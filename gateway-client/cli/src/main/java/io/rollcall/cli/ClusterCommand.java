@@ -66,7 +66,8 @@ final class ClusterCommand {
 
         @Override
         void run(AdminClient api) {
-            // The API expects a 32-bit number. Cap the value, so that the error says "too long" instead of "malformed".
+            // The API expects the duration as a 32-bit number of seconds. Cap a larger value, so that the gateway
+            // refuses it as too long instead of as malformed.
             int seconds = (int) Math.min(duration.toSeconds(), Integer.MAX_VALUE);
             JsonNode mute = api.send("POST", path("mute"), Map.of("duration", seconds, "reason", reason));
             output.print(

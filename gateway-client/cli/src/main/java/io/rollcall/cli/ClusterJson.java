@@ -13,7 +13,10 @@ import io.rollcall.client.internal.session.HealthCalls;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Converts the replies of the node port to the administration API's schema {@code Status}, and to parts of it. */
+/**
+ * Converts the responses of the gateway's gRPC API for nodes to JSON. The JSON follows the administration API's
+ * {@code Status} schema, or a part of that schema.
+ */
 final class ClusterJson {
 
     private ClusterJson() {}

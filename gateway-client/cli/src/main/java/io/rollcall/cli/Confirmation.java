@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
-/** Describes a destructive change, and lets it proceed only after a user's answer on a terminal, or with {@code --yes}. */
+/**
+ * Asks the user to confirm a destructive change, after describing its consequences. The change proceeds only if the
+ * user confirms it on a terminal, or has passed {@code --yes}.
+ */
 final class Confirmation {
 
     @Option(names = "--yes", description = "Makes the change without asking. Required without a terminal.")
@@ -25,7 +28,11 @@ final class Confirmation {
         require(output, question, consequences, "yes");
     }
 
-    /** @param answer the text that the user must type */
+    /**
+     * Lists the consequences of a change, and throws unless the user confirms the change or has passed {@code --yes}.
+     *
+     * @param answer the text that the user must type to confirm
+     */
     @SuppressWarnings("SystemConsoleNull") // If a JDK has a console without a terminal, the input must still match.
     void require(Output output, String question, List<String> consequences, String answer) {
         Console terminal = isConfirmed ? null : System.console();

@@ -50,8 +50,8 @@ final class Diagnostics implements AutoCloseable {
     private static final List<String> READ_ONLY_REASONS = List.of("NOT_OWNER", "NOT_READY");
 
     /**
-     * How long a renewal may be overdue before {@code doctor} warns. A running client, or
-     * {@code rollcall enroll --keep}, starts a due renewal within this time.
+     * How long the renewal of a certificate may be overdue before {@code doctor} warns. Once a renewal is due, a
+     * running client or {@code rollcall enroll --keep} starts it within this time.
      */
     private static final Duration RENEWAL_TOLERANCE = Duration.ofSeconds(15);
 
@@ -85,7 +85,8 @@ final class Diagnostics implements AutoCloseable {
     /**
      * Returns the checks in the order in which they must run.
      *
-     * @param isEnrolled whether the certificate is renewed automatically, so that its short lifetime is no problem
+     * @param isEnrolled whether the credentials come from enrollment. Such a certificate is renewed automatically, so
+     *     its short lifetime is no reason for a warning.
      */
     List<Supplier<Finding>> steps(boolean shouldRegister, boolean isEnrolled) {
         List<Supplier<Finding>> steps = new ArrayList<>(List.of(
@@ -116,7 +117,8 @@ final class Diagnostics implements AutoCloseable {
         Instant now = Instant.now();
         X509Certificate certificate;
         try {
-            // The certificates may be in any order. Only the client's own certificate is not a CA.
+            // The file may list the certificate chain in any order. Find the client's own certificate, which is the
+            // only one that is not a CA certificate.
             List<X509Certificate> chain = Pem.certificates(Files.readAllBytes(file));
             certificate = chain.stream()
                     .filter(it -> it.getBasicConstraints() < 0)
@@ -259,8 +261,9 @@ final class Diagnostics implements AutoCloseable {
     }
 
     /**
-     * Turns a failed call into a finding. A gateway whose state is outdated refuses every call, so the first check that
-     * calls it would get the blame. That refusal is therefore always reported under the check named "state".
+     * Turns a failed call into a finding for the given check. One refusal is an exception: a gateway whose state is
+     * outdated refuses every call with {@code GATEWAY_BEHIND}, which says nothing about the check that made the call.
+     * That refusal is therefore reported under the name "state".
      */
     private static Finding failedCall(String step, GatewayException failure) {
         return failure.reason().equals(Optional.of("GATEWAY_BEHIND"))
@@ -283,8 +286,8 @@ final class Diagnostics implements AutoCloseable {
                         "node " + nodeId + " is running, and a test registration would replace its session;"
                                 + " stop the node or omit --register");
             }
-            // Register as a listed service. A leader-eligible node could receive the bootstrap grant, and joining nodes
-            // would then try to connect to this test.
+            // Register the test node as a plain service, which is not leader-eligible. A leader-eligible node could
+            // receive the bootstrap grant, and real nodes would then try to join the cluster through the test node.
             try (NodeSession session = client.register(NodeDescription.of(client.localAddress(), 1))) {
                 return Finding.ok(
                         "registration",

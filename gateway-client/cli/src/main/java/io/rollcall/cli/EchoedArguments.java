@@ -12,14 +12,18 @@ import picocli.CommandLine.ParseResult;
  */
 final class EchoedArguments {
     /**
-     * The labels in {@code --help} of the arguments that may hold a secret. They include the server, check and position
-     * commands of {@code rollcall run}, which may contain a password.
+     * The placeholders that {@code --help} shows for arguments that may hold a secret. The list includes the
+     * placeholders of the shell commands that are passed to {@code rollcall run} (the server, check and position
+     * commands), because those commands may contain a password.
      */
     private static final Set<String> SECRET_LABELS = Set.of("JOIN-TOKEN", "CMD", "COMMAND");
 
     private EchoedArguments() {}
 
-    /** Returns the arguments, with the label from {@code --help} in place of each possible secret. */
+    /**
+     * Returns the command's arguments, with each possible secret replaced by its placeholder from {@code --help}, such
+     * as {@code JOIN-TOKEN}.
+     */
     static List<String> of(ParseResult command) {
         List<String> arguments = new ArrayList<>(command.originalArgs());
         int endOfOptions = arguments.indexOf("--");

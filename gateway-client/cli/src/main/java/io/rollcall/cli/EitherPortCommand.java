@@ -15,9 +15,12 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * A command with two forms. With a NAMESPACE argument, it calls the administration API with {@code admin.json}. Without
- * one, it calls the node port with {@code --credentials}. Both forms print the API's JSON, into which
- * {@link ClusterJson} and {@link NodeJson} convert the replies of the node port.
+ * A command that can reach the gateway through either of two ports. With a NAMESPACE argument, it calls the
+ * administration API, using the file {@code admin.json}. Without that argument, it calls the gRPC port for nodes (the
+ * node port), using {@code --credentials}.
+ *
+ * <p>The output has the administration API's JSON format in both cases. {@link ClusterJson} and {@link NodeJson}
+ * convert the replies of the node port to that format.
  */
 abstract class EitherPortCommand extends AdminCommand {
 
@@ -83,7 +86,7 @@ abstract class EitherPortCommand extends AdminCommand {
                 .findFirst();
     }
 
-    /** Returns the API's path of something within the namespace. */
+    /** Returns the administration API's URL path for a resource of the namespace: {@code /namespaces/NAME/ROUTE}. */
     final String path(String route) {
         return "/namespaces/" + NamespacedCommand.segment(namespace().orElseThrow()) + "/" + route;
     }
@@ -95,7 +98,10 @@ abstract class EitherPortCommand extends AdminCommand {
         return stats;
     }
 
-    /** Opens a watch briefly, because no other call returns the nodes, the leader and the bootstrap state together. */
+    /**
+     * Returns the current view of the cluster, by opening a watch and closing it after the first view. No other call
+     * returns the nodes, the leader and the bootstrap state together.
+     */
     final ClusterView snapshot(GatewayClient client) throws InterruptedException {
         ClusterWatch watch = client.watch();
         try (watch) {

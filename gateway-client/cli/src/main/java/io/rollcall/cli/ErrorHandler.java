@@ -111,9 +111,11 @@ final class ErrorHandler implements IParameterExceptionHandler, IExecutionExcept
     }
 
     /**
-     * Returns a note for an error message, which names the environment variables that supplied these options, or an
-     * empty string. A variable that the user has forgotten can explain an unreachable gateway or refused credentials.
-     * The values are omitted, because a user may have put a secret there by mistake.
+     * Returns a note to append to an error about an unreachable gateway or refused credentials. The note names the
+     * environment variables from which any of {@code options} got its value, because a forgotten variable may be the
+     * cause. Returns an empty string for other errors, or if no variable was used.
+     *
+     * <p>The note omits the variables' values, because a user may have put a secret there by mistake.
      */
     private static String sources(CommandLine line, int exitCode, List<String> options) {
         List<String> variables = options.stream()

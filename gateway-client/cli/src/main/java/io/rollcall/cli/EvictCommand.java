@@ -39,9 +39,14 @@ final class EvictCommand extends EitherPortCommand {
     private NodeChange change = new NodeChange();
 
     /**
-     * Returns the first argument if it names a namespace. A number such as "7" can be either a node ID or a namespace's
-     * name. It is a node ID with a node port option such as {@code --credentials}, and a namespace with {@code --admin}
-     * or without any node credentials. If the credentials come only from the environment, it is refused as ambiguous.
+     * Returns the first argument if it names a namespace. If the first of several arguments is a number such as "7", it
+     * could be either a node ID or a namespace's name. The first of these rules that applies decides:
+     *
+     * <ol>
+     * <li>With an option for the node port, such as {@code --credentials}, the number is a node ID.
+     * <li>With {@code --admin}, or without any credentials for the node port, it is a namespace.
+     * <li>Otherwise, the credentials come only from the environment, and the command is refused as ambiguous.
+     * </ol>
      */
     @Override
     Optional<String> namespace() {

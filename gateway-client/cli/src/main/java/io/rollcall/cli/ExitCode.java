@@ -18,7 +18,10 @@ final class ExitCode {
 
     private ExitCode() {}
 
-    /** Returns the {@code reason} of a JSON error that has no more specific one. Scripts rely on these values. */
+    /**
+     * Returns the default value of the field {@code reason} for an error that is printed as JSON. The default applies
+     * if the error has no reason of its own. Scripts rely on these values.
+     */
     static String reason(int exitCode) {
         return switch (exitCode) {
             case USAGE -> "invalid_arguments";

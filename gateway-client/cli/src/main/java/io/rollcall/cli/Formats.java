@@ -71,8 +71,9 @@ final class Formats {
     }
 
     /**
-     * Describes why a session or a watch is retrying. A lasting refusal, as of the credentials, gets the prefix "action
-     * needed", so that the user does not mistake it for an outage of the gateway.
+     * Describes why a session or a watch is retrying. If the error is not transient, for example because the gateway
+     * has refused the credentials, the text starts with "action needed". The user then does not mistake the error for
+     * an outage of the gateway.
      */
     static String outage(GatewayException cause) {
         return (cause.isTransient() ? "gateway unavailable, retrying: " : "action needed, retrying: ")
@@ -112,7 +113,10 @@ final class Formats {
         return Map.of("state_age_ms", age.toMillis());
     }
 
-    /** Returns an object's fields, followed by the age of the gateway's state. */
+    /**
+     * Returns the object's fields, followed by the field {@code state_age_ms}, which says how outdated the gateway's
+     * state is.
+     */
     static Map<String, Object> withAge(JsonNode object, Duration age) {
         Map<String, Object> json = new LinkedHashMap<>(Json.fields(object));
         json.putAll(age(age));
@@ -139,7 +143,7 @@ final class Formats {
         return id.isPresent() ? "node " + id.getAsInt() : none;
     }
 
-    /** Returns the JSON value of a node id, which is null if there is no node, because 0 is a valid id. */
+    /** Converts a node ID to its JSON value. A missing node becomes null rather than 0, because 0 is a valid ID. */
     static @Nullable Integer idOrNull(OptionalInt id) {
         return id.isPresent() ? id.getAsInt() : null;
     }

@@ -86,8 +86,8 @@ final class GatewayOptions {
     }
 
     /**
-     * Returns the means to renew the {@code --credentials} directory. Empty if that directory was not enrolled with a
-     * join token, or if {@code --cert} overrides its certificate.
+     * Returns the {@link Enrollment} that can renew the credentials in the {@code --credentials} directory. Returns
+     * empty if those credentials were not obtained with a join token, or if {@code --cert} overrides the certificate.
      */
     Optional<Enrollment> enrollment() {
         return Optional.ofNullable(certificate == null ? credentials : null)
@@ -97,8 +97,9 @@ final class GatewayOptions {
     }
 
     /**
-     * Returns the directory, but throws if this process runs as root and another user owns it. This is stricter than
-     * the client library, which would use that directory read-only.
+     * Checks the directory's owner, and returns the directory. Throws if this process runs as root and another user
+     * owns the directory. This is stricter than the client library, which in that case would use the directory without
+     * writing to it.
      */
     static Path checkOwner(Path directory) {
         new EnrollmentDirectory(EnrollmentDirectory.absolute(directory)).checkOwner();

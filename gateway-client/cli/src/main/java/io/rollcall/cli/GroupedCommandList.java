@@ -7,7 +7,9 @@ import picocli.CommandLine.IHelpSectionRenderer;
 /** Renders the list of commands in {@code rollcall --help}, with a heading for each group. */
 final class GroupedCommandList implements IHelpSectionRenderer {
 
-    /** The headings, by the first command of their group. */
+    /**
+     * The headings of the groups. The key is the name of the group's first command, above which the heading appears.
+     */
     private static final Map<String, String> HEADINGS = Map.of(
             "enroll", "Run a node:",
             "status", "Inspect and operate a cluster (NAMESPACE uses admin.json, --credentials the node port):",

@@ -17,12 +17,12 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
 /**
- * Makes the JDK's {@code HttpClient} offer {@code http/1.1} in ALPN (RFC 7301). A load balancer that serves all of the
- * gateway's ports on one port uses that offer to route the connection to the console.
+ * Makes the JDK's {@code HttpClient} offer {@code http/1.1} in ALPN (RFC 7301). A load balancer may expose all of the
+ * gateway's ports on a single port. It then needs this offer to route the connection to the console.
  *
  * <p>{@code HttpClient} ignores the protocols in its {@link SSLParameters}, and uses ALPN only if HTTP/2 is enabled.
- * Enabling HTTP/2 is no solution: the console then accepts only 64 KiB per round trip, so the upload of a large CRL
- * from a remote site would time out.
+ * Enabling HTTP/2 would cause another problem: over HTTP/2, the console accepts only 64 KiB per round trip, so the
+ * upload of a large CRL from a remote site would time out.
  */
 final class Http1SslContext extends SSLContext {
     Http1SslContext(SSLContext delegate) {

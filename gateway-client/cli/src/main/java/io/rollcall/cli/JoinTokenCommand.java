@@ -136,8 +136,8 @@ final class JoinTokenCommand {
             footer = "  rollcall join-token revoke alpha ID --reason 'posted in a chat'")
     static final class Revoke extends NamespacedCommand.Destructive {
         /**
-         * An argument that is longer than this is a whole join token instead of an ID. A token is always longer,
-         * because it contains the hash of a CA.
+         * The maximum length of a join token's ID. The user may pass either the ID or the whole token, and the length
+         * tells them apart. A whole token always exceeds this length, because it contains the hash of a CA.
          */
         private static final int MAX_ID_LENGTH = 40;
 

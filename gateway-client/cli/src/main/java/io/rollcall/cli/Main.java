@@ -76,8 +76,8 @@ public final class Main {
             // meant for other programs, which support more kinds of proxies.
             System.err.println("rollcall: ignoring the proxy in the environment (" + e.getMessage() + ")");
         }
-        // Wrap System.out directly, so that checkError() detects a failed write. picocli's default writer would hide
-        // it.
+        // Give picocli a writer that wraps System.out directly, so that checkError() detects a failed write to standard
+        // output. With picocli's default writer, the failure would go unnoticed.
         PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
         int exitCode = run(commandLine(args).setOut(out), args);
         NetworkThreads.stop();
@@ -98,9 +98,9 @@ public final class Main {
         line.setParameterExceptionHandler(errors).setExecutionExceptionHandler(errors);
         try {
             int exitCode = line.execute(args);
-            // A failed write to standard output fails the command, except for "rollcall run". The output of "run" is
-            // only a log, and its exit code must not be replaced, because the service manager uses that code to decide
-            // on a restart.
+            // If a write to standard output has failed, exit with WRITE_FAILED. "rollcall run" is exempt and keeps its
+            // own exit code: its output is only a log, and the service manager uses the exit code to decide whether to
+            // restart it.
             return line.getOut().checkError() && !(args.length > 0 && args[0].equals("run"))
                     ? errors.fail(line, "cannot write to standard output", ExitCode.WRITE_FAILED)
                     : exitCode;

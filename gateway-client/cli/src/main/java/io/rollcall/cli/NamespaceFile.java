@@ -18,7 +18,10 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** The sections under {@code namespaces} in a YAML file. Only the gateway validates them. */
+/**
+ * The namespace definitions in a YAML file, one section for each name under the key {@code namespaces}. This class
+ * leaves the validation of their settings to the gateway.
+ */
 record NamespaceFile(Path path, Map<String, JsonNode> sections) {
     private static final List<String> FILE_KEYS = List.of("trust-bundle", "crl", "jwks", "jwks-ca");
     private static final int MAX_FILE_MIB = 8;
@@ -44,7 +47,11 @@ record NamespaceFile(Path path, Map<String, JsonNode> sections) {
         }
     }
 
-    /** Passes each namespace's name and request body to {@code action}. A bad section does not stop the others. */
+    /**
+     * Converts each namespace's section to the body of an API request, and passes the namespace's name and that body to
+     * {@code action}. If a section is invalid, {@code onError} receives a message, and the remaining sections are still
+     * processed.
+     */
     void forEachRequest(BiConsumer<String, Map<String, ?>> action, Consumer<String> onError) {
         sections.forEach((name, section) -> {
             try {

@@ -14,7 +14,10 @@ import picocli.CommandLine.Option;
 /** The settings of a namespace, as options of {@code namespace create} and {@code namespace configure}. */
 final class NamespaceOptions {
 
-    /** The keys of {@code --kubernetes}, which are the API's field names with hyphens. */
+    /**
+     * The keys that the option {@code --kubernetes} accepts. Each key is a field name of the administration API, with
+     * hyphens in place of underscores.
+     */
     static final List<String> RULE_KEYS =
             List.of("namespace", "service-account", "stateful-set", "node-ids", "issuer", "jwks");
 

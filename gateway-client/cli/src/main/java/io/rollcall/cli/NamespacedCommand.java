@@ -18,7 +18,7 @@ abstract class NamespacedCommand extends AdminCommand {
     @Parameters(index = "0", paramLabel = "NAMESPACE", description = "Name of the namespace.")
     String namespace = "";
 
-    /** Returns the API's path of the namespace, or of something within it. */
+    /** Returns the administration API's URL path for the namespace, with the given segments appended. */
     final String path(String... segments) {
         return Stream.concat(Stream.of("namespaces", namespace), Stream.of(segments))
                 .map(NamespacedCommand::segment)
@@ -36,7 +36,7 @@ abstract class NamespacedCommand extends AdminCommand {
         return text;
     }
 
-    /** A command whose change must be confirmed, and is audited with a reason. */
+    /** A command that requires the user's confirmation, and sends a reason for its change to the audit log. */
     abstract static class Destructive extends NamespacedCommand {
         @Option(names = "--reason", paramLabel = "TEXT", description = "Reason for the audit log.")
         String reason = DEFAULT_REASON;

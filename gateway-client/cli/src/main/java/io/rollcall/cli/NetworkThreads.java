@@ -9,7 +9,7 @@ import io.rollcall.client.internal.connection.NettyChannels;
 final class NetworkThreads {
     private NetworkThreads() {}
 
-    /** Affects the whole JVM, so call this only just before it exits. */
+    /** Stops the network threads of the whole JVM. Call this method only just before the JVM exits. */
     static void stop() {
 
         // Java 17's HttpClient cannot be closed, so interrupt its selector thread instead.

@@ -20,10 +20,10 @@ final class NodeJson {
     private NodeJson() {}
 
     /**
-     * Returns the nodes in the view, and the expected members that are missing from it. Each node that is not ready
-     * gets the reason from {@code summary}, because a view does not include reasons.
+     * Returns the nodes in the view, and the expected members that are missing from it. A view does not say why a node
+     * is not ready, so that reason is copied from {@code summary}.
      *
-     * @param summary the protocol's {@code ClusterSummary}
+     * @param summary the gateway's {@code ClusterSummary} message for the same cluster, as JSON
      */
     static List<JsonNode> all(ClusterView view, JsonNode summary) {
         Map<Integer, ObjectNode> nodes = new TreeMap<>();

@@ -113,7 +113,8 @@ final class NodeListCommand extends EitherPortCommand.OnCluster {
         if (output.isJson()) {
             nodes.forEach(node -> output.json(Formats.withAge(node, age)));
         } else if (template != null) {
-            // A template usually produces a peer list or a hosts file, so omit dead nodes unless --state selects them.
+            // A --format template usually produces a peer list or a hosts file, so omit the nodes that hold no lease,
+            // unless --state selects them.
             nodes.stream()
                     .filter(node -> !state.isEmpty() || Formats.holdsLease(node))
                     .map(template::line)

@@ -57,9 +57,9 @@ final class NodeOptions {
     }
 
     /**
-     * Returns the node's description. If {@code --address} has no host and the detected one is a loopback address,
-     * other machines cannot reach the node. That causes only a warning, because the whole cluster may run on one
-     * machine.
+     * Returns the description with which the node registers. If {@code --address} gives only a port, {@code host} was
+     * detected automatically, and may be a loopback address that other machines cannot reach. This method then warns
+     * instead of failing, because the whole cluster may run on one machine.
      */
     NodeDescription describe(String host, Consumer<String> warnings) {
         if (host().isEmpty() && Host.isLoopback(host)) {

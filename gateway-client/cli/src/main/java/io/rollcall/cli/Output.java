@@ -87,7 +87,10 @@ final class Output {
                 .fail(command.commandLine(), message, exitCode, Map.of("reason", reason));
     }
 
-    /** Prints a warning to standard error unless the age of the gateway's state is zero. */
+    /**
+     * Prints a warning to standard error if the gateway's state is stale, because the gateway has lost contact with
+     * etcd. An {@code age} of zero means that the state is current.
+     */
     void warnIfStale(Duration age) {
         if (!age.isZero()) {
             warn(Formats.staleness(age), Formats.age(age));

@@ -42,8 +42,11 @@ final class PeerCheck {
     }
 
     /**
-     * @param connector returns why a connection has failed, or empty if it has succeeded
-     * @param timeout limits the whole check, because a DNS lookup has no timeout and can return many addresses
+     * Creates a check.
+     *
+     * @param connector tries to connect to an address, and returns the reason for a failure, or empty on success
+     * @param timeout the time limit for the whole check. A limit per connection would not be enough, because a DNS
+     *     lookup has no timeout and can return many addresses.
      */
     PeerCheck(Function<HostPort, Optional<String>> connector, Duration timeout, Random random) {
         this.connector = connector;
@@ -76,8 +79,8 @@ final class PeerCheck {
     }
 
     /**
-     * Chooses the nodes to check. Unready nodes come first, and the rest are random, so that repeated runs cover a
-     * large cluster.
+     * Chooses the nodes to check, at most {@link #MAX_PEERS}. Unready nodes are chosen first. The others are chosen at
+     * random, so that repeated runs eventually check every node of a large cluster.
      */
     private List<Node> select(List<Node> peers) {
         List<Node> shuffled = new ArrayList<>(peers);

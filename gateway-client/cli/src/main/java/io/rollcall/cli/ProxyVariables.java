@@ -14,8 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects a proxy from the environment, as the Python client does. The rules are those of gRPC's C core, extended by
- * curl's {@code HTTPS_PROXY}, {@code NO_PROXY} and {@code no_proxy=*}.
+ * Selects an HTTP proxy from environment variables such as {@code https_proxy}, as the Python client does. It follows
+ * the rules of gRPC's C core. Like curl, it also reads {@code HTTPS_PROXY} and {@code NO_PROXY}, and uses no proxy if
+ * {@code no_proxy} is {@code *}.
  */
 final class ProxyVariables extends ProxySelector {
     private static final int HTTPS_PORT = 443;
@@ -43,7 +44,8 @@ final class ProxyVariables extends ProxySelector {
     }
 
     private static void authenticate(PasswordAuthentication credentials) {
-        // By default, the JDK refuses to send a Basic password in the CONNECT request that opens a tunnel.
+        // Allow Basic authentication to the proxy. By default, the JDK refuses to use it in the CONNECT request that
+        // opens a tunnel.
         System.setProperty("jdk.http.auth.tunneling.disabledSchemes", "");
         Authenticator.setDefault(new Authenticator() {
             @Override
@@ -64,6 +66,7 @@ final class ProxyVariables extends ProxySelector {
 
     @Override
     public void connectFailed(URI uri, SocketAddress address, IOException failure) {
-        // There is no other proxy to select, and the command reports the failure.
+        // Do nothing. There is no other proxy to fall back to, and the command that tried to connect reports the
+        // failure itself.
     }
 }

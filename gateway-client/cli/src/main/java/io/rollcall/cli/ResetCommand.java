@@ -69,8 +69,8 @@ final class ResetCommand extends EitherPortCommand.OnCluster {
                     ExitCode.REFUSED, "NODES_RUNNING", "nothing was changed: " + problem + ", or pass --force.");
         }
         confirmation.require(output, "Reset the cluster of " + namespace + "?", ActionWarnings.ofReset(epoch, running));
-        // If the user confirmed the prompt while no node was running, ignore --force. Nodes may have started while the
-        // prompt was waiting, and the user has not agreed to stop them.
+        // If no node was running when the user was prompted, ignore --force. Nodes may have started while the prompt
+        // was waiting for an answer, and the user has not agreed to stop them.
         request.accept(isForced && (running > 0 || !confirmation.isInteractive()));
         output.print(
                 Json.fields(Json.object().put("namespace", namespace).put("epoch", epoch + 1)),

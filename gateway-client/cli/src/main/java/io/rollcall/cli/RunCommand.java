@@ -191,9 +191,12 @@ final class RunCommand extends GatewayCommand {
     }
 
     /**
-     * Enrolls the node with the join token or, if it is enrolled, checks that the gateway still accepts its key. If
-     * that check fails, the node starts anyway, because the gateway may only be down or restored from a backup. The
-     * node does not start if its key was revoked or replaced.
+     * Enrolls the node with the join token. If the node is already enrolled, this method instead checks that the
+     * gateway still accepts the node's key.
+     *
+     * <p>If the gateway responds that the key was revoked or replaced, the node does not start. After any other failure
+     * of that check, the node starts anyway, because the gateway may merely be down, or may have been restored from a
+     * backup.
      */
     private void enroll(Duration retryDelay) throws InterruptedException {
         String token = System.getenv().getOrDefault("ROLLCALL_JOIN_TOKEN", "");

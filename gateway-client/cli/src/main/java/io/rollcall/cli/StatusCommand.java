@@ -174,7 +174,10 @@ final class StatusCommand extends EitherPortCommand.OnCluster {
                         .equals("damaged"));
     }
 
-    /** Repeats a read until its result is healthy or the wait is over, and sets the exit code from the last result. */
+    /**
+     * Calls {@code read} repeatedly until it returns a healthy status or the time given by {@code --wait} has elapsed.
+     * Returns the last result, and sets the command's exit code accordingly.
+     */
     private <T extends JsonNode> T await(Supplier<T> read, Predicate<JsonNode> isHealthy) {
         long start = System.nanoTime();
         BooleanSupplier isOver = () -> wait == null

@@ -40,8 +40,11 @@ final class TrustWatch {
     private long polls;
 
     /**
-     * @param sender applies a request to the named namespace, and returns an {@link ExitCode}
-     * @param onReadError receives a message once for as long as the error lasts
+     * Creates a watch that has not read any definition yet.
+     *
+     * @param sender sends a namespace's name and definition to the gateway, and returns an {@link ExitCode}
+     * @param onReadError receives a message if a file cannot be read or is invalid. The message is not repeated while
+     *     later polls find the same error.
      */
     TrustWatch(ToIntBiFunction<String, Map<String, ?>> sender, Consumer<String> onReadError) {
         this.sender = sender;

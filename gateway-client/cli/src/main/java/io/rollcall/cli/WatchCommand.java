@@ -103,9 +103,9 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
     }
 
     /**
-     * Returns whether the line that is printed for the node has changed. Formatting every line is slow in a large
-     * cluster, so it is skipped if neither the node's entry nor the result of {@link NodeJson#awaitsBootstrap} has
-     * changed.
+     * Returns whether the node's line of output differs between the two views. Formatting the line of every node is
+     * slow in a large cluster. This method therefore formats and compares the lines only if the node's entry, or the
+     * result of {@link NodeJson#awaitsBootstrap}, has changed.
      */
     private static boolean hasNewText(ClusterView before, ClusterView view, Node node) {
         Node old = before.allNodes().get(node.id());
@@ -128,8 +128,8 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
 
     @Override
     public void outage(GatewayException cause) {
-        // Exit only if the watch is refused before its first view. A later refusal is retried, because credentials that
-        // have worked before are usually about to be renewed.
+        // Exit only if the gateway refuses the watch before it has sent the first view. After a later refusal, keep
+        // retrying: the credentials have worked before, so a renewal will usually make them work again soon.
         if (previous == null && !cause.isTransient()) {
             refusal = cause;
             shutdown.countDown();

@@ -9,7 +9,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.util.Map;
 
-/** Describes I/O errors in the operating system's words. For the most common ones, the JDK reports only a class. */
+/**
+ * Describes I/O errors with the operating system's messages, such as "Permission denied". For the most common errors,
+ * the JDK's exception omits that message, and only its class shows what went wrong.
+ */
 public final class FileErrors {
     private static final Map<Class<?>, String> REASONS = Map.of(
             AccessDeniedException.class, "Permission denied",
@@ -27,7 +30,7 @@ public final class FileErrors {
         return reason == null ? REASONS.getOrDefault(type, type.getSimpleName()) : reason;
     }
 
-    /** Returns the file, if it is known, and the cause of the failure. */
+    /** Describes a failure as "FILE: REASON", or with only the reason if the exception names no file. */
     public static String describe(Throwable failure) {
         Throwable cause = failure.getCause();
         if (failure instanceof UncheckedIOException && cause != null) {

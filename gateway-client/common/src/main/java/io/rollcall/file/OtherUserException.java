@@ -20,8 +20,9 @@ public final class OtherUserException extends IllegalStateException {
 
     OtherUserException(Path path, int userId, int groupId) {
         String user = Integer.toUnsignedString(userId);
-        // The suggested command normally runs with the file's group. After "chown USER", that is still root's group,
-        // which the command must not get, so the user's ID serves as the group instead.
+        // The error message suggests a command that reruns the program as the file's owner, normally with the file's
+        // group. After "chown USER", however, the file may still have root's group, which the program must not get. In
+        // that case, use the user ID as the group ID.
         String group = groupId == 0 ? user : Integer.toUnsignedString(groupId);
         Optional<String> name = ownerName(path, userId);
         problem =

@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves a path for {@link RootGuard} one name at a time, as the kernel does, and records whether a user other than
- * root can influence the result. Each directory is examined before its entries. As long as only root can write to the
- * directories so far, no other user can change an entry after it has been examined.
+ * root can influence the result.
+ *
+ * <p>Each directory is examined before its entries, which avoids a race. If only root can write to the directories that
+ * have been examined so far, no other user can replace the next entry after it has been examined.
  */
 final class ResolvedPath {
     private static final int MAX_LINKS = 40; // Linux has the same limit.
@@ -72,16 +74,17 @@ final class ResolvedPath {
     }
 
     private void examine(Entry entry) throws IOException {
-        // The owner of "/" counts as root, because that user can replace any program anyway. This matters in a user
-        // namespace, where the files of the host's root have another user ID.
+        // Treat the owner of "/" like root, because that user can replace any program anyway. This matters inside a
+        // Linux user namespace, where the files that belong to the host's root appear under a user ID other than 0.
         boolean isRoots =
                 entry.userId() == 0 || entry.userId() == Entry.read(top).userId();
         if (!isRoots) {
             firstOfOtherUser = Objects.requireNonNullElse(firstOfOtherUser, entry);
             linkOfOtherUser = entry.isLink() ? entry.path() : linkOfOtherUser;
         } else if (linkOfOtherUser != null) {
-            // Another user's link has led to an entry of root. In a shared directory such as /tmp, the link does not
-            // even have to leave its directory for that.
+            // A link that another user owns has led to a file or directory that root owns, so the link is unsafe.
+            // Checking only whether a link leaves its directory would miss this case, because a shared directory such
+            // as /tmp holds the files of both users.
             unsafeLink = linkOfOtherUser;
         }
         isExposed |= !isRoots || (!entry.isLink() && (entry.mode() & WRITABLE_BY_GROUP_OR_OTHERS) != 0);

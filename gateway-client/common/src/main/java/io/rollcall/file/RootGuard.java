@@ -61,8 +61,8 @@ public final class RootGuard {
     /**
      * Opens a file for reading. Unlike {@link #check}, this method accepts a file of another user.
      *
-     * @throws UnsafeLinkException if this process runs as root, and a link that another user controls leads out of
-     *     its directory
+     * @throws UnsafeLinkException if this process runs as root, and the path contains a symbolic link that another user
+     *     controls and that points outside the link's own directory or to a file of root
      */
     public static InputStream open(Path file) throws IOException {
         return IS_ROOT ? new ResolvedPath(file).open() : Files.newInputStream(file);

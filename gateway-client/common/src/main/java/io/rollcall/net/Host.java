@@ -102,7 +102,8 @@ public final class Host {
     /**
      * Like {@link #connectable}, but also refuses a link-local address, which has no meaning beyond one network link.
      *
-     * @throws BadAddressException if the text is invalid, or other machines cannot rely on the host
+     * @throws BadAddressException if the text is invalid, if nobody can connect to the host, or if the host is a
+     *     link-local address
      */
     public static String advertisable(String text) {
         String host = connectable(text);
@@ -117,7 +118,10 @@ public final class Host {
         return LOOPBACK.matcher(canonical).matches();
     }
 
-    /** Returns whether a server that listens on a canonical host accepts connections at all of its addresses. */
+    /**
+     * Returns whether {@code canonical}, a host in canonical form, is a wildcard address. A server that listens on such
+     * an address accepts connections on all network interfaces.
+     */
     public static boolean isWildcard(String canonical) {
         return canonical.equals("0.0.0.0") || canonical.equals("::");
     }
@@ -133,7 +137,8 @@ public final class Host {
 
     /**
      * Returns whether {@link URI} accepts {@code canonical}, a host in canonical form. URI follows RFC 2396, which is
-     * stricter than DNS (RFC 2181 §11). gRPC's own resolver therefore refuses names such as {@code etcd_1}.
+     * stricter than DNS (RFC 2181 §11), so it refuses valid DNS names such as {@code etcd_1}. gRPC's own resolver uses
+     * URI, and refuses the same names.
      */
     public static boolean isUriHost(String canonical) {
         return canonical.contains(":") || URI.create("//" + canonical).getHost() != null;

@@ -50,9 +50,9 @@ public record Network(InetAddress baseAddress, int bits) {
     }
 
     /**
-     * Returns the network to which a client's limits apply. Each IPv4 address is its own network. IPv6 addresses are
-     * grouped by /64 prefix, because one subscriber usually controls a whole /64 (RFC 6177 §2). The networks of two
-     * addresses in one group are equal.
+     * Returns the network whose addresses count as one client when per-client limits are applied. Each IPv4 address is
+     * its own network. IPv6 addresses are grouped by /64 prefix, because one subscriber usually controls a whole /64
+     * (RFC 6177 §2). The results for two addresses with the same prefix are equal.
      */
     public static Network ofClient(InetAddress address) {
         if (!(address instanceof Inet6Address)) {

@@ -27,8 +27,9 @@ public record ProxyRule(HostPort proxy, Optional<PasswordAuthentication> credent
     }
 
     /**
-     * Reads the proxy and its exclusions from the environment, or returns empty if no proxy is set. Of each list of
-     * variable names, the first variable that is set applies.
+     * Reads the proxy and its exclusions from the environment, or returns empty if no proxy is set. The proxy comes
+     * from the first variable in {@code proxyVariables} that is set, and the exclusions come from the first in
+     * {@code exclusionVariables}.
      *
      * @throws IllegalArgumentException if the proxy's URL is invalid; the message omits any password
      */

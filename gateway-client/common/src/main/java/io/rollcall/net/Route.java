@@ -13,11 +13,15 @@ import java.net.URI;
 import java.util.Optional;
 
 /**
- * How a client reaches a server: directly, or through the tunnel of an HTTP proxy (RFC 9110 §9.3.6). Each connection of
- * the Java client and the command line follows its route, so that calls and renewals cannot take different paths.
+ * How a client reaches a server: directly, or through the tunnel of an HTTP proxy (RFC 9110 §9.3.6). The Java client
+ * and the command line use this class for all their connections, so that gRPC calls and credential renewals choose a
+ * proxy by the same rules.
  */
 public record Route(HostPort server, Optional<HostPort> proxy) {
-    /** The discard port (RFC 863). The source address does not depend on the port. */
+    /**
+     * The destination port that {@link #sourceAddress} uses to look up a route. Any port would give the same result, so
+     * this is the discard port (RFC 863).
+     */
     private static final int ANY_PORT = 9;
 
     /**
@@ -54,7 +58,10 @@ public record Route(HostPort server, Optional<HostPort> proxy) {
                 it.host(), null, it.port(), "https", "", "basic", null, Authenticator.RequestorType.PROXY));
     }
 
-    /** Returns a phrase that follows the server's address in a message. It is empty for a direct connection. */
+    /**
+     * Returns " through the proxy HOST:PORT", to append to the server's address in a message. Returns an empty string
+     * for a direct connection.
+     */
     public String via() {
         return proxy.map(it -> " through the proxy " + it).orElse("");
     }

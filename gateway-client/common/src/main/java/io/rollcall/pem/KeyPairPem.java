@@ -12,7 +12,8 @@ import java.util.Optional;
 
 /**
  * Reads and writes a P-256 key pair as one PKCS#8 block that includes the public key (RFC 5915 §3), as OpenSSL does.
- * The JDK omits the public key, and cannot derive it from the private key.
+ * The JDK's own encoding of a private key is not sufficient: it omits the public key, and the JDK cannot derive the
+ * public key afterward.
  */
 public final class KeyPairPem {
     private static final int SCALAR_BYTES = 32;
@@ -26,7 +27,8 @@ public final class KeyPairPem {
 
     /** Returns the PEM text of a P-256 key pair. */
     public static String format(KeyPair pair) {
-        // BigInteger adds a sign byte and drops leading zeros, but the encoded value must have a fixed length.
+        // The private key must be encoded in exactly 32 bytes. BigInteger.toByteArray() may return more or fewer,
+        // because it can add a sign byte and drops leading zeros.
         byte[] number = ((ECPrivateKey) pair.getPrivate()).getS().toByteArray();
         byte[] scalar = new byte[SCALAR_BYTES];
         int length = Math.min(number.length, SCALAR_BYTES);

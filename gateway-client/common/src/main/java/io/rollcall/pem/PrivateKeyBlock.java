@@ -64,7 +64,7 @@ final class PrivateKeyBlock {
                 try {
                     return KeyFactory.getInstance(algorithm).generatePrivate(spec);
                 } catch (GeneralSecurityException e) {
-                    // The key is malformed or belongs to another algorithm, so try the next one.
+                    // The key is malformed or belongs to another algorithm, so try the next algorithm.
                 }
             }
         } finally {

@@ -11,9 +11,11 @@ public final class Signals {
     private Signals() {}
 
     /**
-     * Replaces the process's handler of a signal, such as {@code HUP}. Each signal runs the action on a new thread.
+     * Replaces the process's handler of a signal, such as {@code HUP}. Each time the signal arrives, the action runs on
+     * a new thread.
      *
-     * @return whether the signal was ignored, as under {@code nohup}. The JVM then keeps ignoring HUP, INT and TERM.
+     * @return whether the process was ignoring the signal before this call, as it does under {@code nohup}. If such a
+     *     signal is HUP, INT or TERM, the JVM keeps ignoring it, and the action never runs.
      * @throws ReflectiveOperationException if the JVM reserves the signal, or lacks the API
      */
     public static boolean handle(String name, Runnable action) throws ReflectiveOperationException {

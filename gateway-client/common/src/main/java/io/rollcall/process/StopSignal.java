@@ -16,8 +16,9 @@ public final class StopSignal {
     private StopSignal() {}
 
     /**
-     * Runs a command on the calling thread, which a signal interrupts. If the command then fails for another reason, or
-     * does not stop within {@value #TIMEOUT_SECONDS} s, the process keeps the signal's exit code.
+     * Runs a command on the calling thread, and interrupts that thread on SIGTERM or Ctrl-C. The process then exits
+     * with this method's result. However, if the interrupted command throws an unrelated exception, or does not stop
+     * within {@value #TIMEOUT_SECONDS} s, the process exits with the JVM's default code for the signal, such as 143.
      *
      * @return the command's exit code, or 0 if the command was interrupted
      */
@@ -34,8 +35,8 @@ public final class StopSignal {
         try {
             exitCode = OptionalInt.of(command.call());
         } catch (Exception e) {
-            // Not every interrupted command throws InterruptedException. A canceled call throws its own exception, but
-            // leaves the thread's interrupt flag set.
+            // Not every interrupted command throws InterruptedException. A call to the gateway that is canceled by the
+            // interrupt throws another exception, but leaves the thread's interrupt flag set.
             if (!(e instanceof InterruptedException) && !Thread.interrupted()) {
                 throw e;
             }

@@ -9,7 +9,8 @@ public final class Version {
 
     /** Returns the version of this build, such as {@code 0.1.0} or {@code 0.2.0-SNAPSHOT}. */
     public static String current() {
-        // The manifest is not used, because it has the application's version if the client is merged into its jar.
+        // Read the version from a resource instead of the jar's manifest. If an application merges the Rollcall client
+        // into its own jar, the manifest holds the application's version.
         return ResourceBundle.getBundle("io.rollcall.process.build", Locale.ROOT)
                 .getString("version");
     }

@@ -6,7 +6,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The sentences with which both the console and the command line describe a destructive action before they take it. */
+/**
+ * The warnings that the console and the command line show before a destructive action, such as an eviction or a reset.
+ */
 public final class ActionWarnings {
 
     public static final String OF_EVICTION =
@@ -44,7 +46,7 @@ public final class ActionWarnings {
 
     private ActionWarnings() {}
 
-    /** Describes what stops when the sessions of these nodes end. */
+    /** Returns the warnings to show before an action that ends the sessions of these nodes, such as an eviction. */
     public static List<String> ofStopping(List<RunningNode> nodes) {
         return Stream.of(
                         naming(

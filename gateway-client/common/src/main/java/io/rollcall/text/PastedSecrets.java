@@ -5,11 +5,15 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Keeps a secret out of error messages if a user has given it in place of its file's path. A password can look like any
- * path, so such a value is shown only if it names an existing file. Immutable.
+ * Keeps secrets out of error messages. Some options expect the path of a file that holds a secret, and a user may pass
+ * the secret itself by mistake. A password cannot be distinguished from a path by its form, so the value of such an
+ * option is shown only if it names an existing file. Immutable.
  */
 public final class PastedSecrets {
-    /** The error for a secret's file that cannot be found. It follows the name of the setting or option. */
+    /**
+     * The error message for the case that a file with a secret cannot be found. Callers put the name of the setting or
+     * option in front of it.
+     */
     public static final String NO_SUCH_FILE = "the file cannot be read, because it does not exist or its directory is"
             + " not accessible; give the file's path, not the secret (the value is not shown)";
 
@@ -25,8 +29,8 @@ public final class PastedSecrets {
     private final Map<String, String> replacements = new HashMap<>();
 
     /**
-     * Finds the arguments that may contain a secret. These are all arguments between a secret's option and the next
-     * option, because a shell splits an unquoted secret at its spaces.
+     * Finds the arguments that may contain a secret. After an option such as {@code --token-file}, every argument up to
+     * the next option counts, because a shell splits an unquoted secret at its spaces.
      */
     public PastedSecrets(String... arguments) {
         boolean isInSecret = false;
@@ -49,12 +53,12 @@ public final class PastedSecrets {
         }
     }
 
-    /** Returns the text to show for one of the arguments. */
+    /** Returns a command-line argument as an error message may show it, with any possible secret hidden. */
     public String mask(String argument) {
         return replacements.getOrDefault(argument, argument);
     }
 
-    /** Masks the arguments that a message has in single quotes. */
+    /** Returns the message with possible secrets hidden. Only arguments that appear in single quotes are replaced. */
     public String maskQuoted(String message) {
         String masked = message;
         for (String argument : replacements.keySet()) {

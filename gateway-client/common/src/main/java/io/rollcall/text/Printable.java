@@ -16,7 +16,10 @@ public final class Printable {
 
     private Printable() {}
 
-    /** Returns a node's text in quotation marks. The text is truncated, and cannot end the quotation early. */
+    /**
+     * Encloses untrusted text from a node in double quotes. Long text is truncated. Quotation marks within the text
+     * become apostrophes, so that the text cannot appear to end the quotation early.
+     */
     public static String quotation(String text) {
         return '"' + QUOTATION_MARKS.matcher(line(text, MAX_MESSAGE_LENGTH)).replaceAll("'") + '"';
     }
@@ -46,7 +49,10 @@ public final class Printable {
         return result.toString();
     }
 
-    /** Recognizes the common case without allocating, because every field of every audit event is checked. */
+    /**
+     * Returns whether the text consists only of printable ASCII. This fast path allocates no memory, which matters
+     * because every field of every audit event passes through this class.
+     */
     private static boolean isPrintableAscii(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) < ' ' || text.charAt(i) > '~') {

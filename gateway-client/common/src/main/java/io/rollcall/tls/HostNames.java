@@ -6,8 +6,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Verifies a host name against a server's certificate, following RFC 9525 §6.3. Use this class only for names that the
- * JDK refuses even if the certificate lists them, such as names with underscores.
+ * Verifies a host name against a server's certificate, following RFC 9525 §6.3. The JDK's own verification refuses some
+ * names even if the certificate lists them, such as names with underscores. Use this class only for those names.
  */
 public final class HostNames {
     /** The start of the error message for a name that does not match. */
@@ -28,7 +28,10 @@ public final class HostNames {
         }
     }
 
-    /** A wildcard stands for exactly the first label, and must be followed by at least two labels. */
+    /**
+     * Returns whether a host name matches a DNS name from a certificate. A wildcard such as {@code *.example.org}
+     * matches exactly one label, the first, and is valid only if at least two labels follow it.
+     */
     private static boolean matches(String name, String pattern) {
         int firstDot = name.indexOf('.');
         boolean allowsWildcard = firstDot > 0 && name.lastIndexOf('.') > firstDot;

@@ -100,8 +100,8 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     private void onView(ClusterView view) {
-        // Pass the nodes of all runs to the EpochRequester, although this member's own view omits other runs. While
-        // another run still has ready members, it is pointless to request the next epoch.
+        // This member's view omits the nodes of other runs, so give the EpochRequester the unfiltered view. It needs to
+        // see those nodes, because requesting the next epoch is pointless while another run still has ready members.
         session.watch().unfilteredView().ifPresent(requester::onView);
         onChange();
     }
@@ -162,7 +162,7 @@ public final class ClusterMember implements AutoCloseable {
     /**
      * Like {@link ClusterWatch#awaitView}, but also fails when the session ends.
      *
-     * @throws EpochEndedException if the member has ended with its epoch
+     * @throws EpochEndedException if the epoch that this member belongs to has ended
      * @throws IllegalStateException if the member was closed, replaced or evicted
      */
     public ClusterView awaitView(Predicate<ClusterView> condition, Duration timeout)
@@ -178,7 +178,7 @@ public final class ClusterMember implements AutoCloseable {
     /** The application's code that creates or joins the cluster, and may throw {@code E}. */
     @FunctionalInterface
     public interface Starter<E extends Exception> {
-        /** Returns when this node has created or joined the cluster, as {@code start} specifies. */
+        /** Creates or joins the cluster, as {@code start} specifies. Must block until that is done. */
         void start(ClusterStart start) throws E;
     }
 
@@ -222,16 +222,17 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /**
-     * Waits until this node must either bootstrap the cluster or join at least one ready member. May be called again to
-     * get the current members; a node that has been ready is not told to bootstrap again.
+     * Waits until this node can start, either because it must bootstrap the cluster or because there is a ready member
+     * to join. May be called again to get the current members; a node that has been ready is not told to bootstrap
+     * again.
      *
      * <p>If the member's epoch file already names an epoch, this method returns a
-     * {@linkplain ClusterStart#restart restart} immediately, even without a gateway. If the file does not exist yet, it
-     * is written before this method returns.
+     * {@linkplain ClusterStart#restart restart} immediately, even if no gateway is reachable. If the file does not
+     * exist yet, it is written before this method returns.
      *
      * @throws TimeoutException with a message that states what the node is waiting for
      * @throws GatewayException if the gateway refuses the first registration, for example because of the credentials
-     * @throws EpochEndedException if the member has ended with its epoch
+     * @throws EpochEndedException if the epoch that this member belongs to has ended
      * @throws IllegalStateException if the member was closed, replaced or evicted
      * @throws UncheckedIOException if the epoch file cannot be written
      */
@@ -416,7 +417,12 @@ public final class ClusterMember implements AutoCloseable {
         reports.withdrawLeader();
     }
 
-    /** Waits for a result, and fails if the session has ended or cannot begin. */
+    /**
+     * Waits until {@code result} returns a value. Throws if the session has ended, or if the gateway has permanently
+     * refused the node's first registration.
+     *
+     * @param missing describes what the caller is waiting for
+     */
     private <T> T await(Duration timeout, Supplier<Optional<T>> result, Supplier<String> missing)
             throws InterruptedException, TimeoutException {
         Supplier<Optional<T>> checked = () -> {
@@ -447,9 +453,12 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /**
-     * Like {@link #close}, but the member leaves permanently. A member with an {@link EpochFile} that is merely closed
-     * is expected to return, and its cluster is degraded or down until then (H1). If the session has already ended, or
-     * the gateway is unreachable, the gateway does not learn of the retirement, and an operator must retire the member.
+     * Like {@link #close}, but also tells the gateway that the member will not return. After a plain {@code close}, the
+     * gateway still expects a member that has an {@link EpochFile}, and shows its cluster as degraded or down until the
+     * member returns (H1).
+     *
+     * <p>If the session has already ended, or the gateway is unreachable, the gateway does not learn of the retirement,
+     * and an operator must retire the member.
      */
     public void retire() {
         session.retire();

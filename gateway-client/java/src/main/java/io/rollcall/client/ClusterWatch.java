@@ -45,11 +45,13 @@ public final class ClusterWatch implements AutoCloseable {
     }
 
     /**
-     * Waits until the latest view meets the condition, and returns that view. The condition runs on this thread, and may
-     * miss a state that lasts only briefly. The wait continues during an outage. A listener must not call this method.
+     * Waits until the latest view meets the condition, and returns that view. The condition runs on this thread, and
+     * may miss a state that lasts only briefly. The wait continues during an outage. A listener must not call this
+     * method.
      *
-     * @throws TimeoutException with a message that includes the cause of an outage
-     * @throws GatewayException if there is no view because the gateway refuses the watch, for example its credentials
+     * @throws TimeoutException if the timeout expires. During an outage, the message includes the outage's cause.
+     * @throws GatewayException if there is no view because the gateway refuses the watch, for example because of the
+     *     client's credentials
      * @throws IllegalStateException if the watch is closed
      */
     public ClusterView awaitView(Predicate<ClusterView> condition, Duration timeout)

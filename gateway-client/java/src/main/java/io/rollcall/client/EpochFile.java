@@ -41,9 +41,11 @@ public final class EpochFile {
     }
 
     /**
-     * Uses the file {@code rollcall-epoch} in the given directory. Both are created when they are first needed.
+     * Returns the epoch file {@code rollcall-epoch} in the given directory. The file and the directory are created when
+     * they are first needed.
      *
-     * @throws IllegalStateException if this process runs as root, and another user owns the file or a directory above it
+     * @throws IllegalStateException if this process runs as root, and another user owns the file or a directory above
+     *     it
      */
     public static EpochFile in(Path directory) {
         Path file = directory.toAbsolutePath().resolve("rollcall-epoch");

@@ -109,21 +109,22 @@ public final class GatewayClient implements AutoCloseable {
     }
 
     /**
-     * Returns mutual TLS for connections between this client and the nodes of its namespace. The namespace's CAs are
-     * read from {@code bundle.pem} in the certificate's directory.
+     * Returns the mutual TLS configuration for direct connections between this process and the nodes of its namespace.
+     * The namespace's CAs are read from {@code bundle.pem}, in the same directory as the client's certificate.
      *
-     * @throws CredentialsException if that file cannot be used, or a node's certificate is not valid for a server
+     * @throws CredentialsException if {@code bundle.pem} cannot be used, or if this client is a node whose certificate
+     *     does not permit use by a TLS server
      */
     public PeerTls peerTls() {
         return peerTls.get();
     }
 
     /**
-     * Returns the IP address from which this machine reaches the gateways or their proxy. Without NAT, other nodes can
-     * usually connect to it. A loopback address is returned only if no gateway is reached through another address.
-     * Blocks for DNS lookups.
+     * Returns the local IP address that this machine uses to connect to the gateways, or to their proxy. Unless there
+     * is NAT, other nodes can usually reach this machine at that address. The result is a loopback address only if no
+     * gateway is reached from any other local address. Blocks for DNS lookups.
      *
-     * @throws GatewayException a transient failure, if no target can be resolved or has a route
+     * @throws GatewayException if no gateway address can be resolved and routed to. This failure is transient.
      */
     public String localAddress() {
         return pool.targets().stream()
@@ -215,8 +216,9 @@ public final class GatewayClient implements AutoCloseable {
     }
 
     /**
-     * Watches the namespace until the watch is closed. Returns immediately. If the gateway is unavailable, the watch
-     * retries in the background. A member uses {@link ClusterMember#watch} instead.
+     * Opens a watch of the namespace, which runs until it is closed. Returns immediately. If the gateway is
+     * unavailable, the watch retries in the background. If this process has a {@link ClusterMember}, call
+     * {@link ClusterMember#watch} instead, which reuses the member's stream.
      */
     public ClusterWatch watch(WatchListener listener) {
         return watch(listener, new SystemScheduler(), new SecureRandom());
@@ -319,7 +321,10 @@ public final class GatewayClient implements AutoCloseable {
         Crashes.exit(thread, cause);
     }
 
-    /** Like {@link #close}, but the open members and sessions report the exception; see {@link ClusterMember#fail}. */
+    /**
+     * Like {@link #close}, but each open member and session reports {@code cause} as its node's failure, so that the
+     * gateway lists the node as failed. See {@link ClusterMember#fail}.
+     */
     public void fail(Throwable cause) {
         context.setFailure(Crashes.describe(cause));
         close();

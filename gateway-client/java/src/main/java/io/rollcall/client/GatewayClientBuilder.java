@@ -254,14 +254,15 @@ public final class GatewayClientBuilder {
     /**
      * Reads the credential files and builds the client, which connects when it makes its first call.
      *
-     * <p>This method can block for about one {@link #deadline} to enroll with a join token, and for a second one to
+     * <p>This method can block for about twice the {@link #deadline}: once to enroll with a join token, and once to
      * renew expired credentials or repair the directory. If no gateway responds but the credentials are readable, the
      * client is still built, and its calls fail as in any other outage.
      *
      * @throws CredentialsException if a file cannot be used
      * @throws EnrollmentException if the enrollment fails, or a renewal fails permanently
      * @throws IllegalArgumentException if {@code ROLLCALL_JOIN_TOKEN} is used, but is not a join token with a secret
-     * @throws IllegalStateException if there are no credentials, or no target for a directory that is not enrolled
+     * @throws IllegalStateException if no credentials are set, or if no target is set and the credentials are not in an
+     *     enrolled directory
      */
     public GatewayClient build() {
         if (credentials == null
@@ -355,7 +356,10 @@ public final class GatewayClientBuilder {
         return client;
     }
 
-    /** @param reader reads the files again after they have changed */
+    /**
+     * Returns a supplier that caches the result of {@code reader}, and calls it again when the certificate, key or CA
+     * file has changed.
+     */
     private static <T> Supplier<T> reloading(NodeCredentials files, Supplier<T> reader) {
         return new ReloadingSupplier<>(
                 List.of(files.certificate(), files.key(), files.caCertificates()), List.of(files.token()), reader);

@@ -23,7 +23,7 @@ public final class NodeCredentials {
         this.token = token;
     }
 
-    /** Uses four files with any names. They are first read when the client is built. */
+    /** Returns credentials that consist of the four given files. The files are not read until the client is built. */
     public static NodeCredentials of(Path certificate, Path key, Path caCertificates, Path token) {
         return new NodeCredentials(certificate, key, caCertificates, token);
     }

@@ -85,7 +85,7 @@ public final class NodeDescription {
 
     /**
      * Returns a copy for a node that never bootstraps the cluster, is never its leader, and does not count as a member
-     * (B8). {@link GatewayClient#register} implies this.
+     * (B8). {@link GatewayClient#register} applies this setting automatically.
      */
     public NodeDescription notLeaderEligible() {
         return new NodeDescription(host, port, capabilities, metadata, memberOfEpoch, false, run);

@@ -25,8 +25,8 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutual TLS between the nodes of one namespace, with a client's credentials. A peer is identified by its SPIFFE ID
- * (X509-SVID §2), so host names are not checked.
+ * Configures mutual TLS between the nodes of one namespace, using the credentials of a {@link GatewayClient}. A peer is
+ * identified by its SPIFFE ID (X509-SVID §2), so host names are not checked.
  *
  * <pre>{@code
  * PeerTls tls = client.peerTls();
@@ -35,8 +35,9 @@ import org.jspecify.annotations.Nullable;
  * var toNode3 = tls.onlyNode(3).sslContext().getSocketFactory().createSocket("10.0.0.3", 5000);
  * }</pre>
  *
- * <p>Each handshake uses the latest usable files, even after the client is closed, and never contacts the gateway. A
- * revoked certificate is therefore accepted until it expires, and open connections are not checked again.
+ * <p>Each handshake uses the latest usable credential files, even after the client is closed. A handshake never
+ * contacts the gateway, so a revoked certificate is accepted until it expires. A connection is not checked again after
+ * its handshake.
  *
  * <p>This class is immutable. It and the objects that it returns are thread-safe.
  */
@@ -54,7 +55,12 @@ public final class PeerTls {
         this.isAllowed = isAllowed;
     }
 
-    /** @param credentials returns the credentials that the client currently presents to the gateway */
+    /**
+     * Creates the TLS configuration for a client. It trusts the CAs in the file {@code bundle.pem} next to
+     * {@code certificate}.
+     *
+     * @param credentials returns the credentials that the client currently presents to the gateway
+     */
     static PeerTls read(Path certificate, Supplier<TlsDialer> credentials) {
         TlsDialer current = credentials.get();
         if (current.identity().nodeId().isPresent()) {
@@ -88,26 +94,29 @@ public final class PeerTls {
     }
 
     /**
-     * Returns a key manager. A server that uses it must require client certificates. If it does not, the key manager
-     * logs an error, and refuses every handshake.
+     * Returns a key manager that presents this client's certificate to peers. A server that uses it must require client
+     * certificates. If the server does not, the key manager logs an error, and refuses every handshake.
      */
     public X509ExtendedKeyManager keyManager() {
         return keys;
     }
 
-    /** Returns a trust manager for clients and servers, which requires TLS 1.3. */
+    /** Returns a trust manager that verifies peers, for both TLS clients and servers. It accepts only TLS 1.3. */
     public X509ExtendedTrustManager trustManager() {
         return new PeerTrustManager(authorities, isAllowed.and(own::sharesNamespaceWith));
     }
 
-    /** Returns a new context with both managers. A server must call {@code setNeedClientAuth(true)}. */
+    /**
+     * Returns a new context that uses {@link #keyManager} and {@link #trustManager}. A server must call
+     * {@code setNeedClientAuth(true)} on its socket or engine.
+     */
     public SSLContext sslContext() {
         try {
             SSLContext context = SSLContext.getInstance(PeerTrustManager.PROTOCOL);
             context.init(new KeyManager[] {keys}, new TrustManager[] {trustManager()}, null);
-            // A resumed TLS session skips the check of the peer's certificate, so prevent resumption. The JDK's client
-            // stores a session ticket even for an invalidated session, so make tickets expire after one second. A
-            // timeout of zero would mean that they never expire.
+            // A resumed TLS session skips the check of the peer's certificate, so the trust manager invalidates each
+            // session to prevent resumption. The JDK's client stores a session ticket anyway, so make tickets expire
+            // after one second. A timeout of zero would mean that they never expire.
             context.getClientSessionContext().setSessionTimeout(1);
             return context;
         } catch (GeneralSecurityException e) {
@@ -127,11 +136,14 @@ public final class PeerTls {
     }
 
     /**
-     * Like {@link #nodeId(SSLSession)}, for a server that exposes only the peer's certificates. This method checks the
-     * identity, but not the signatures, so every TLS port of the server must use {@link #trustManager}.
+     * Returns the peer's node id like {@link #nodeId(SSLSession)}, for a server framework that exposes the peer's
+     * certificates but not the TLS session. This method checks that the peer's identity is allowed, but does not verify
+     * the certificates' signatures. Every TLS port of the server must therefore use {@link #trustManager}, which does.
      *
-     * @param chain such as the request attribute {@code jakarta.servlet.request.X509Certificate}
-     * @throws SSLPeerUnverifiedException if the chain is null or empty, as without TLS, or its identity is not allowed
+     * @param chain the peer's certificates, such as the request attribute
+     *     {@code jakarta.servlet.request.X509Certificate}
+     * @throws SSLPeerUnverifiedException if the chain is null or empty, as on a connection without TLS, or if the
+     *     peer's identity is not allowed
      * @throws CredentialsException if the first certificate has no valid SPIFFE ID
      */
     public OptionalInt nodeId(X509Certificate @Nullable [] chain) throws SSLPeerUnverifiedException {

@@ -10,8 +10,9 @@ import java.time.Duration;
 @FunctionalInterface
 public interface WatchListener {
     /**
-     * Called with the current view, and then with each later one. A view can include several changes, so derive your
-     * state from the whole view. A node may have the same id as in the previous view, but another address.
+     * Called with the current view, and then with each later one. Several changes can arrive in one call, so derive
+     * your state from the whole view. In particular, compare addresses as well as ids, because a node can keep its id
+     * and change its address between two views.
      */
     void viewChanged(ClusterView view);
 

@@ -70,7 +70,10 @@ final class CaHandover {
         this.log = log;
     }
 
-    /** Requests the CA or answers a request, and returns the metadata to publish. */
+    /**
+     * Performs the next step of the exchange, and returns the metadata that this node must publish. A node that lacks
+     * the CA requests it, and a node that has the CA answers another node's request.
+     */
     Map<String, String> advance(Decision decision, Duration uptime) throws IOException {
         NavigableMap<Integer, Map<String, String>> nodes = new TreeMap<>();
         decision.peers()
@@ -119,7 +122,10 @@ final class CaHandover {
         return Map.of(REQUEST, ownKey.toPublicJWK().toJSONString());
     }
 
-    /** Returns empty if the node has published nothing for this key. */
+    /**
+     * Decrypts the CA that another node has published in its metadata. Returns empty if the metadata holds no reply
+     * that was encrypted for {@code key}.
+     */
     private static Optional<byte[]> decrypt(Map<String, String> metadata, ECKey key)
             throws ParseException, JOSEException {
         StringBuilder text = new StringBuilder();

@@ -17,7 +17,8 @@ final class CaRules {
     /**
      * The result of comparing this node's CA with the members' CA.
      *
-     * @param waitingFor completes the sentence "The node is waiting for", or is empty if the server may start
+     * @param waitingFor what the node must wait for, as a phrase that can follow "waiting for" in a message. It is
+     *     empty if the server may start.
      * @param missingCa the fingerprint of the CA to request from the members, or empty
      */
     record Outcome(VolumeState state, String waitingFor, String missingCa) {}
@@ -38,7 +39,8 @@ final class CaRules {
         if (idsByCa.isEmpty()) {
             return waitFor(state, ANY_HOLDER);
         }
-        // The members publish different CAs while an operator replaces the CA, or if one of them lies.
+        // The members disagree about the CA. That happens while an operator is replacing the CA, or if a member
+        // publishes a false fingerprint.
         if (idsByCa.size() > 1) {
             String groups = idsByCa.values().stream().map(List::toString).collect(Collectors.joining(" and "));
             return waitFor(

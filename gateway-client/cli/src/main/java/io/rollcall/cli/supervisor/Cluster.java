@@ -3,18 +3,20 @@ package io.rollcall.cli.supervisor;
 import java.util.regex.Pattern;
 
 /**
- * The cluster that a volume's data belongs to. An ID that is not known yet is empty.
+ * The cluster that a volume's data belongs to. Each of its two IDs is an empty string until it is known.
  *
  * @param id a random ID that the supervisor assigns. The epoch alone does not identify the cluster, because a
  *     reinstalled gateway counts epochs from 1 again.
- * @param serverId the server's own ID for the cluster, which distinguishes adopted clusters and restored data
+ * @param serverId the ID that the server itself, such as etcd, uses for the cluster. It reveals differences that
+ *     {@code id} cannot: all adopted clusters have the same {@code id}, and data that was restored from a backup may
+ *     form a new cluster.
  */
 record Cluster(long epoch, String id, String serverId) {
     static final Cluster NONE = new Cluster(0, "", "");
 
     /**
-     * The valid form of both IDs. An ID can come from another node's metadata, which may hold any text, and is passed
-     * to the recipe's scripts.
+     * The valid form of {@code id} and {@code serverId}. The IDs must be validated because they are passed to the
+     * recipe's scripts, and can come from another node's metadata, which may hold any text.
      */
     static final Pattern ID = Pattern.compile("[\\w.:-]{0,64}");
 

@@ -44,8 +44,9 @@ import org.bouncycastle.util.IPAddress;
  */
 public final class ClusterCa {
     /**
-     * The maximum size of the CA's file. It has room for two P-256 CAs, as during a replacement, and still fits into a
-     * node's metadata when {@link CaHandover} has encrypted it.
+     * The maximum size of the CA's file. The limit is large enough for two P-256 CAs, which the file holds while the CA
+     * is being replaced. It is small enough that the file fits into a node's metadata after {@link CaHandover} has
+     * encrypted it.
      */
     private static final int MAX_BYTES = 4096;
 
@@ -163,11 +164,13 @@ public final class ClusterCa {
 
     /**
      * Writes the TLS files for an application into a new directory, and returns their names. The application always
-     * gets the CA's certificates. It gets its own certificate only if the recipe allows that, because Galera would
-     * accept the holder of any certificate from this CA as a member.
+     * gets the CA's certificates. It gets a client certificate and key only if the recipe has created the file
+     * {@code allow-clients}. A client certificate is not safe with every server: Galera would accept the holder of any
+     * certificate from this CA as a member.
      *
-     * @param user the certificate's common name, or empty for a client that signs in with a password. Once etcd has
-     *     users, its HTTP API refuses every certificate that has a common name.
+     * @param user the client certificate's common name, or empty for a client that signs in with a password. Such a
+     *     client may need a certificate without a common name: once etcd has user accounts, its HTTP API refuses every
+     *     certificate that has one.
      */
     public List<String> writeClientFiles(Path target, Optional<String> user) throws IOException {
         if (user.isPresent() && !user.get().matches("[\\w.@-]{1,64}")) {
@@ -233,7 +236,8 @@ public final class ClusterCa {
      * Checks a CA that another node has sent, before it is stored. If an unusable CA reached the volume, every start
      * would fail until an operator removed it.
      *
-     * @throws CertificateException with a message that completes the sentence "The CA"
+     * @throws CertificateException if the CA is unusable. The message has no subject, because the caller puts a
+     *     description of the CA in front of it.
      */
     static void requireUsable(byte[] pem) throws CertificateException {
         Credential signer = parse(pem).signer();

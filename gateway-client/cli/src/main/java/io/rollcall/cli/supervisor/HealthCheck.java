@@ -17,9 +17,10 @@ final class HealthCheck {
     private static final int MAX_FAILURES = 3;
 
     /**
-     * Sometimes the check command cannot be started at all, for example because the machine cannot create a process.
-     * That says nothing about the server, so a ready server stays ready this many times. Further attempts count as
-     * failures, because a server must not stay ready without checks forever.
+     * The number of times that a ready server stays ready although its check command could not be started. That
+     * happens, for example, if the machine cannot create a process, and it says nothing about the server's health.
+     * Beyond this number, each such attempt counts as a failed check, so that an unchecked server does not stay ready
+     * forever.
      */
     private static final int MAX_SKIPPED_CHECKS = 60;
 
@@ -98,8 +99,9 @@ final class HealthCheck {
         // reports a lost quorum, one is enough.
         failures = hasLostQuorum && isReady() ? MAX_FAILURES : failures + 1;
         lostQuorumReports = hasLostQuorum ? lostQuorumReports + 1 : 0;
-        // Log the failure that makes a server unready, and every tenth after it. A server that is still starting
-        // normally fails its first checks, so its first line comes with the tenth failure.
+        // Log only some of the failures. If the server has been ready, log the failure that makes it unready, and every
+        // tenth failure after that. If the server is still starting, its first checks are expected to fail, so log only
+        // the 10th failure, the 20th, and so on.
         if (failures % FAILURES_PER_LOG_LINE == (hasPassed ? MAX_FAILURES : 0)) {
             String state = hasPassed ? "the server is not ready, because" : "waiting for the server to start;";
             log.accept(state + " the check failed: " + reason);

@@ -51,9 +51,11 @@ public final class HealthEndpoint implements AutoCloseable {
     }
 
     /**
-     * Prepares for a stop of the server. From now on, {@code /ready} and {@code /leader} answer 503, and {@code unlist}
-     * reports the stop to the gateway. If the server was ready, this method then waits briefly, so that its clients can
-     * move to another server.
+     * Prepares for a stop of the server. Makes {@code /ready} and {@code /leader} answer 503 from now on, and runs
+     * {@code unlist}. If the server was ready, this method then waits briefly, so that the server's clients can move to
+     * another server.
+     *
+     * @param unlist tells the gateway that this node no longer serves
      */
     void drain(Subprocess process, Runnable unlist) {
         boolean wasReady = isReady;

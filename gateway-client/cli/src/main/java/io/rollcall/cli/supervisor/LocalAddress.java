@@ -15,11 +15,12 @@ public final class LocalAddress {
     private LocalAddress() {}
 
     /**
-     * Returns the address to advertise, and waits for one without a time limit. A member keeps its previous IP address
-     * if this machine still has it, so that a restart needs neither the gateway nor DNS (S1). In all other cases, the
-     * result is the local address of the route to the gateway.
+     * Returns the IP address to advertise, waiting without a time limit until one is available. A member keeps its
+     * previous address if this machine still has it, so that a restart needs neither the gateway nor DNS (S1). In all
+     * other cases, the result is the local address from which this machine connects to the gateway.
      *
-     * @param volume null for a service, which needs only a route and starts even if the gateway is down
+     * @param volume the member's volume, or null for a service. A service does not wait for a response from the
+     *     gateway. It needs only a network route to the gateway, so it starts even if the gateway is down.
      * @throws GatewayException if the gateway refuses the node
      */
     public static String await(

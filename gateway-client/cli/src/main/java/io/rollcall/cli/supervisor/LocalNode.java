@@ -22,7 +22,10 @@ public record LocalNode(
         nameOf(client);
     }
 
-    /** Returns a text such as {@code orders/node/2}, and refuses credentials that are not a node's. */
+    /**
+     * Returns the node's name, such as {@code orders/node/2}. Throws if the client's credentials belong to an operator
+     * or a reader.
+     */
     static String nameOf(GatewayClient client) {
         if (client.nodeId().isEmpty()) {
             throw new IllegalArgumentException("the credentials belong to an operator or a reader (expected: a node)");

@@ -3,11 +3,12 @@ package io.rollcall.cli.supervisor;
 import java.util.List;
 
 /**
- * How a member was set up.
+ * The settings with which {@code rollcall run} was started for a member.
  *
  * @param members the IDs of all members, or an empty list if {@code --members} is not set
- * @param usesRecovery whether the recipe has a position command, so that a full stop is followed by a recovery
- * @param holdsCredentials whether the credentials are on the volume, which proves that it is mounted
+ * @param usesRecovery whether the recipe has a position command, which prints how recent the server's data is. If so,
+ *     the supervisors run a {@link Recovery} after all servers have stopped.
+ * @param holdsCredentials whether the node's credentials are on the volume, which proves that the volume is mounted
  * @param isEnrolled whether the gateway has issued the credentials, rather than an external CA
  */
 public record MemberOptions(

@@ -56,9 +56,9 @@ final class MemberRules {
     private static final Duration DONOR_WAIT = Duration.ofMinutes(1);
 
     /**
-     * A rolling restart continues with the next member when this one has reported its start to the service manager. If
-     * this server is not ready and the gateway is unreachable, the report is delayed by this long, because the
-     * supervisor cannot find out whether any other member is ready. See {@link #isStartComplete}.
+     * How long the supervisor delays reporting its start to the service manager while its server is not ready and the
+     * gateway is unreachable. The report lets a rolling restart stop the next member. Without the gateway, the
+     * supervisor cannot see the other members, so it cannot tell whether that is safe. See {@link #isStartComplete}.
      */
     private static final Duration UNOBSERVED_START_WAIT = Duration.ofMinutes(2);
 
@@ -159,8 +159,9 @@ final class MemberRules {
             state = state.with(Mark.NEEDS_GATEWAY, true);
         }
         if (now.server().isPresent()) {
-            // A bootstrapping server already accepts writes. Without the gateway, its lease may expire, and another
-            // node would receive the grant and create a second cluster (B3). Any other server keeps running.
+            // Kill a server that is bootstrapping, because it already accepts writes. While the gateway is unreachable,
+            // this node's lease may expire, and another node would then receive the grant and create a second cluster
+            // (B3). In every other phase, the server keeps running.
             return state.phase() == Phase.BOOTSTRAPPING
                     ? act(Action.ABORT, "lost the gateway before the bootstrap was confirmed; killed the server")
                     : serve(now.server().get());
@@ -180,9 +181,10 @@ final class MemberRules {
     private Decision withGateway(ClusterView view) {
         boolean isBootstrapNode = view.bootstrapNodeId().equals(OptionalInt.of(self.id()));
         if (state.phase() == Phase.BOOTSTRAPPING) {
-            // The gateway may have confirmed the bootstrap just before this supervisor crashed, so check the view. If
-            // the bootstrap is unconfirmed and the server is stopped, its data may be incomplete, and the node starts
-            // over. If the server is running but the grant is lost, kill it, or it would form a second cluster.
+            // The volume says that this node is bootstrapping. If the gateway has confirmed the bootstrap, perhaps just
+            // before this supervisor crashed, the node becomes a member. Otherwise, if the server is stopped, its data
+            // may be incomplete, so the node starts over. If the server is running but the node has lost the grant, the
+            // server is killed, because it would form a second cluster.
             boolean holdsGrant =
                     isBootstrapNode && view.epoch() == state.cluster().epoch();
             if (holdsGrant && view.bootstrapConfirmed()) {
@@ -196,8 +198,8 @@ final class MemberRules {
         }
         rememberPeers();
         if (now.server().isPresent()) {
-            // The server runs and the gateway accepts this node's session, so any earlier reason not to start is gone.
-            // The next restart may happen while the gateway is down.
+            // The server runs and the gateway accepts this node's session, so any earlier reason not to start the
+            // server is gone. Clear the mark, so that the server can restart later even if the gateway is down.
             state = state.with(Mark.NEEDS_GATEWAY, false);
             return serve(now.server().get());
         }
@@ -230,8 +232,9 @@ final class MemberRules {
             state.peers().forEach(known::putIfAbsent);
         }
         state = state.withPeers(known);
-        // The server has its own ID for the cluster, which the ready members publish. Store it now, so that this node's
-        // very first check can detect data that belongs to another cluster.
+        // The servers have their own ID for the cluster, and the ready members publish it in their metadata. Store that
+        // ID now. The supervisor can then detect data from another cluster as soon as the first health check prints the
+        // local server's ID.
         for (Peer peer : peers.ready(state.cluster())) {
             state = state.in(state.phase(), state.cluster().learn(peer.cluster().serverId()));
         }
@@ -244,9 +247,9 @@ final class MemberRules {
             return conflict.get();
         }
         if (state.phase() == Phase.FORCING) {
-            // After 'rollcall volume recover', no node can join until this server has passed a check, and that check
-            // ends the phase FORCING. If the cluster already has another member, this volume must therefore be an old
-            // snapshot, taken before the check.
+            // The phase FORCING begins with 'rollcall volume recover', and ends when this server first passes a check.
+            // No other node can join the recovered cluster before that check. If the cluster nevertheless has another
+            // member, the check has already happened, and this volume must be an old snapshot from before it.
             return peers.members(state.cluster()).findAny().isEmpty() ? start(Role.FORCE) : retire(Phase.COPY);
         }
         List<Peer> ready = peers.ready(state.cluster());
@@ -301,12 +304,13 @@ final class MemberRules {
     private Optional<Decision> checkCluster() {
         List<Peer> others = peers.participants().toList();
         Cluster own = state.cluster();
-        // A joining node has copied its cluster ID from a node that claimed to be a ready member. If no ready node has
-        // that ID anymore, the claim may have been false. This node is then allowed to move its data aside and join
-        // again, instead of waiting for an operator.
+        // A joining node took its cluster ID from a node that claimed to be a ready member. If no ready node has that
+        // ID anymore, the claim may have been false. If such a joining node finds a different cluster below, it may
+        // move its data aside and join again, instead of waiting for an operator.
         boolean wasMisled = state.phase() == Phase.JOINING && peers.ready(own).isEmpty();
-        // If a peer's --members omits this node, a recovery would ignore this node's writes, so the node waits. A
-        // server that has data and needs no recovery starts anyway, because the cluster may need its vote.
+        // If a peer's --members omits this node, a later recovery would ignore this node's writes. The node therefore
+        // waits until the peer lists it. The exception is a node that has data and whose recipe uses no recovery. It
+        // starts anyway, because the cluster may need its vote.
         boolean mustBeListed = self.options().usesRecovery() || !now.hasData();
         for (Peer peer : others) {
             if (peer.cluster().contradicts(own)) {
@@ -372,8 +376,9 @@ final class MemberRules {
             return act(Action.REFUSE, VolumeRules.describeOtherCluster(health.cluster(), cluster.serverId()));
         }
         if (health.hasPassed()) {
-            // A passed check makes the node a member, except during a bootstrap. The grant may have expired in the
-            // meantime, so a bootstrapping node stays in its phase until the gateway confirms the grant.
+            // When its server passes a check, the node enters the phase MEMBER. A bootstrapping node is the exception:
+            // its grant may have expired while the server was starting, so it stays in BOOTSTRAPPING until the gateway
+            // confirms the grant.
             Phase phase = state.phase() == Phase.BOOTSTRAPPING ? Phase.BOOTSTRAPPING : Phase.MEMBER;
             state = state.in(phase, cluster).with(Mark.OFFERED, false).with(Mark.EMPTIED, false);
         }
@@ -402,8 +407,9 @@ final class MemberRules {
             donorSeenAt = now.uptime();
         }
         Health health = server.health();
-        // A starting server needs a running member (the donor) to send it the data. If that member stops, the server
-        // can wait forever without reporting a lost quorum.
+        // A starting server needs a running member (the donor) to send it the data. If the donor stops, the starting
+        // server can wait forever without reporting a lost quorum. So treat a long wait without any possible donor like
+        // a lost quorum.
         boolean needsDonor = !health.hasPassed() && (server.role() == Role.JOIN || server.role() == Role.RESTART);
         boolean isStuck = needsDonor && now.uptime().minus(donorSeenAt).compareTo(DONOR_WAIT) >= 0;
         boolean isFormingCluster = state.phase() == Phase.BOOTSTRAPPING || state.phase() == Phase.FORCING;
@@ -412,8 +418,9 @@ final class MemberRules {
 
     /**
      * Returns whether the server may start in the role {@code RESTART}, in which it can form a quorum with its former
-     * peers. That is forbidden once this node has published its position for a recovery. Another member may already
-     * have formed the cluster again, and the old quorum would be a second cluster.
+     * peers. That is forbidden once this node has published its position for a recovery. The recovery may already have
+     * formed the cluster again on another member, and this server and its former peers would then form a second
+     * cluster.
      */
     private boolean mayRestart() {
         return (state.phase() == Phase.MEMBER || state.phase() == Phase.ADOPTING) && !state.has(Mark.OFFERED);
@@ -464,9 +471,9 @@ final class MemberRules {
     }
 
     /**
-     * Waits for the given event, and publishes it as the reason why the server is not running. Also forbids a start
-     * without the gateway from now on. During an outage, the supervisor could not see whether the obstacle still
-     * exists, and would start the server in spite of it.
+     * Keeps the server stopped until the given event occurs, and publishes the event as the reason. Also marks the
+     * volume, so that the server cannot start while the gateway is unreachable. Without the mark, the supervisor would
+     * start the server during a gateway outage, when it cannot see whether the event has occurred.
      */
     private Decision block(String event) {
         blockedBy = event;
@@ -497,9 +504,10 @@ final class MemberRules {
     }
 
     /**
-     * Puts the volume into a phase in which no server starts, so that the supervisor exits. The phase is stored on the
-     * volume because the gateway may be unable to repeat its refusal at the next start: it may be unreachable, or
-     * restored from an older backup.
+     * Puts the volume into a phase in which no server may start, which makes the supervisor exit. The phase is stored
+     * on the volume, so that the server also stays stopped when the supervisor is started again. The supervisor cannot
+     * rely on the gateway to refuse the node then, because the gateway may be unreachable, or restored from an older
+     * backup.
      */
     private Decision retire(Phase reason) {
         state = state.in(reason);

@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A member's session with the gateway. No method blocks or fails in an outage, because the server must keep running. */
+/**
+ * A member's session with the gateway. No method blocks or throws because of a gateway outage, since the supervised
+ * server must keep running during one.
+ */
 final class Membership {
     private static final Set<String> OVERLOAD = Set.of("DEADLINE_EXCEEDED", "RESOURCE_EXHAUSTED");
 
@@ -90,7 +93,7 @@ final class Membership {
         MemberReports reports = session.reports();
         if (health.isReady() && !hasReportedReady) {
             boolean isBootstrap = state.phase() == Phase.BOOTSTRAPPING;
-            // The result is not needed, because MemberRules reads the outcome from the next view.
+            // Ignore the result of the report. MemberRules sees in the next view whether the gateway has accepted it.
             var unused = reports.reportReady(
                     new ClusterStart(state.cluster().epoch(), isBootstrap, false, List.of()), !isBootstrap);
             hasReportedReady = true;

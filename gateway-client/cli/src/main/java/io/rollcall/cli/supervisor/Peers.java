@@ -15,15 +15,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The other nodes of the current epoch that hold a lease and are leader-eligible. The server receives a node's address
- * only if {@code --members} includes the node, and the node does not belong to a different cluster.
+ * The other nodes of the current epoch that hold a lease and are leader-eligible. The supervisor passes such a node's
+ * address to its server only if {@code --members} includes the node, and the node does not belong to a different
+ * cluster.
  */
 record Peers(List<Peer> all) {
     static final Peers NONE = new Peers(List.of());
 
     /**
-     * The maximum number of addresses in a list. The list is passed in an environment variable, which Linux limits to
-     * 128 KiB.
+     * The maximum number of peer addresses that the supervisor passes to the server. It passes them in one environment
+     * variable, which Linux limits to 128 KiB.
      */
     private static final int MAX_LISTED = 256;
 
@@ -54,8 +55,8 @@ record Peers(List<Peer> all) {
         }
 
         /**
-         * Describes what the given node waits for if this peer's {@code --members} omits it. The text follows "waiting
-         * for".
+         * Returns the reason why node {@code other} is waiting, for the case that this peer's {@code --members} omits
+         * that node. The text is worded to follow "waiting for" in a message.
          */
         String describeOmission(int other) {
             return "node " + id() + " to include node " + other + " in its --members; add the ID on each member, and"
@@ -90,7 +91,10 @@ record Peers(List<Peer> all) {
         return new Peers(all);
     }
 
-    /** Returns the members of a cluster, or those of any cluster for {@link Cluster#NONE}. */
+    /**
+     * Returns the peers that are members of the cluster {@code own}. If {@code own} is {@link Cluster#NONE}, returns
+     * the peers that are members of any cluster.
+     */
     Stream<Peer> members(Cluster own) {
         return all.stream().filter(peer -> peer.isAdmitted() && peer.belongsTo(own));
     }

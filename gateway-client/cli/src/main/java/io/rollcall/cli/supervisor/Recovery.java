@@ -13,25 +13,26 @@ import java.util.regex.Pattern;
  * One node's part in choosing the member from which a stopped cluster restarts (S2). An instance is valid only while
  * the node's server stays stopped. Immutable.
  *
- * <p>Each member publishes an offer: its position (how recent its data is) and a random number, the ticket. A member
- * that sees all offers also publishes the sum of their tickets, which is called the round. The member with the highest
- * position starts when all members have published the same round:
+ * <p>Each member publishes an offer, which consists of its position (how recent its data is) and a random number, the
+ * ticket. Once a member sees the offers of all members, it also publishes the sum of their tickets, which is called the
+ * round. When all members have published the same round, the member with the highest position starts its server. The
+ * lowest ID breaks a tie. In this example, node 2 starts:
  *
  * <pre>
  *   node   position   ticket   round
  *   1      -1         5        21
- *   2      90         7        21      starts, because it has the highest position, and then the lowest id
+ *   2      90         7        21
  *   3      90         9        21
  * </pre>
  *
  * <p>The offers alone would not prove that all servers are stopped, because a delayed request or a restored gateway can
- * bring back the old offer of a node that is running. Equal rounds do prove it. A member discards its ticket when its
- * server starts. The round depends on every ticket, so each server was stopped before the first member published the
- * round, and stayed stopped until its own member published it. All servers were therefore stopped at the same moment,
- * at these positions.
+ * bring back the old offer of a node that is running. Equal rounds do prove it. A member holds a ticket only while its
+ * server is stopped, and discards the ticket when the server starts. The round depends on every ticket. Each server was
+ * therefore already stopped when the first member published the round, and stayed stopped until its own member
+ * published the same round. So there was a moment at which all servers were stopped at these positions.
  *
  * @param hasConceded whether this node has agreed that another node wins, by publishing a round with its current ticket
- * @param missing what the recovery waits for, or empty if this node must recover now
+ * @param missing what the recovery waits for, or empty if this node has won and must start its server now
  */
 record Recovery(Offer own, boolean hasConceded, String missing) {
     /** The position that a member reports if its data is missing or incomplete. That member is never chosen. */
@@ -94,9 +95,10 @@ record Recovery(Offer own, boolean hasConceded, String missing) {
         }
         long round = offers.stream().mapToLong(Offer::ticket).sum();
         boolean isWinner = winner.node() == own.node();
-        // If this node has the highest position now, but agreed earlier that another node wins, that node may have
-        // started its server. Draw a new ticket in that case. It changes the round (the sum of all tickets), so every
-        // member must confirm again, which a member does only while its server is stopped.
+        // This node may have the highest position now, although it agreed earlier that another node wins. That other
+        // node may already have started its server, so this node draws a new ticket. The new ticket changes the round
+        // (the sum of all tickets). Every member must then publish the new round, and a member does that only while its
+        // server is stopped.
         long ticket = isWinner && hasConceded ? freshTicket : own.ticket();
         Offer next = new Offer(own.node(), own.position(), ticket, round);
         if (!isWinner) {

@@ -2,7 +2,10 @@ package io.rollcall.cli.supervisor;
 
 import java.util.Locale;
 
-/** How the server must start. In the roles {@link #JOIN} and {@link #RESTART}, it must not form a cluster alone. */
+/**
+ * The way in which the server must start. In the roles {@link #JOIN} and {@link #RESTART}, the server must not create a
+ * new cluster by itself.
+ */
 enum Role {
     /** Create the cluster in an empty directory. */
     BOOTSTRAP,

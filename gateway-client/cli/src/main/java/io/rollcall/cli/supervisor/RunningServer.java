@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** One run of a member's server. Its checks have their own thread, so that a slow check delays no decision. */
+/**
+ * A member's server process, from its start until it exits. The health checks run on a separate thread, so that a slow
+ * check does not delay the supervisor's decisions.
+ */
 final class RunningServer {
     /**
      * The stop timeout for a server that is still waiting for its first quorum. Such a server can ignore SIGTERM, and
@@ -24,7 +27,12 @@ final class RunningServer {
     private final Thread checker;
     private volatile Health health;
 
-    /** @param variables returns the current environment for a role, and is called on the thread of the checks */
+    /**
+     * Starts the server and its health checks.
+     *
+     * @param variables returns the current environment variables for a role. It is also called on the thread that runs
+     *     the checks.
+     */
     RunningServer(Recipe recipe, Role role, Function<Role, Map<String, String>> variables, Consumer<String> log) {
         this.recipe = recipe;
         this.role = role;

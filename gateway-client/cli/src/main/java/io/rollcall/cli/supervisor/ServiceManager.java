@@ -29,7 +29,10 @@ public final class ServiceManager {
         }
     }
 
-    /** Completes the start of a systemd unit, if there is one. A failure is logged, and the next call tries again. */
+    /**
+     * Tells systemd that the unit has finished starting. Does nothing if systemd expects no such notification. If the
+     * notification fails, the failure is logged, and the next call tries again.
+     */
     public void reportStarted() throws InterruptedException {
         if (hasReported || socket.isEmpty()) {
             return;

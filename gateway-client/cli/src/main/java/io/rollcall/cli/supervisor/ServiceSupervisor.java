@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServiceSupervisor {
     /**
-     * The gateway removes a failed service from its node list after {@code failed-retention}. A service that keeps
-     * failing therefore repeats its report at this interval, to stay visible.
+     * How often a service that keeps failing reports its failure to the gateway again. Without these reports, the
+     * gateway would remove the service from the node list after {@code failed-retention}.
      */
     private static final Duration REPORT_INTERVAL = Duration.ofMinutes(10);
 

@@ -26,8 +26,8 @@ final class Subprocess {
     private static final int NOT_FOUND = 127;
 
     /**
-     * How long to wait before the server's exit counts as a crash. Ctrl-C signals the whole process group, so the
-     * server can exit just before the supervisor notices that it is being stopped too.
+     * How long the supervisor waits after the server has exited, before it treats the exit as a crash. Ctrl-C signals
+     * the whole process group, so the server can exit just before the supervisor notices that it is being stopped too.
      */
     private static final long SIGNAL_DELAY_MILLIS = 250;
 
@@ -44,8 +44,9 @@ final class Subprocess {
     private static final String LOG_RELAY = "trap '' HUP INT QUIT PIPE TERM USR1 USR2 ALRM; cat || exec cat >/dev/null";
 
     static {
-        // By default, Java starts processes through the JRE's program jspawnhelper. After an update of the JRE, that
-        // program rejects a JVM that is still running the old version, so no check could start.
+        // Start processes with fork. By default, Java starts them through the JRE's helper program jspawnhelper. If the
+        // JRE is updated while the supervisor is running, the new helper rejects the old JVM, and the supervisor could
+        // no longer run any health check.
         System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
     }
 
@@ -104,7 +105,11 @@ final class Subprocess {
         }
     }
 
-    /** @throws IOException if the hook was killed after the timeout */
+    /**
+     * Runs a shell command (a hook), and returns its exit status and output.
+     *
+     * @throws IOException if the hook does not finish within the timeout, in which case it is killed
+     */
     static Result runHook(String command, Map<String, String> variables, Duration timeout)
             throws IOException, InterruptedException {
         Subprocess hook;

@@ -4,7 +4,10 @@ package io.rollcall.cli.supervisor;
 public final class SupervisorException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** The exit status with which a recipe refuses to start, from {@code sysexits.h}. */
+    /**
+     * The exit status with which a recipe's script refuses to start the server, because an operator must act. The value
+     * is from {@code sysexits.h}.
+     */
     private static final int EX_CONFIG = 78;
 
     private final boolean needsOperator;

@@ -29,8 +29,9 @@ final class ViewFileSchedule {
     }
 
     /**
-     * Returns whether a live node has disappeared from the view. If it was revoked, the server must learn that at once
-     * (W3). A view does not show why a node is gone, so the file is rewritten immediately after every removal.
+     * Returns whether a live node has disappeared from the view. If that node was revoked, the server must learn of the
+     * removal at once (W3). A view does not show why a node is gone, so every removal causes an immediate rewrite of
+     * the file.
      */
     private static boolean hasRemoval(ClusterView before, ClusterView after) {
         return !after.allNodes().keySet().containsAll(before.nodes().keySet());

@@ -113,7 +113,8 @@ public final class Volume implements AutoCloseable {
         if (lock.tryLock() == null) {
             throw SupervisorException.refused("another 'rollcall run' is using the volume " + root + "; stop it first");
         }
-        // Read through the locked channel. With POSIX locks, closing a second descriptor of the file releases the lock.
+        // The lock file names the server process of the previous run. Read the file through the channel that holds the
+        // lock. Opening the file a second time and closing it would release a POSIX lock.
         String server = new String(Channels.newInputStream(lock).readAllBytes(), StandardCharsets.UTF_8);
         if (ProcessHandle.allProcesses().anyMatch(process -> describe(process).equals(server))) {
             throw SupervisorException.failed("the server of an earlier run is still running (" + server + "); stop it");
@@ -164,7 +165,10 @@ public final class Volume implements AutoCloseable {
         }
     }
 
-    /** Records that the gateway has refused this node's key as replaced or revoked, and returns the refusal to throw. */
+    /**
+     * Records on the volume that the gateway has refused this node's key, because the key was replaced or revoked.
+     * Returns the exception that the caller must throw.
+     */
     public SupervisorException lockOut(String node) throws IOException {
         if (state.owner().equals(node)) {
             store(state.in(Phase.LOCKED_OUT));

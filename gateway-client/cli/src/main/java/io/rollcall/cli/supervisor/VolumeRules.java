@@ -53,8 +53,9 @@ final class VolumeRules {
 
     /**
      * Refuses a volume that has data although it should be empty, or is empty although it should have data. Only an
-     * operator can resolve that. Data on a new volume may be another cluster's, and a join would overwrite it. A member
-     * without data may lack a mount, and would return without the writes that it has acknowledged.
+     * operator can resolve either case. Data on a new volume may belong to another cluster, and joining would overwrite
+     * it. If a member's data is missing, its disk may not be mounted, and the member would rejoin without the writes
+     * that it has acknowledged.
      */
     private static Optional<String> checkData(VolumeState state, boolean hasData, boolean mayAdopt) {
         String unknownData = "the volume holds data of unknown origin; pass --adopt only for a running cluster that was"

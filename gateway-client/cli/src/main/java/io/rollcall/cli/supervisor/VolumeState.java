@@ -17,23 +17,24 @@ record VolumeState(
     static final VolumeState EMPTY = new VolumeState("", Phase.NEW, Cluster.NONE, Set.of(), "", Map.of());
 
     /**
-     * The stage of the volume's life. {@link MemberRules} makes all transitions except those of {@code rollcall
-     * volume}.
+     * The stage of the volume's life. {@link MemberRules} makes all transitions except those of
+     * {@code rollcall volume}. In the diagram, each arrow leads from one phase to the next, and its label is the event
+     * that causes the transition.
      *
      * <pre>
-     *         ┌─ receives the grant ──► BOOTSTRAPPING ── the gateway confirms ──────┐
-     *   NEW ──┼─ a member is ready ───► JOINING ──────── a check passes ────────────┤
-     *         └─ has data, --adopt ───► ADOPTING ─────── the same, or a recovery ───┼──► MEMBER
-     *   'rollcall volume recover' ────► FORCING ──────── a check passes ────────────┘
+     *         ┌─ receives the grant ──► BOOTSTRAPPING ── the gateway confirms ───────────────┐
+     *   NEW ──┼─ a member is ready ───► JOINING ──────── a check passes ─────────────────────┤
+     *         └─ has data, --adopt ───► ADOPTING ─────── a check passes or recovery begins ──┼──► MEMBER
+     *   'rollcall volume recover' ────► FORCING ──────── a check passes ─────────────────────┘
      *
-     *   BOOTSTRAPPING ─────────────── restarts unconfirmed, or the epoch ends ─────────► NEW
-     *   JOINING ───────────────────── followed a false claim, or the epoch ends ───────► NEW
-     *   any phase ─────────────────── 'rollcall volume rejoin' ────────────────────────► NEW
+     *   BOOTSTRAPPING ─────────────── restarts before the gateway confirms, or the epoch ends ────► NEW
+     *   JOINING ───────────────────── was given a false cluster ID, or the epoch ends ────────────► NEW
+     *   any phase ─────────────────── 'rollcall volume rejoin' ───────────────────────────────────► NEW
      *
-     *   ADOPTING, FORCING, MEMBER ─── the epoch ends ──────────────────────────────────► ENDED
-     *   any phase, while stopped ──── another process keeps the node's session ────────► COPY
-     *   FORCING, while stopped ────── its cluster already has another member ──────────► COPY
-     *   any phase ─────────────────── the enrolled key is replaced or revoked ─────────► LOCKED_OUT
+     *   ADOPTING, FORCING, MEMBER ─── the epoch ends ─────────────────────────────────────────────► ENDED
+     *   any phase, server stopped ─── another process is running as this node ────────────────────► COPY
+     *   FORCING, server stopped ───── its cluster already has another member ─────────────────────► COPY
+     *   any phase ─────────────────── the enrolled key is replaced or revoked ────────────────────► LOCKED_OUT
      * </pre>
      *
      * <p>Each return to {@code NEW} moves the data aside. In {@code ENDED}, {@code COPY} and {@code LOCKED_OUT}, no

@@ -91,7 +91,10 @@ public final class DemoNode implements Callable<Integer> {
         }
     }
 
-    /** Standard input is a pipe from the parent process, so it closes when the parent exits for any reason. */
+    /**
+     * Exits this process when its parent process exits for any reason. Standard input is a pipe from the parent, so the
+     * end of the input shows that the parent is gone.
+     */
     private static void exitWithParent() {
         try {
             System.in.transferTo(OutputStream.nullOutputStream());

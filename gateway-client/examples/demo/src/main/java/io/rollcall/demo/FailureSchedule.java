@@ -7,7 +7,10 @@ import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
-/** Randomly chooses which node to kill and when. The namespaces take turns. Half of the kills target a leader. */
+/**
+ * Randomly chooses which node to kill and when. Successive kills alternate between the namespaces. Half of the kills
+ * target a leader.
+ */
 final class FailureSchedule {
 
     private final RandomGenerator random;
@@ -28,7 +31,8 @@ final class FailureSchedule {
     }
 
     /**
-     * Chooses the node to kill, or returns empty if no node of the next namespace is running.
+     * Chooses the node to kill, from a different namespace than the previous choice. Returns empty if no such node is
+     * running.
      *
      * @param leaderOf returns the leader of a namespace, or empty if there is none
      */

@@ -66,7 +66,10 @@ final class NodeProcess {
         }
     }
 
-    /** Labels each line with the node. Omits the errors that the frameworks log when all members stop together. */
+    /**
+     * Copies the process's output to standard output, with the node's name in front of each line. Output is dropped
+     * once the node has been asked to stop, because the frameworks log errors when all members stop together.
+     */
     private void copyOutput(Process running) {
         String label = this + ": ";
         running.inputReader()

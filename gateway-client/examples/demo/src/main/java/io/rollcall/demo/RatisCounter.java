@@ -41,7 +41,8 @@ final class RatisCounter implements Workload {
         GrpcConfigKeys.Server.setHost(properties, "127.0.0.1");
         GrpcConfigKeys.Server.setPort(properties, port);
         RaftServerConfigKeys.setStorageDir(properties, List.of(storage.toFile()));
-        // The default timeout of 150 to 300 ms would cause elections whenever the demo's many JVMs keep the CPU busy.
+        // Raise the election timeout. The default of 150 to 300 ms would cause elections whenever the demo's many JVMs
+        // keep the CPU busy.
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, TimeDuration.ONE_SECOND.multiply(2));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, TimeDuration.ONE_SECOND.multiply(4));
         this.member = start(properties, storage);
@@ -90,7 +91,8 @@ final class RatisCounter implements Workload {
     }
 
     /**
-     * The count needs neither a lock nor a file: Ratis applies the log on one thread, and replays it after a restart.
+     * The state machine that holds the counter. It needs no lock, because Ratis applies the log entries on one thread.
+     * It needs no file, because Ratis replays the log after a restart.
      */
     private static final class Counter extends BaseStateMachine {
         private long count;

@@ -26,7 +26,12 @@ final class LocalMember {
     private final Node node;
     private final ClusterServiceImpl cluster;
 
-    /** @throws InvalidConfigurationException if Hazelcast would start the member without calling the strategy */
+    /**
+     * Wraps a Hazelcast member, and checks its configuration.
+     *
+     * @throws InvalidConfigurationException if the configuration would make Hazelcast start the member without using
+     *     {@link RollcallDiscoveryStrategy}
+     */
     LocalMember(Node node) {
         this.node = node;
         this.cluster = node.getClusterService();
@@ -63,13 +68,14 @@ final class LocalMember {
     }
 
     /**
-     * Requests the master's address from the given members, and waits until this member has joined or the timeout has
-     * elapsed. Hazelcast sends a join request whenever a response arrives, even after the timeout.
+     * Asks the given members for the master's address, and waits until this member has joined or the timeout has
+     * elapsed. Whenever one of them responds, Hazelcast itself sends a join request to the master. A late response can
+     * therefore make this member join after this method has returned.
      */
     void requestJoin(List<Address> members, Duration timeout) throws InterruptedException {
         members.forEach(cluster.getClusterJoinManager()::sendMasterQuestion);
-        // Poll, because Hazelcast's blockOnJoin returns after each response, and misses a join that has already
-        // completed.
+        // Poll instead of calling Hazelcast's blockOnJoin. That method returns after every response, even if the member
+        // has not joined yet, and it does not notice a join that completed before the call.
         for (long waited = 0; waited < timeout.toMillis() && !hasJoined(); waited += POLL_MILLIS) {
             Thread.sleep(POLL_MILLIS);
         }
@@ -83,7 +89,10 @@ final class LocalMember {
         return cluster.getMember(member) != null;
     }
 
-    /** The master is the oldest member. A member is not the master while it merges into another cluster. */
+    /**
+     * Returns whether this member is the master, which in Hazelcast is the oldest member of the cluster. Returns false
+     * while this member is merging into another cluster.
+     */
     boolean isMaster() {
         return cluster.isMaster();
     }

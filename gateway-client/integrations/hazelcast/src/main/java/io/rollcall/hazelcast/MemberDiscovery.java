@@ -24,10 +24,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Registers a Hazelcast member, and makes it create or join the namespace's cluster.
  *
- * <p>An ordinary discovery strategy only returns addresses to Hazelcast's joiner, which cannot prevent a second
- * cluster. The joiner reads the addresses once, and creates a cluster if none of them accepts a connection. That can
- * happen because the gateway still lists a killed member for several seconds. After five seconds, the joiner can also
- * claim to be the master, and any process that is still starting approves that claim.
+ * <p>An ordinary discovery strategy only returns addresses to the joiner, the part of Hazelcast that joins a cluster.
+ * That is not enough, because the joiner can create a second cluster in two ways. First, it reads the addresses only
+ * once, and creates a cluster if none of them accepts a connection. That can happen because the gateway still lists a
+ * killed member for several seconds. Second, after five seconds, the joiner can claim to be the master, and any process
+ * that is still starting approves that claim.
  *
  * <p>The first call of {@link #discoverNodes} therefore performs the join itself, and the joiner finds that the member
  * has already joined. Later calls list the members for Hazelcast's split-brain merging.
@@ -37,8 +38,9 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
     private static final int ATTEMPTS_PER_WARNING = 10;
 
     /**
-     * A dummy result for the first call, because the joiner would wait five seconds after an empty one. The member has
-     * already joined by then, so the joiner never connects to this address.
+     * A dummy address that the first call of {@link #discoverNodes} returns, because Hazelcast would wait five seconds
+     * after an empty result. The member has already joined when that call returns, so Hazelcast never connects to this
+     * address.
      */
     private static final DiscoveryNode PLACEHOLDER =
             new SimpleDiscoveryNode(new Address(InetAddress.getLoopbackAddress(), 0));
@@ -80,8 +82,8 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
                 .metadata(metadata);
         member = connect().join(description, SessionListener.onEnd(this::shutDown));
         try {
-            // Wait for the gateway here, although the join happens later in discoverNodes. Hazelcast passes an
-            // exception to the application only if this method throws it.
+            // Wait for the gateway here, although the join happens later in discoverNodes, so that an error reaches the
+            // application. Hazelcast passes on an exception from start(), but not one from discoverNodes().
             member().awaitStart();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -119,7 +121,10 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
         }
     }
 
-    /** Creates the cluster or joins it, and returns the {@link ClusterStart} that must be reported as ready. */
+    /**
+     * Creates the cluster or joins it. Returns the gateway's instruction that the member has followed, a
+     * {@link ClusterStart}, which the caller must pass to {@code reportReady}.
+     */
     private ClusterStart createOrJoin() throws InterruptedException {
         for (int attempts = 0; ; attempts++) {
             ClusterStart start = member().awaitStart();
@@ -186,7 +191,8 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
     /** Shuts the member down when its session ends permanently (B5). */
     private void shutDown(String reason) {
         getLogger().severe("Rollcall is shutting down this member, because " + reason);
-        // A graceful shutdown migrates the member's partitions, which takes too long for the session's thread.
+        // Shut down on a new thread. This method runs on the session's thread, which must not be blocked for as long as
+        // a graceful shutdown takes to migrate the member's partitions.
         Thread thread = new Thread(this::leave, "rollcall-hazelcast-shutdown");
         // With a daemon thread, the JVM could exit with code 0 before this thread has finished.
         thread.setDaemon(false);

@@ -62,8 +62,8 @@ public abstract sealed class RollcallDiscoveryStrategy extends AbstractDiscovery
     }
 
     /**
-     * Returns the addresses of the epoch's Hazelcast members. They include suspected ones, because a member that has
-     * lost the gateway may still be reachable.
+     * Returns the addresses of the Hazelcast members in the current epoch. Suspected members are included, because a
+     * member that has lost its connection to the gateway may still be reachable by other members and clients.
      */
     static List<DiscoveryNode> discover(Optional<ClusterView> latest, Function<Node, Optional<Address>> address) {
         return latest.stream()
@@ -78,7 +78,10 @@ public abstract sealed class RollcallDiscoveryStrategy extends AbstractDiscovery
         return node.capabilities().contains(CAPABILITY);
     }
 
-    /** Returns empty if the host is unknown, so that one missing DNS record does not hide the other members. */
+    /**
+     * Resolves a member's address. Returns empty instead of throwing if the host is unknown, so that one missing DNS
+     * record does not prevent the discovery of the other members.
+     */
     Optional<Address> resolve(String host, int port) {
         try {
             return Optional.of(new Address(host, port));

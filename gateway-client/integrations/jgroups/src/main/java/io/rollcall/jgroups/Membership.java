@@ -29,8 +29,8 @@ final class Membership implements AutoCloseable {
     private final ClusterMember member;
 
     /**
-     * The instruction to create or join a cluster that JGroups' membership protocol (GMS) is carrying out, or null if
-     * there is none yet. Only the connecting thread uses this field.
+     * The gateway's instruction to create or join a cluster, which JGroups' membership protocol (GMS) is currently
+     * following. It is null until there is an instruction. Only the thread that connects the channel uses this field.
      */
     private @Nullable ClusterStart attempt;
 
@@ -60,11 +60,12 @@ final class Membership implements AutoCloseable {
     }
 
     /**
-     * Waits until this node must join or create the cluster.
+     * Waits until the gateway tells this node to join or to create the cluster.
      *
-     * <p>If the node receives the bootstrap grant, this method reports it ready before the cluster exists. JGroups'
-     * membership protocol (GMS) delivers a new cluster's first view to the application immediately, so the cluster
-     * could not be discarded if the gateway refused a later report.
+     * <p>If the node receives the bootstrap grant, this method reports the node as ready at once, before the cluster
+     * exists. Reporting later would be unsafe, because the gateway refuses the report if the grant has been lost. By
+     * then, JGroups' membership protocol (GMS) would have delivered the new cluster's first view to the application,
+     * and the cluster could no longer be discarded.
      */
     ClusterStart awaitStart() throws InterruptedException {
         while (true) {
@@ -162,8 +163,8 @@ final class Membership implements AutoCloseable {
     }
 
     /**
-     * Deregisters the node if its channel has failed to connect. If the channel is connected, it keeps running, so the
-     * node stays registered.
+     * Deregisters the node if its channel has failed to connect. Does nothing if the channel is connected, because the
+     * node is then still a running member.
      */
     void closeUnlessConnected() {
         if (!isConnected) {

@@ -17,8 +17,8 @@ final class PeerSockets extends DefaultSocketFactory {
     private static final String PROTOCOLS_WITH_OWN_PORTS = "FD_SOCK2?|STATE_SOCK|STOMP|RELAY\\d?";
 
     /**
-     * The time limit for a TLS handshake, which JGroups itself does not limit. It sends to all members on one thread,
-     * so one stalled handshake would block them all.
+     * The time limit for a TLS handshake, which JGroups itself does not limit. JGroups sends to all members on one
+     * thread, so one stalled handshake would block the messages to every member.
      */
     private static final long HANDSHAKE_SECONDS = 5;
 
@@ -66,8 +66,8 @@ final class PeerSockets extends DefaultSocketFactory {
     }
 
     /**
-     * Throws if the credentials are now another node's, because the directory was enrolled again while the channel was
-     * disconnected.
+     * Throws if the client's credentials belong to a different node than the one for which these sockets were created.
+     * That happens if the credentials directory was enrolled again while the channel was disconnected.
      */
     void requireSameNode(GatewayClient client) {
         require(identity.equals(identityOf(client)), "a channel whose node id has changed; create a new channel");

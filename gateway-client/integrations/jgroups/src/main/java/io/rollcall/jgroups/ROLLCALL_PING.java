@@ -125,7 +125,8 @@ public final class ROLLCALL_PING extends Discovery {
         if (PeerTlsSetting.parse(peerTls)) {
             PeerSockets.requireInUse(stack);
         }
-        // Remove the limit on join attempts. When GMS reaches such a limit, it creates a second cluster.
+        // Remove the limit on join attempts. When JGroups' membership protocol (GMS) reaches that limit, it gives up
+        // joining and creates a second cluster.
         stack.<GMS>findProtocol(GMS.class).setMaxJoinAttempts(0);
         IpAddress address = (IpAddress) Objects.requireNonNull(physicalAddressOf(local_addr));
         membership = new Membership(clientBuilder(), address, stack.getChannel(), exitJvm, log);
@@ -158,8 +159,9 @@ public final class ROLLCALL_PING extends Discovery {
     @Override
     public @Nullable Object down(Event event) {
         try {
-            // Search for the initial members on this thread. With async_discovery or num_discovery_runs, the superclass
-            // would use a timer thread, and GMS would stop waiting for the result and create a cluster.
+            // Search for the initial members on this thread. If async_discovery or num_discovery_runs is set, the
+            // superclass would search on a timer thread. JGroups' membership protocol (GMS) would then stop waiting
+            // before the search has finished, and would create a cluster of its own.
             if (event.getType() == Event.FIND_INITIAL_MBRS) {
                 return awaitCoordinatorOrGrant(Objects.requireNonNull(membership), event.<Long>getArg());
             }
@@ -186,8 +188,8 @@ public final class ROLLCALL_PING extends Discovery {
     }
 
     /**
-     * Makes the coordinator send the new members' addresses to all members. A member that has lost the gateway has no
-     * other way to learn them.
+     * If this node is the coordinator, sends the addresses of new members to all members. A member that cannot reach
+     * the gateway has no other way to learn those addresses.
      */
     private void sendAddressesOfNewMembers(@Nullable View previous, View next) {
         if (is_coord && send_cache_on_join) {
@@ -233,8 +235,9 @@ public final class ROLLCALL_PING extends Discovery {
         addResponse(responses);
         sendRequests(nodes, null, true);
         if (!responses.waitFor(waitMillis) && !responses.isEmpty()) {
-            // Only other members have replied, perhaps because the gateway no longer lists the coordinator. Their
-            // replies name the coordinator, so contact it directly.
+            // Some members have replied, but the coordinator has not, perhaps because the gateway no longer lists it
+            // and so it got no request. The replies include the coordinator's address, so send the request again to the
+            // addresses that they name.
             for (PingData member : responses) {
                 if (member.isServer() && member.getPhysicalAddr() != null) {
                     sendRequest(member.getPhysicalAddr(), null, true);
@@ -253,9 +256,10 @@ public final class ROLLCALL_PING extends Discovery {
     }
 
     /**
-     * Treats a member as the coordinator only if the response comes from that member itself, which proves that it knows
-     * this node's address. If a coordinator admits a node whose address it does not know, it can lose track of the
-     * connection to that node ({@code BaseServer.retainAll} in JGroups 5.5.7).
+     * Handles a discovery response, but accepts a member as the coordinator only if the response comes from that member
+     * itself. Another member may also name the coordinator, but only a direct response proves that the coordinator
+     * knows this node's address. If a coordinator admits a node whose address it does not know, it can lose track of
+     * the connection to that node ({@code BaseServer.retainAll} in JGroups 5.5.7).
      */
     @Override
     protected void handleDiscoveryResponse(@Nullable PingData response, Address sender) {

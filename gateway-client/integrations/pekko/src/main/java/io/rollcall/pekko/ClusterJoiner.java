@@ -17,8 +17,9 @@ import org.apache.pekko.event.LoggingAdapter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates or joins the cluster, and reports ready. A node reports ready as soon as it is a member, without waiting to
- * be {@code Up}. Otherwise a cluster with {@code min-nr-of-members} could never form.
+ * Creates or joins the Pekko cluster, and reports to the gateway that the node is ready. The node reports that as soon
+ * as it is a member, without waiting for Pekko's status {@code Up}. With {@code min-nr-of-members}, waiting would be a
+ * deadlock: the first node is not {@code Up} until others have joined, and the others do not join until it is ready.
  */
 final class ClusterJoiner {
     private static final long POLL_MILLIS = 100;
@@ -86,9 +87,11 @@ final class ClusterJoiner {
     }
 
     /**
-     * Reports ready before the cluster is created, and returns false if the grant was lost. Creating a Pekko cluster
-     * cannot fail, but it cannot be undone either, and it starts the cluster singletons. By reporting first, a node
-     * that has lost the grant can still join the cluster that another node creates (B3).
+     * Confirms the bootstrap grant by reporting the node as ready, and returns false if the node has lost the grant.
+     *
+     * <p>This report is sent before the Pekko cluster is created. That is safe, because the creation cannot fail. It is
+     * also necessary, because the creation starts the cluster singletons and cannot be undone. A node that has lost the
+     * grant thus finds out while it can still join the cluster that another node creates (B3).
      */
     private boolean confirmGrant(ClusterStart start) throws InterruptedException {
         try {

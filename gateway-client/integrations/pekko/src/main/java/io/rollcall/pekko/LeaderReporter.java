@@ -14,8 +14,8 @@ import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
  */
 final class LeaderReporter extends AbstractActorWithTimers {
     /**
-     * How often the cluster's state is read. Polling is needed because the report depends on which members have seen
-     * the latest gossip, and Pekko publishes no event when that set changes.
+     * How often the cluster's state is read. Whether this node reports itself as the leader depends on which members
+     * have seen the latest gossip. Pekko publishes no event when that set changes, so this actor must poll.
      */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
@@ -58,8 +58,9 @@ final class LeaderReporter extends AbstractActorWithTimers {
                 || 2 * state.getUnreachable().size() > members) {
             member.clearLeaderReport();
         } else if (2 * state.getSeenBy().size() >= members) {
-            // Also require that half of the members have seen this node's state. An isolated node marks its peers as
-            // unreachable one at a time, so for a while it would still seem to have a majority.
+            // Report this node as the leader only if at least half of the members have seen its latest gossip. Counting
+            // the unreachable members is not enough: an isolated node marks its peers as unreachable one at a time, so
+            // for a while it would still seem to have a majority.
             member.reportLeader(member.nodeId(), OptionalLong.empty());
         }
     }

@@ -22,7 +22,10 @@ import org.apache.pekko.event.Logging;
 import org.apache.pekko.event.LoggingAdapter;
 import org.jspecify.annotations.Nullable;
 
-/** Ties the node's session at the gateway to the life cycle of its actor system, so that each ends with the other. */
+/**
+ * Ties the node's session at the gateway to its actor system. The session is closed when the actor system terminates,
+ * and the actor system is shut down when the session ends.
+ */
 final class Membership implements Extension {
     private final ExtendedActorSystem system;
     private final Cluster cluster;
@@ -31,7 +34,10 @@ final class Membership implements Extension {
     private final CompletableFuture<Done> ready = new CompletableFuture<>();
     private final CompletableFuture<Done> left = new CompletableFuture<>();
 
-    /** Why this extension has shut down the actor system, or null if it has not. The deregistration reports it (H2). */
+    /**
+     * The error for which this extension has shut down the actor system, or null if it has not done so. When the node
+     * deregisters, it reports this error to the gateway as a failure (H2).
+     */
     private volatile @Nullable Throwable failure;
 
     /** The reason that {@link CoordinatedShutdown} logs. The file reference.conf refers to this class by name. */
@@ -116,7 +122,8 @@ final class Membership implements Extension {
                     return done;
                 },
                 this::startThread);
-        // Pekko also runs this callback if the cluster stops without CoordinatedShutdown.
+        // Detect that the node has left the cluster even if CoordinatedShutdown does not run. Pekko calls this callback
+        // in that case too.
         cluster.registerOnMemberRemoved((Runnable) () -> left.complete(Done.done()));
         shutdown.addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "rollcall-deregister", () -> {
             left.complete(Done.done());
@@ -151,7 +158,10 @@ final class Membership implements Extension {
         ready.completeExceptionally(cause);
     }
 
-    /** Calls to the gateway block, so they must not run on one of Pekko's dispatchers. */
+    /**
+     * Runs a task on a new thread. The tasks make blocking calls to the gateway, so they must not run on one of Pekko's
+     * dispatchers.
+     */
     private void startThread(Runnable task) {
         new Thread(task, system.name() + "-rollcall").start();
     }

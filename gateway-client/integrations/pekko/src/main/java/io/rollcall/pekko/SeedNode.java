@@ -9,8 +9,9 @@ import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.cluster.UniqueAddress;
 
 /**
- * Converts between Pekko's addresses and the gateway's nodes. The metadata holds the whole address, because Pekko
- * compares hosts as text, while the gateway normalizes IPv6 addresses.
+ * Converts between Pekko's addresses and the gateway's nodes. A node publishes its exact Pekko address in its metadata.
+ * The host in its registration cannot be used instead, because the gateway normalizes IPv6 addresses, and Pekko would
+ * treat a different spelling as a different host.
  */
 final class SeedNode {
     private static final String CAPABILITY = "pekko";

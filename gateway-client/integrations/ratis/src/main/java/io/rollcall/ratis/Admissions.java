@@ -35,7 +35,10 @@ final class Admissions {
     private int stalledPolls;
     private long lastIndex;
 
-    /** Returns the node to add next. Nodes take turns, so that an unreachable node does not block the others. */
+    /**
+     * Returns the next node to add to the group, or empty if there is none or an addition is still in progress. The
+     * waiting nodes are tried in rotation, so that an unreachable node does not block the others.
+     */
     Optional<Node> next(List<Node> nodes, RaftGroup group) {
         if (!pending.isDone()) {
             return Optional.empty();

@@ -23,9 +23,9 @@ import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of the Ratis server, and a client for its group. Ratis servers and clients keep dialing the first address
- * that they were given for a peer id, whatever the group's configuration says later. Both must therefore be replaced
- * when a peer moves.
+ * A Ratis server from its start to its stop, together with a client for its group. Ratis servers and clients keep
+ * connecting to the first address that they were given for a peer ID, even if the group's configuration changes later.
+ * When a peer's address changes, this object must therefore be closed and replaced with a new one.
  */
 final class LocalServer implements Closeable {
     private static final RetryPolicy RETRIES =
@@ -37,9 +37,11 @@ final class LocalServer implements Closeable {
     private final Map<RaftPeerId, String> dialed;
 
     /**
-     * @param initial the configuration that applies while the storage holds none. It contains only this peer on the
-     *     bootstrap node, and no peers on any other node.
-     * @param addresses the addresses that take precedence over those in the log
+     * Starts the Ratis server, and creates its client.
+     *
+     * @param initial the group configuration that Ratis uses until its storage contains one. On the bootstrap node, it
+     *     lists only this peer. On every other node, it lists no peers.
+     * @param addresses the peers' last known addresses, which take precedence over the addresses in the Raft log
      */
     LocalServer(ServerSettings settings, RaftPeer self, RaftGroup initial, Map<RaftPeerId, String> addresses)
             throws IOException {
@@ -91,8 +93,8 @@ final class LocalServer implements Closeable {
     }
 
     /**
-     * Returns whether this peer has been removed from the group, or its removal is in progress. A removal in progress
-     * must count, because the leader never sends the final configuration to the removed peer.
+     * Returns whether this peer has been removed from the group, or is being removed. An unfinished removal counts too,
+     * because a removed peer never sees the removal finish: the leader does not send it the final configuration.
      */
     boolean isRemoved() {
         return Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
@@ -124,8 +126,8 @@ final class LocalServer implements Closeable {
     }
 
     /**
-     * Returns whether the peer's address differs from the one that the server dials. For a peer that the server does
-     * not know yet, this call records the address that it will dial.
+     * Returns whether the peer's address differs from the one to which the local Ratis server connects. If no address
+     * has been recorded for this peer yet, this call first records the one that the server will use.
      */
     boolean hasMoved(RaftPeer peer) {
         RaftPeer configured = configured(peer.getId());

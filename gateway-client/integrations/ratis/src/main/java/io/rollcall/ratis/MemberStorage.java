@@ -34,8 +34,9 @@ import org.apache.ratis.util.FileUtils;
  *   GROUP-UUID/      Ratis's log and snapshots
  * </pre>
  *
- * <p>The entries are created in this order and deleted in the reverse order. Any other combination is therefore not the
- * result of a crash, and is refused.
+ * <p>The entries are created from top to bottom, and deleted from bottom to top. A crash therefore cannot leave an
+ * entry without the entries above it. If this class finds such a gap, something else has changed the directory, and the
+ * member refuses to start.
  */
 final class MemberStorage {
     private static final String SELF = "self";

@@ -83,8 +83,9 @@ final class Membership implements Closeable {
     }
 
     /**
-     * Waits up to ten seconds for the gateway. A reachable gateway can then refuse a member of an ended epoch before
-     * Ratis opens the storage (B7), and supplies the peers' current addresses.
+     * Waits up to ten seconds for the gateway before the Ratis server starts. If the member's epoch has ended, this
+     * gives the gateway a chance to refuse the member before Ratis opens the storage (B7). The gateway also supplies
+     * the peers' current addresses.
      */
     private void awaitGatewayBriefly() throws InterruptedException {
         for (long polls = GATEWAY_TIMEOUT.dividedBy(POLL_INTERVAL); polls > 0; polls--) {
@@ -110,8 +111,8 @@ final class Membership implements Closeable {
                         + ", with which a full restart would abandon the Ratis group's data; set the policy to once");
             }
         } catch (GatewayException e) {
-            // Continue without the check. The group may already need this peer's vote, so a gateway outage must not
-            // prevent the start.
+            // Start without checking the bootstrap policy. The group may already need this peer's vote, so a gateway
+            // outage must not prevent the start.
             log.warn(
                     "Cannot check that namespace {} has bootstrap-policy once: {}",
                     gateway.namespace(),
@@ -131,8 +132,8 @@ final class Membership implements Closeable {
     void awaitReady() throws IOException, InterruptedException {
         boolean isNew = !storage.epochFile().hasBeenReady();
         if (isNew && !start.bootstrap()) {
-            // Register again, now with the metadata that requests admission. At its first registration, the node did
-            // not know yet whether it would create a group or join one.
+            // Register again, now with metadata that asks the leader to add this node to the Raft group. At its first
+            // registration, the node did not know yet whether it would create a group or join one.
             member.close();
             member =
                     gateway.join(Peers.describe(settings.address(), self.getId(), true), storage.epochFile(), listener);
@@ -224,8 +225,8 @@ final class Membership implements Closeable {
     }
 
     /**
-     * Warns about voters that are not active at the gateway. They are not removed automatically, because they may only
-     * have lost their connection to the gateway.
+     * Logs a warning about the group's voters that the gateway does not list as active. Such voters are not removed
+     * from the group automatically, because they may only have lost their connection to the gateway.
      */
     private void warnAboutAbsentVoters(Node admitted, RaftGroup group) {
         List<RaftPeer> absent = new ArrayList<>(
@@ -257,7 +258,10 @@ final class Membership implements Closeable {
         server = startServer();
     }
 
-    /** Returns the other nodes of this epoch. The gateway may still list this node's previous address. */
+    /**
+     * Returns the other nodes of this epoch. This node is left out, because the gateway may still list it with its
+     * previous address.
+     */
     private List<Node> nodes() {
         return member.view().map(ClusterView::nodes).stream()
                 .flatMap(nodes -> Peers.among(nodes.values(), start.epoch()).stream())

@@ -14,8 +14,9 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * Maps Rollcall's nodes to Ratis's peers. A peer id, such as {@code n3-5f0c81d2}, is the node id and a random name that
- * is kept with the storage. A node that loses its disk also loses its votes and its log, so it must be a new peer.
+ * Maps Rollcall's nodes to Ratis's peers. A peer ID, such as {@code n3-5f0c81d2}, consists of the node ID and a random
+ * suffix that is stored on the node's disk. A node that loses its disk therefore returns as a new peer. That is
+ * necessary because it has also lost its Raft log and the record of its votes.
  */
 final class Peers {
     private static final String CAPABILITY = "ratis";

@@ -59,16 +59,18 @@ public final class RatisMember implements Closeable {
     }
 
     /**
-     * Starts the server, and blocks until it is a member of the group. A member that has been ready before waits at
-     * most ten seconds for the gateway, and does not wait for the other members.
+     * Starts the server, and blocks until it is a member of the group. If the node has been a ready member before, this
+     * method waits at most ten seconds for the gateway, and does not wait for the other members.
      *
      * @param properties Ratis's settings, which must include the gRPC server's host and port and one storage directory.
-     *     The settings of {@link io.rollcall.client.GatewayClientBuilder#settings} have the prefix {@code rollcall.}.
-     *     If {@code rollcall.peer-tls} is {@code true}, all connections use {@link PeerTls}.
+     *     They also configure the Rollcall client: add the prefix {@code rollcall.} to each name that
+     *     {@link io.rollcall.client.GatewayClientBuilder#settings} lists. If {@code rollcall.peer-tls} is {@code true},
+     *     all Ratis connections use {@link PeerTls}.
      * @param parameters Ratis's parameters, such as its own TLS configuration
      * @param stateMachines must return a new state machine on each call
      * @throws IllegalArgumentException if a setting is missing or invalid
-     * @throws IOException if the storage is in use, incomplete or another node's, or if Ratis fails to start
+     * @throws IOException if the storage is in use, is incomplete or belongs to another node, or if Ratis fails to
+     *     start
      * @throws IllegalStateException if Ratis is older than 3.2, or if the node is new and the namespace has the
      *     bootstrap policy {@code when-empty}
      * @throws EpochEndedException if the storage holds the group of an ended epoch. The storage is kept.
@@ -203,9 +205,11 @@ public final class RatisMember implements Closeable {
     }
 
     /**
-     * Returns a future that completes when the server has stopped. It fails with the reason unless {@link #close} was
-     * the cause: the epoch has ended, the node was replaced, removed or revoked, or Ratis has failed. Each call creates
-     * a future that is retained until then, so keep the result instead of calling this method in a loop.
+     * Returns a future that completes when the server has stopped. The future completes normally if {@link #close}
+     * stopped the server. Otherwise, it fails with the reason: the epoch has ended, the node was replaced, removed or
+     * revoked, or Ratis has failed.
+     *
+     * <p>Each call creates a future that stays in memory until the server stops, so do not call this method in a loop.
      */
     public CompletableFuture<Void> stopped() {
         return stopped.copy();

@@ -14,9 +14,11 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Refuses log entries and snapshots that are meant for another peer, which Ratis would accept. After a node has lost
- * its disk, the leader still sends to its address for the old peer. The new peer would receive everything twice, and
- * its replies would count for a peer that no longer exists.
+ * Refuses log entries and snapshots that are addressed to another peer. Ratis itself would accept them.
+ *
+ * <p>A node that has lost its disk returns as a new peer at the same address, and the leader keeps sending the old
+ * peer's messages there. Without this check, the new peer would receive everything twice, and the leader would count
+ * some of its replies as those of the old peer, which no longer exists.
  */
 record RecipientCheck(RaftPeerId self) implements ServerInterceptor {
     /**

@@ -15,7 +15,7 @@ import org.apache.ratis.rpc.SupportedRpcType;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.statemachine.StateMachine;
 
-/** What the application supplies for its Ratis server, checked against what the adapter supports. */
+/** The application's configuration for its Ratis server. The constructor refuses unsupported settings. */
 record ServerSettings(RaftProperties properties, Parameters parameters, StateMachine.Registry stateMachines) {
     ServerSettings {
         requireSupportedRatis();
@@ -36,7 +36,8 @@ record ServerSettings(RaftProperties properties, Parameters parameters, StateMac
             int other = properties.getInt(key, port);
             require(other <= 0 || other == port, properties, key, "no separate port");
         }
-        // Ratis's default is a directory under /tmp, which would lose the group's data.
+        // Require an explicit storage directory. Ratis's default is under /tmp, where the group's data could be
+        // deleted.
         List<File> directories = RaftServerConfigKeys.storageDir(properties);
         require(
                 directories.size() == 1 && !directories.equals(RaftServerConfigKeys.STORAGE_DIR_DEFAULT),

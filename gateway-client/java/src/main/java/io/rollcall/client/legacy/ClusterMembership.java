@@ -111,8 +111,8 @@ public final class ClusterMembership {
     }
 
     /**
-     * Registers without the ready step. If the node went through that step in an earlier join, it registers as a member
-     * of the epoch that it joined then (B7).
+     * Registers the node without the ready step. If the node has completed the ready step in an earlier call of
+     * {@code join}, it registers as a member of the epoch that it joined then (B7).
      */
     private DiscoverySession register(
             ClientContext context, NodeDescription description, SessionListener listener, Duration limit) {
@@ -134,8 +134,8 @@ public final class ClusterMembership {
     }
 
     /**
-     * Warns if the node has no bootstrap grant and finds no active leader, because it may then wait forever. Other
-     * nodes in the registration's node list do not show that the cluster is running, since they may be waiting too.
+     * Warns if the node has no bootstrap grant and finds no active leader, because it may then wait forever. The
+     * warning is logged even if other nodes are registered, because they may all be waiting too.
      */
     private void explainMissingGrant(Registration registration) {
         if (!registration.bootstrap()

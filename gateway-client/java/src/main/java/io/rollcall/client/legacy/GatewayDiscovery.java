@@ -31,13 +31,16 @@ import java.util.OptionalLong;
  * }
  * }</pre>
  *
- * <p>The bootstrap node confirms its grant as soon as it has registered (B3), so that a pause cannot lead to a second
- * cluster. Under the bootstrap policy {@code once}, only a reset allows another cluster. Under {@code when-empty}, a
- * node with a new {@link ClusterMembership} starts the next cluster when the previous members are gone (B4). Such a
- * node sees only the nodes of its own cluster. New code should use {@link GatewayClient#join}.
+ * <p>The bootstrap node confirms its grant as soon as it has registered (B3). Even if its process then pauses, the
+ * gateway does not pass the grant to another node, which would create a second cluster.
  *
- * <p>All methods are thread-safe. Methods that call the gateway block, and throw the same exceptions as the methods of
- * {@link GatewayClient}.
+ * <p>Under the bootstrap policy {@code once}, another cluster can start only after an operator resets the namespace.
+ * Under {@code when-empty}, the next cluster starts when the previous members are gone (B4). Only a node whose
+ * {@link ClusterMembership} has never joined a cluster can start it. Under that policy, a node sees only the nodes of
+ * its own cluster. New code should use {@link GatewayClient#join}.
+ *
+ * <p>All methods are thread-safe. A method that calls the gateway is blocking, and throws the same exceptions as the
+ * methods of {@link GatewayClient}.
  */
 public interface GatewayDiscovery {
 

@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The bootstrap state of the fake gateway's namespace.
  *
- * @param holder the node that received the bootstrap grant, as it registered, or null if there is none
- * @param expired the members whose lease has expired, and that no session has replaced (B4)
+ * @param holder the node that received the bootstrap grant, identified by the ID and incarnation with which it
+ *     registered, or null if there is none
+ * @param expired the members whose leases have expired, and whose nodes have not started a new session since (B4)
  * @param run the run that the epoch belongs to, or an empty string (B10)
  */
 record FakeBootstrap(
@@ -47,7 +48,10 @@ record FakeBootstrap(
         return holder != null && holder.getIncarnation() == incarnation;
     }
 
-    /** Refuses a node that is a member of another cluster (B7). */
+    /**
+     * Refuses a node that claims to be a member of an earlier epoch, or of a later epoch than that of the confirmed
+     * cluster (B7).
+     */
     void checkMembership(long memberOfEpoch) {
         if (memberOfEpoch != 0 && memberOfEpoch < epoch) {
             throw FaultInjection.refusal(Status.Code.FAILED_PRECONDITION, "EPOCH_ENDED");

@@ -42,7 +42,8 @@ final class FakeFeed {
      * Adds a watcher, and sends it either the changes that it missed or a snapshot.
      *
      * @param parts a snapshot of the current state, split into parts that are sent as separate messages
-     * @param header the template for each message. Only the current revision and its age are set.
+     * @param header the template for each message. It contains only the current revision and the age of the gateway's
+     *     state.
      */
     void watch(
             WatchNodesRequest request,

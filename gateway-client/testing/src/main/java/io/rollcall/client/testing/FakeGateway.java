@@ -23,8 +23,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * A fake gateway with a single namespace, for tests. A test can expire, replace or remove nodes. A test can also make
  * the gateway become unavailable, lose replies or refuse calls. The fake gateway does not check certificates or tokens,
- * and leases never expire on their own. It implements the ready step, epoch fencing and nodes that are not
- * leader-eligible (B3, B7, B8), but reports no leader conflicts.
+ * and leases never expire on their own. It implements the ready step (B3), refuses members of an earlier epoch (B7),
+ * and supports nodes that are not leader-eligible (B8). It reports no leader conflicts.
  *
  * <pre>{@code
  * try (FakeGateway gateway = FakeGateway.start(); GatewayClient client = gateway.client(7)) {
@@ -93,7 +93,10 @@ public final class FakeGateway implements AutoCloseable {
                 .build();
     }
 
-    /** Sets the heartbeat interval in the replies to later registrations and heartbeats. The default is 30 s. */
+    /**
+     * Sets the heartbeat interval that the gateway tells nodes to use, in its replies to subsequent registrations and
+     * heartbeats. The default is 30 s.
+     */
     public void heartbeatInterval(Duration interval) {
         namespace.heartbeatInterval(interval);
     }
@@ -149,8 +152,9 @@ public final class FakeGateway implements AutoCloseable {
     }
 
     /**
-     * Makes reads and watches report that the state has the given age, like a gateway that has lost contact with etcd.
-     * Open watches receive the age immediately. Zero means that the state is current.
+     * Makes reads and watches report that the gateway's state may be outdated by {@code age}, as a real gateway does
+     * after it has lost contact with etcd. Open watches receive the age immediately. Zero means that the state is
+     * current.
      */
     public void stateAge(Duration age) {
         namespace.stateAge(age);
@@ -222,7 +226,10 @@ public final class FakeGateway implements AutoCloseable {
         service.breakStreams(null);
     }
 
-    /** Breaks the open heartbeat streams, and sends the given retry delay to their clients. */
+    /**
+     * Breaks the open heartbeat streams, with an error that tells each client to wait for {@code retryAfter} before
+     * retrying.
+     */
     public void breakStreams(Duration retryAfter) {
         service.breakStreams(retryAfter);
     }
@@ -291,8 +298,9 @@ public final class FakeGateway implements AutoCloseable {
     }
 
     /**
-     * Returns the executor that applies {@link #delay} to a call. Its first task starts the call, and is not delayed.
-     * gRPC delivers the request only after that task, so delaying both would apply the delay twice.
+     * Returns the executor on which gRPC runs the tasks of one call, and which postpones those tasks by {@link #delay}.
+     * The first task, which starts the call, is not postponed. gRPC submits the task that delivers the request only
+     * after the first one has run, so postponing both would double the delay.
      */
     private <Q, R> Executor delayingExecutor(ServerCall<Q, R> call, Metadata headers) {
         AtomicBoolean isStarting = new AtomicBoolean(true);

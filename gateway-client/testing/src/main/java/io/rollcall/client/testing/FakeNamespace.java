@@ -356,7 +356,11 @@ final class FakeNamespace {
         return (leaderNode == null ? reply : reply.setLeader(leaderNode)).build();
     }
 
-    /** Unlike a real gateway, confirms a grant immediately if the node does not use the ready step. */
+    /**
+     * Updates the bootstrap state for a node that registers, and gives that node the bootstrap grant if it is
+     * available. If the node does not use the ready step, the grant is confirmed immediately, which a real gateway does
+     * not do.
+     */
     private void decideBootstrap(RegisterNodeRequest request) {
         if (request.getMemberOfEpoch() != 0) {
             if (!bootstrap.isConfirmed()) {

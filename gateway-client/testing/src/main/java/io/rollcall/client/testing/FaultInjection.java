@@ -136,7 +136,10 @@ final class FaultInjection {
         return delay.toSeconds() >= Integer.MAX_VALUE / 1_000 ? Integer.MAX_VALUE : delay.toMillis();
     }
 
-    /** Returns the reply that was sent, or null if the call has failed or is stalled. */
+    /**
+     * Responds to a call with the handler's reply, unless an injected fault prevents that. Returns the reply that was
+     * sent, or null if the call has failed or is stalled.
+     */
     private <R> @Nullable R send(StreamObserver<R> responseObserver, Supplier<R> handler) {
         if (!admits(responseObserver)) {
             return null;

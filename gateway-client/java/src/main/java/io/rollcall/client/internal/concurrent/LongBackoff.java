@@ -8,9 +8,9 @@ import java.util.random.RandomGenerator;
 
 /**
  * Schedules a retry after a failure that needs manual intervention, such as a wrong CA or a refused token. The retry
- * runs after at most 30 s, or as soon as a credential file changes. The delay is short because the fix may happen at
- * the gateway, where the client cannot observe it. Not thread-safe: each session or watch has its own instance, and
- * uses it from one thread at a time.
+ * runs after at most 30 s, or as soon as a credential file changes. Waiting only for a file change would not be enough,
+ * because someone may fix the problem at the gateway, where the client cannot observe it. Not thread-safe: each session
+ * or watch has its own instance, and uses it from one thread at a time.
  *
  * @param stamps supplies a value that changes whenever a credential file changes
  */
@@ -21,7 +21,8 @@ public record LongBackoff(SessionScheduler scheduler, RandomGenerator random, Su
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     /**
-     * Returns the longest delay between a session's retries. It is short enough for several retries within the lease.
+     * Returns the longest delay between a session's retries: a fifth of the lease, but at most 30 s. The session can
+     * then retry several times before its lease expires.
      */
     public static Duration maxDelay(Duration lease) {
         Duration share = lease.dividedBy(MIN_RETRIES_PER_LEASE);

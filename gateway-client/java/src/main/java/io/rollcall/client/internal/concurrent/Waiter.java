@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a member's or a watch's callers wait for a result, and logs regularly what they are waiting for. No lock is
- * held while a result is computed, so {@link #wakeUp} never delays a heartbeat. Thread-safe.
+ * Implements the blocking methods of a member or a watch. It blocks the calling thread until a result is available, and
+ * regularly logs what that thread is waiting for. No lock is held while the result is computed, so a thread that sends
+ * heartbeats can call {@link #wakeUp} without being delayed. Thread-safe.
  */
 public final class Waiter {
     private static final Logger log = LoggerFactory.getLogger(Waiter.class);
@@ -21,7 +22,7 @@ public final class Waiter {
     /** The number of calls to {@link #wakeUp}. Guarded by {@code this}. */
     private long wakeUps;
 
-    /** @param subject names who waits, such as "node 7" */
+    /** Creates a waiter whose messages name {@code subject}, such as "node 7", as the one that is waiting. */
     public Waiter(String subject) {
         this.subject = subject;
     }

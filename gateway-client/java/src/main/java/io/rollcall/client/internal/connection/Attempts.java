@@ -96,15 +96,19 @@ final class Attempts<Q, R> implements AutoCloseable {
         return inFlight.isEmpty();
     }
 
-    /** Waits for any attempt to complete, which happens at its deadline at the latest, and removes it. */
+    /**
+     * Waits until one of the attempts completes, removes that attempt from those in flight, and returns it. The wait is
+     * bounded, because every attempt has a deadline.
+     */
     Attempt<R> awaitNext() {
         return Objects.requireNonNull(awaitNext(null));
     }
 
     /**
-     * Waits for any attempt to complete, and removes it. Returns null if {@code limit} expires first.
+     * Waits until one of the attempts completes, removes that attempt from those in flight, and returns it. Returns
+     * null if {@code limit} expires first.
      *
-     * @param limit null to wait until an attempt completes, which happens at its deadline at the latest
+     * @param limit when to stop waiting, or null to rely on the attempts' own deadlines
      */
     @Nullable
     Attempt<R> awaitNext(@Nullable Deadline limit) {

@@ -57,9 +57,9 @@ public final class ChannelPool implements AutoCloseable {
     private @Nullable Dialer current;
     private int preferred;
     /**
-     * The IP addresses of the preferred host name that have not failed yet, starting with the address in use. Normally
-     * this is empty, and gRPC chooses the IP address. It is filled when the client must avoid gRPC's choice, as after a
-     * timeout.
+     * The IP addresses of the preferred host name that have not failed yet, starting with the one in use. Normally this
+     * is empty, and gRPC chooses an IP address itself. After a failure such as a timeout, gRPC might choose the same
+     * one again, so the pool fills this queue and tries each IP address in turn.
      */
     private final Deque<Target> alternatives = new ArrayDeque<>();
     /**
@@ -135,9 +135,9 @@ public final class ChannelPool implements AutoCloseable {
             current = dialer;
             follow(dialer.targets());
             if (!previous.isEmpty()) {
-                // Keep the old connections' streams open until the new connection is established. A busy gateway can
-                // take long to accept a connection, and it suspects a node whose heartbeat stream stays closed for a
-                // few seconds.
+                // The credentials have changed, so the old connections must close. Keep their streams open until the
+                // new connection is established, which can take long at a busy gateway. If the heartbeat stream were
+                // closed for a few seconds, the gateway would mark the node as suspected.
                 channelTo(preferredTarget()).afterConnecting(() -> previous.forEach(ServerChannel::retire));
             }
         }
@@ -222,7 +222,7 @@ public final class ChannelPool implements AutoCloseable {
                 alternatives.removeFirst();
                 channels.remove(failed);
             } else if (tryEachAddress) {
-                // Try the IP addresses in reverse order, because the one that timed out is most likely the first.
+                // Try the host's IP addresses in reverse order. The failed call most likely used the first one.
                 hostOf(failed).alternatives().forEach(alternatives::addFirst);
             }
             if (alternatives.isEmpty()) {
@@ -265,10 +265,12 @@ public final class ChannelPool implements AutoCloseable {
     }
 
     /**
-     * Moves all watches to {@code server}, which has just answered a call, if it is the preferred channel. A watch has
-     * no deadline, so it cannot detect a frozen gateway itself, and instead moves to wherever heartbeats and calls
-     * succeed. The other channels stay open, so that the client can return to a gateway that was only slow without a
-     * new handshake.
+     * Moves all watches to {@code server}, which has just answered a call. Does nothing unless {@code server} is the
+     * preferred channel.
+     *
+     * <p>A watch has no deadline, so it cannot detect a frozen gateway itself. It therefore follows the client's
+     * heartbeats and calls to the gateway at which they succeed. The other channels stay open: if their gateway was
+     * only slow, the client can return to it without a new handshake.
      */
     void moveWatchesTo(ServerChannel server) {
         List<ServerChannel> all;
@@ -293,9 +295,10 @@ public final class ChannelPool implements AutoCloseable {
     }
 
     /**
-     * Creates a new channel to each address other than that of {@code server}, to look for a better gateway. If there
-     * is only one address, it gets a second channel, because a load balancer may route that to another gateway. The
-     * caller must close each channel or pass it to {@link #switchTo}.
+     * Creates a new channel to each address other than that of {@code server}, so that the caller can look for a
+     * gateway with fresher state. If only one address is configured, this method creates a second channel to that
+     * address, because a load balancer may route the new connection to another gateway. The caller must close each
+     * channel or pass it to {@link #switchTo}.
      */
     synchronized List<ServerChannel> dialAlternativesTo(ServerChannel server) {
         if (channels.get(server.target()) != server) {

@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * What the sessions of one client share: its means of calling the gateway, and its identity. It also lists the open
- * sessions, which are closed with the client. Thread-safe.
+ * Holds the objects that all sessions of one client share: the client's identity, and the {@link RetryingCalls} through
+ * which they call the gateway. It also tracks the open sessions, so that closing the client can close them.
+ * Thread-safe.
  */
 public final class ClientContext {
     private final RetryingCalls calls;

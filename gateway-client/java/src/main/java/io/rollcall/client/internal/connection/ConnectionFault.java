@@ -128,11 +128,12 @@ public record ConnectionFault(String message, boolean isTransient, boolean isRev
 
     /**
      * Returns whether the failure is a TLS alert {@code certificate_revoked} that certainly came from the gateway.
-     * Anyone on the network could forge an alert during the handshake, so only an alert after the handshake counts.
-     * Under TLS 1.3, the gateway does refuse a certificate after the client has completed its handshake (RFC 8446 §2).
+     * Anyone on the network could forge an alert during the handshake, so only an alert after the handshake counts. A
+     * genuine refusal meets that condition under TLS 1.3, where the gateway checks the client's certificate only after
+     * the client has completed its side of the handshake (RFC 8446 §2).
      *
-     * <p>Only BoringSSL reports the two cases with different exceptions. With the JDK's own TLS, the result is always
-     * false.
+     * <p>Only BoringSSL throws different exceptions for alerts during and after the handshake. With the JDK's own TLS,
+     * the result is always false.
      */
     public static boolean provesRevocation(Throwable failure) {
         return causes(failure).stream()

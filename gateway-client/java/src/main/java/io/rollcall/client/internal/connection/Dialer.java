@@ -33,10 +33,10 @@ public interface Dialer {
     }
 
     /**
-     * Waits for new credentials after the gateway has refused the current ones. {@link #fault} has already started the
-     * renewal.
+     * Waits for a renewal of the credentials after the gateway has refused a call because of them. The earlier call to
+     * {@link #fault}, which diagnosed that refusal, has already started the renewal.
      *
-     * @return whether the call should be repeated
+     * @return whether the refused call should be repeated
      */
     default boolean awaitRenewal(Deadline deadline) {
         return false;

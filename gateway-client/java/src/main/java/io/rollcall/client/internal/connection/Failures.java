@@ -151,7 +151,10 @@ public final class Failures {
                 && ConnectionFault.refusesCredentials(e);
     }
 
-    /** Returns whether the gateway refused the call because its state is too old. */
+    /**
+     * Returns whether the gateway refused the call because it lacks changes that this client or another gateway has
+     * already seen.
+     */
     static boolean isBehind(GatewayException failure) {
         return failure.hasReason("GATEWAY_BEHIND");
     }

@@ -16,8 +16,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Moves a client away from a gateway that has lost contact with etcd, to a gateway with fresher state (R2). A search
- * calls {@code GetLeader} at each other address, on a new connection, and the client moves only if one of the replies
- * is fresher. The health check would not do for this comparison, because it fails at every gateway that has lost etcd.
+ * calls {@code GetLeader} at each other address, on a new connection, only to read the revision and the age in the
+ * reply. The client moves only if one of the replies is fresher. A search cannot use the health check instead, because
+ * that check fails at every gateway that has lost etcd, and so does not show which of them is freshest.
  *
  * <p>While the state stays stale, the interval between searches doubles from about 1 s to about 30 s, so that an outage
  * of etcd causes little additional load. Thread-safe: mutable state is guarded by {@code this}.
@@ -45,9 +46,12 @@ final class GatewaySearch {
     }
 
     /**
-     * Searches for a fresher gateway if {@code state} is stale and a search is due. Blocks for at most {@code timeout}.
+     * Searches for a fresher gateway and switches the client to it, if {@code state} is stale and a search is due.
+     * Blocks for at most {@code timeout}.
      *
-     * @return whether the state is stale and the client no longer uses {@code server}
+     * @param state the state that the gateway at {@code server} has just reported
+     * @return true if {@code state} is stale and the client has left {@code server}, so that the caller should repeat
+     *     its request
      */
     boolean leaveIfStale(ServerChannel server, GatewayState state, Duration timeout) {
         if (state.isCurrent()) {

@@ -28,7 +28,10 @@ public record GuardedInterceptor(ClientInterceptor delegate) implements ClientIn
                 delegate.interceptCall(method, options, ClientInterceptors.intercept(next, guard)), guard::wrapCaller);
     }
 
-    /** Guards one call. It runs between the application's interceptor and the transport. */
+    /**
+     * Delivers one call's final status directly to the caller if the application's interceptor throws from
+     * {@code onClose}. The guard sits between that interceptor and the transport, where it can catch the exception.
+     */
     private static final class Guard implements ClientInterceptor {
         /** The caller's listener, or null once it has received the call's status. */
         private final AtomicReference<ClientCall.@Nullable Listener<?>> waiting = new AtomicReference<>();
@@ -64,7 +67,10 @@ public record GuardedInterceptor(ClientInterceptor delegate) implements ClientIn
         }
     }
 
-    /** Returns a call that wraps the listener with which it is started. */
+    /**
+     * Returns a call that forwards to {@code call}, but first applies {@code wrapper} to the listener that is passed to
+     * {@code start}.
+     */
     static <Q, R> ClientCall<Q, R> withListener(ClientCall<Q, R> call, UnaryOperator<ClientCall.Listener<R>> wrapper) {
         return new SimpleForwardingClientCall<>(call) {
             @Override

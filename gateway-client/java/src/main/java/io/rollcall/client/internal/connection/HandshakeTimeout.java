@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
  * overloaded, reconnecting only adds to its work. If it is frozen behind a load balancer, however, reconnecting is the
  * only way to reach another one.
  *
- * <p>The wait normally grows with the duration of the outage. The exception follows a refused connection, which shows
- * that a gateway is restarting or gone. All of its nodes will then connect at once, and handshakes will be slow, so the
- * client waits one to two minutes from the first attempt on. Thread-safe.
+ * <p>As a compromise, the wait starts short and grows with the duration of the outage, up to a maximum of one to two
+ * minutes. If a connection has been refused during the outage, the client uses the maximum right away. A refusal shows
+ * that a gateway is restarting or gone, so all of its nodes will reconnect at once, and handshakes will be slow.
+ * Thread-safe.
  */
 public final class HandshakeTimeout {
     /** The shortest time limit for a TLS handshake, which is Netty's default. */

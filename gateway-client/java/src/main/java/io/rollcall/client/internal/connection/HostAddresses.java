@@ -50,7 +50,10 @@ final class HostAddresses {
         firstLookup.countDown();
     }
 
-    /** Waits for the first lookup. If the wait times out, later calls do not wait again. */
+    /**
+     * Waits until the first DNS lookup has completed. After one such wait has timed out, this method always returns
+     * immediately.
+     */
     void awaitFirstLookup(Duration timeout) {
         try {
             if (firstLookup.getCount() > 0 && !firstLookup.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {

@@ -54,8 +54,9 @@ final class LenientResolver extends NameResolver {
     }
 
     /**
-     * Returns the HTTP/2 authority. If gRPC cannot parse the host, it expects the whole authority in the
-     * gateway's certificate, so the port is omitted for such a host.
+     * Returns the HTTP/2 authority, which is normally {@code host:port}. If the host is not valid in a URI, gRPC cannot
+     * split off the port, and would look for the whole string in the gateway's certificate. For such a host, the port
+     * is omitted.
      */
     @Override
     public String getServiceAuthority() {

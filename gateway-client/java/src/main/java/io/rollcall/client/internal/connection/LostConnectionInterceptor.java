@@ -17,10 +17,12 @@ import java.util.function.Consumer;
  * Without this interceptor, grpc-netty 1.83 reports UNKNOWN ("channel closed") if the connection breaks while a request
  * is being written.
  *
- * <p>An overloaded gateway closes a new connection whose handshake has waited too long. This interceptor reports that
- * as DEADLINE_EXCEEDED instead, so that the client backs off, and does not conclude that the gateway is gone.
+ * <p>There is one exception. An overloaded gateway closes a new connection if it cannot get to the TLS handshake in
+ * time. This interceptor reports such a loss as DEADLINE_EXCEEDED, so that the client backs off, and does not conclude
+ * that the gateway is gone.
  *
- * @param hasWaited whether the call began on a new connection, and that connection is now several seconds old
+ * @param hasWaited returns whether the call began while the connection was still being set up, and that setup began
+ *     several seconds ago
  * @param onUnavailable runs when a call fails with UNAVAILABLE and no trailers, before the caller is notified
  */
 record LostConnectionInterceptor(BooleanSupplier hasWaited, Consumer<Status> onUnavailable)

@@ -22,9 +22,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds gRPC channels whose TLS handshakes may take longer than Netty's 10 s. grpc-netty 1.83 has no setting for that.
- * This class therefore supplies its own sockets, which gRPC accepts only together with the caller's own event loops.
- * All channels share these loops, whose daemon threads end shortly after the last channel has terminated. Thread-safe.
+ * Builds gRPC channels with a configurable TLS handshake timeout. Netty's default is 10 s, and grpc-netty 1.83 has no
+ * setting to change it. This class therefore gives gRPC its own socket factory, and gRPC then requires it to supply the
+ * event loops too. All channels share these loops, whose daemon threads end shortly after the last channel has
+ * terminated. Thread-safe.
  */
 public final class NettyChannels {
     private static final Duration IDLE_CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -90,8 +91,9 @@ public final class NettyChannels {
     }
 
     /**
-     * Creates a socket that changes the timeout of the TLS handler, which gRPC adds only later. The change happens
-     * while the handler writes the ClientHello, because the handler reads its timeout just after that.
+     * Creates a socket with the given TLS handshake timeout. The timeout cannot be set yet, because gRPC adds the TLS
+     * handler to the socket only later. The socket therefore sets it when the TLS handler writes the ClientHello, which
+     * is just before the handler reads its timeout.
      */
     private static Channel newSocket(Duration handshakeTimeout) {
         Channel socket = SOCKETS.newChannel();

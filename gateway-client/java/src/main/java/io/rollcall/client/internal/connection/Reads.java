@@ -11,11 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes reads that do not go back in time (R1), and that prefer a gateway with current state (R2). Thread-safe.
+ * Sends read requests so that the client never sees older state than it has seen before (R1), and prefers a gateway
+ * with current state (R2). Thread-safe.
  *
- * <p>Each read names the highest revision that the client has seen. The reply can still be older if the registry was
- * restored from a backup. The read is then repeated at the next address. If the third reply is older too, the client
- * accepts it, and continues from its revision.
+ * <p>Each request includes the highest revision that the client has seen. A gateway can still reply with a lower
+ * revision if the registry was restored from a backup. The read is then repeated at the next address. If the third
+ * reply has a lower revision too, the client accepts that reply, and sends its revision in later requests.
  */
 public record Reads(RetryingCalls calls, ChannelPool pool) {
     private static final Logger log = LoggerFactory.getLogger(Reads.class);

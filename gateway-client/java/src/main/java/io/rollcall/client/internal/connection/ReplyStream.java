@@ -70,7 +70,10 @@ final class ReplyStream<Q, R> implements AutoCloseable {
         }
     }
 
-    /** An interceptor may invoke these methods on any thread, so they only queue their effects. */
+    /**
+     * Receives the call's events, and queues them for the reading thread. It does not handle them directly, because an
+     * interceptor may deliver them on any thread.
+     */
     private final class Listener extends ClientCall.Listener<R> {
         @Override
         public void onMessage(R message) {

@@ -139,7 +139,7 @@ public final class RetryingCalls {
                     if (server == current) { // An earlier attempt was recorded when it exceeded its share.
                         current = null;
                         // If another thread shut down (retired) the channel just before this call, the failure does not
-                        // mean that the gateway is unavailable. Do not count such a failure as an attempt.
+                        // mean that the gateway is unavailable. Allow this call to try the same address again.
                         if (code == Status.Code.UNAVAILABLE
                                 && server.isRetired()
                                 && failure.retryAfter().isEmpty()) {
@@ -243,7 +243,10 @@ public final class RetryingCalls {
         observers.forEach(observer -> observer.onReply(revision, reply));
     }
 
-    /** Records that the gateway sent a message, without notifying the revision observers. */
+    /**
+     * Records that the gateway sent a message, and moves the client's watches to that gateway if it is the preferred
+     * one. Does not notify the {@link ReplyObserver}s.
+     */
     void recordSuccess(ServerChannel server) {
         recordResponse(server);
         pool.moveWatchesTo(server);
@@ -260,7 +263,8 @@ public final class RetryingCalls {
      * time.
      *
      * @param isBehind whether the gateway refused the call because its state is too old. The connection is then closed,
-     *     because a load balancer or a host name with several addresses may lead to another gateway.
+     *     because a new connection to the same address may reach another gateway, through a load balancer or a host
+     *     name with several IP addresses.
      */
     void recordFailure(ServerChannel server, Status.Code code, boolean isBehind) {
         server.recordFailure(code);
@@ -289,10 +293,13 @@ public final class RetryingCalls {
     }
 
     /**
-     * Opens a watch stream without a deadline, and passes each message to {@code consumer} until the gateway closes
-     * the stream. The next message is requested only after {@code consumer} returns. An exception from {@code consumer}
-     * cancels the stream. If a message reports stale state and another gateway is fresher, the stream fails, and the
-     * next attempt uses that gateway. The same happens when calls have failed over to another connection.
+     * Opens a watch stream without a deadline, and passes each message to {@code consumer} until the gateway closes the
+     * stream. The next message is requested only after {@code consumer} returns. An exception from {@code consumer}
+     * cancels the stream.
+     *
+     * <p>This method also ends the stream with an exception when the watch should move, so that the caller's retry
+     * opens it on a better connection. That happens if a message reports stale state and another gateway is fresher, or
+     * if the client's other calls have failed over to another connection.
      *
      * @param firstMessageTimeout how long to wait for the first message
      * @throws GatewayException if the stream broke or was refused. If the address was unavailable or sent no message in
@@ -309,7 +316,8 @@ public final class RetryingCalls {
             isMoved.set(!server.isRetired());
             call.cancel(null);
         };
-        // gRPC reports a cancellation whose cause is a TimeoutException as DEADLINE_EXCEEDED.
+        // Cancel the stream if its first message does not arrive in time. With a TimeoutException as the cause, gRPC
+        // reports the cancellation as DEADLINE_EXCEEDED, so the client fails over as after any other timeout.
         Future<?> timeout = SharedThreads.INSTANCE.schedule(
                 () -> call.cancel(new TimeoutException("the stream delivered no message")),
                 firstMessageTimeout.toNanos());

@@ -59,7 +59,10 @@ public final class ServerChannel {
         return target;
     }
 
-    /** Returns the channel for one call. The result must not be kept, because a failure replaces the channel. */
+    /**
+     * Returns the gRPC channel to use for the next call. Do not keep it for later calls, because it is replaced when
+     * its connection fails.
+     */
     public Channel channel() {
         reconnectIfFailed(channel);
         ManagedChannel current = channel;
@@ -220,7 +223,8 @@ public final class ServerChannel {
     }
 
     /**
-     * Like {@link #registerStream}, but {@link #moveWatchesTo} also cancels the stream. Call it after {@link #channel}.
+     * Registers a watch's stream like {@link #registerStream}, so that {@link #moveWatchesTo} can cancel it too. Call
+     * this method after {@link #channel}, which may replace the gRPC channel that this method records for the watch.
      */
     void registerWatch(Runnable canceler) {
         watches.put(canceler, channel);
@@ -233,9 +237,11 @@ public final class ServerChannel {
     }
 
     /**
-     * Cancels this channel's watches so that they reopen on the destination's connection, if that connection is ready.
-     * The destination may be this channel itself, because a {@link #reconnect} leaves the watches on the old
-     * connection.
+     * Cancels this channel's watches so that they reopen on the current connection of {@code destination}. Does nothing
+     * unless that connection is ready.
+     *
+     * <p>{@code destination} may be this same object. After a {@link #reconnect}, its watches still run on the old
+     * connection, and must move to the new one.
      */
     void moveWatchesTo(ServerChannel destination) {
         watches.forEach((canceler, used) -> {

@@ -54,7 +54,10 @@ public record Target(HostPort address, HostPort endpoint) {
         return isResolved() ? new Route(endpoint, Optional.empty()) : Route.to(address);
     }
 
-    /** Returns one target for each IP address of the host, or none if a proxy resolves it. Blocks without a deadline. */
+    /**
+     * Looks up the host, and returns one target for each of its IP addresses. Returns an empty list if the host is
+     * reached through a proxy, which does the lookup itself. Blocks without a deadline.
+     */
     public List<Target> resolve() {
         try {
             return route().proxy().isPresent()

@@ -82,7 +82,8 @@ public final class TlsDialer implements Dialer {
                 chain[0].getNotAfter().toInstant());
         this.token = new BearerToken(files.token(), chain[0]);
         try {
-            // gRPC selects the JDK's TLS if Netty cannot load BoringSSL, as with a noexec temporary directory.
+            // Let gRPC choose the TLS provider. It falls back to the JDK's if Netty cannot load BoringSSL, for example
+            // because the temporary directory is mounted with noexec.
             this.tls = GrpcSslContexts.forClient()
                     .protocols("TLSv1.3", "TLSv1.2")
                     .keyManager(privateKey, chain)
@@ -149,8 +150,8 @@ public final class TlsDialer implements Dialer {
 
     @Override
     public Optional<ConnectionFault> fault(Target target, StatusRuntimeException failure) {
-        // If the certificate or token appears to be expired or not yet valid, report that as the cause only if the
-        // gateway has refused the credentials. This machine's clock may be wrong.
+        // By this machine's clock, the certificate or token may be expired or not yet valid. That clock may be wrong,
+        // so report this as the cause of the failure only if the gateway has actually refused the credentials.
         return invalidity()
                 .or(() -> token.validity().flatMap(TlsDialer::expiry))
                 .filter(fault -> ConnectionFault.refusesCredentials(failure))

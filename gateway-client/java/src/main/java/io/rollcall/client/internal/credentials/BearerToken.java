@@ -42,7 +42,11 @@ public final class BearerToken extends CallCredentials {
                 new ReloadingSupplier<>(List.of(file), () -> parse(CredentialFile.token(file), file, certificate));
     }
 
-    /** @throws CredentialsException if the text is no token, or a token that is bound to a different certificate */
+    /**
+     * Checks that the text is a token that can be used with the given certificate.
+     *
+     * @throws CredentialsException if the text is not a token, or the token is bound to a different certificate
+     */
     public static void validate(String token, X509Certificate certificate, Path source) {
         parse(token, source, certificate);
     }
@@ -78,7 +82,7 @@ public final class BearerToken extends CallCredentials {
         applier.apply(headers);
     }
 
-    /** The value of the authorization header, which {@code toString} omits. */
+    /** The value of the authorization header. It contains the token, so {@code toString} omits it. */
     private record Header(String value, Optional<Validity> validity) {
         @Override
         public String toString() {

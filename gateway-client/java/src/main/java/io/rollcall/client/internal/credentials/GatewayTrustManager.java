@@ -46,8 +46,9 @@ public final class GatewayTrustManager extends X509ExtendedTrustManager {
     }
 
     /**
-     * Thrown when the gateway's certificate is not valid on this machine's clock. The failure is transient, because many
-     * machines set their clock only after they have booted.
+     * Thrown when the gateway's certificate is expired or not yet valid according to this machine's clock. The client
+     * treats the failure as transient, because the clock may be wrong for now: many machines set it only after they
+     * have booted.
      */
     public static final class ValidityException extends CertificateException {
         private ValidityException(String problem, CertificateException cause) {
@@ -73,8 +74,8 @@ public final class GatewayTrustManager extends X509ExtendedTrustManager {
         try {
             String host = engine.getPeerHost();
             if (host != null && host.contains("_")) {
-                // The JDK refuses every certificate for a host name with an underscore. Without the engine, it
-                // validates only the chain, so the name can be checked separately.
+                // The JDK's host name check fails for every name with an underscore. Call the overload without an
+                // SSLEngine, which validates only the chain, and then check the name separately.
                 delegate.checkServerTrusted(chain, authType);
                 HostNames.verify(host, chain[0]);
             } else {

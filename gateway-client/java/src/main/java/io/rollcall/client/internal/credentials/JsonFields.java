@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The fields of an enrollment reply, of {@code enrollment.json} or of a token. A method throws
- * {@link IllegalArgumentException} if the text or a required field does not have the expected form.
+ * Reads the fields of a JSON object: an enrollment reply, {@code enrollment.json} or a token's claims. The methods
+ * throw {@link IllegalArgumentException} if the JSON text or a required field does not have the expected form.
  */
 public final class JsonFields {
     /** The end of the year 9999, in seconds since the Unix epoch. */

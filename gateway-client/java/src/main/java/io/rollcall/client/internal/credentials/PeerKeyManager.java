@@ -68,8 +68,9 @@ public final class PeerKeyManager extends X509ExtendedKeyManager {
     }
 
     /**
-     * Returns the alias of the server's key, or throws if the server admits clients without a certificate. The check is
-     * here because a trust manager is never called for such a client, and so cannot refuse it.
+     * Returns the alias of the server's key, or throws if the server does not require client certificates. This check
+     * cannot be in the trust manager, because the TLS library never calls a trust manager for a client that sends no
+     * certificate.
      */
     private String serverAlias(boolean admitsAnonymousClients) {
         if (admitsAnonymousClients) {

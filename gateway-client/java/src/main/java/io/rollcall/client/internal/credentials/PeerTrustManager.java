@@ -102,9 +102,9 @@ public final class PeerTrustManager extends X509ExtendedTrustManager {
     }
 
     /**
-     * Also turns off session tickets in Netty's native engine, which issues and stores them even for an invalidated
-     * session. This method uses reflection, because Ratis and gRPC each have their own copy of Netty in a different
-     * package.
+     * Prevents resumption like {@link #preventResumption(SSLSession)}, and also turns off session tickets if the engine
+     * is Netty's native one. That engine issues and stores tickets even for an invalidated session. This method uses
+     * reflection, because Ratis and gRPC each have their own copy of Netty in a different package.
      */
     private static void preventResumption(SSLEngine engine) throws CertificateException {
         SSLSession session = engine.getHandshakeSession();

@@ -46,8 +46,9 @@ public record EnrolledDialer(TlsDialer tls, EnrollmentState state, List<Target> 
         boolean isRenewing = renewer.onRefused(state);
         Optional<CredentialsException> obstacle = renewer.lastFailure();
         if (obstacle.isPresent()) {
-            // The node port refuses an expired certificate without checking whether it is also revoked. In that case,
-            // only the reason for the failed renewal shows a revocation, so check both.
+            // Look for a revocation both in this call's failure and in that of the last renewal. If the certificate has
+            // expired, the gateway's node port refuses it without checking for a revocation, so only the renewal's
+            // failure can show one.
             boolean isRevoked = ConnectionFault.provesRevocation(failure)
                     || (obstacle.get() instanceof EnrollmentException e && EnrollmentFailures.locksOut(e));
             return Optional.of(new ConnectionFault(

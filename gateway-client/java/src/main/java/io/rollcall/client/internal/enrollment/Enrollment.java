@@ -48,9 +48,9 @@ public final class Enrollment {
     private static final Duration MIN_RETRY_TIME = Duration.ofSeconds(1);
 
     /**
-     * The maximum number of attempts to {@linkplain #verify verify} that an enrolled directory can still renew. A retry
-     * helps because a load balancer may send it to another gateway, but each one delays the node's start while all
-     * gateways are down.
+     * The maximum number of requests with which {@link #verify} checks that the gateway still accepts an enrolled
+     * directory's key. A retry can help, because a load balancer may send it to another gateway. The limit is low,
+     * because each retry delays the node's start if all gateways are down.
      */
     private static final int MAX_VERIFY_ATTEMPTS = 3;
 
@@ -80,7 +80,8 @@ public final class Enrollment {
     }
 
     /**
-     * Returns the enrollment of a directory, which need not exist yet.
+     * Returns an {@code Enrollment} that manages the credentials in the given directory. The directory need not exist
+     * yet.
      *
      * @param timeout how long to wait for the gateways, from 100 ms to 5 min
      */
@@ -104,18 +105,20 @@ public final class Enrollment {
     }
 
     /**
-     * Makes sure that the directory is enrolled in the token's namespace. A new directory enrolls with the token. An
-     * enrolled directory is only {@linkplain #verify verified}, unless a gateway responds that its key is unknown or
-     * has expired.
+     * Makes sure that the directory is enrolled in the token's namespace. A new directory enrolls with the token. For a
+     * directory that is already enrolled, this method only {@linkplain #verify verifies} that the gateway still accepts
+     * its key.
      *
-     * <p>In that case, the directory enrolls again with the token, and keeps its key and its identity. The gateway
-     * refuses that if the key or the identity was revoked, or if the key was replaced. If the gateway has given the
-     * identity to another key in the meantime, only a token that was created for exactly this identity is accepted.
+     * <p>If the gateway responds that the key is unknown or has expired, the directory enrolls again with the token,
+     * and keeps its key and its identity. The gateway refuses this second enrollment if the key or the identity was
+     * revoked, or if the key was replaced. If the gateway has given the identity to another key in the meantime, it
+     * accepts only a token that was created for exactly this identity.
      *
-     * <p>A request with the token is retried until the timeout if it fails transiently. A failure changes no existing
-     * file, and the call can be repeated.
+     * <p>An enrollment request that fails transiently is retried until the timeout. A failure changes no existing file,
+     * and the call can be repeated.
      *
-     * @throws IllegalArgumentException if the text is not a join token, or has a secret although it is for a pod
+     * @throws IllegalArgumentException if the text is not a join token, or is the wrong kind of token. A pod needs a
+     *     token without a secret, and every other caller needs one with a secret.
      */
     public EnrollmentResult enroll(String joinToken, EnrollmentOptions options) {
         return enroll(parse(joinToken, options.kubernetesToken()), options, List.of());
@@ -136,8 +139,9 @@ public final class Enrollment {
     /**
      * Like {@link #enroll(String, EnrollmentOptions)}, with a parsed token.
      *
-     * @param explicit the gateway addresses that the application has configured. A renewal tries their hosts as well as
-     *     the addresses that are stored in the directory.
+     * @param explicit the gateway addresses that the application has configured. If the directory is already enrolled,
+     *     its key is verified at the hosts of these addresses as well as at the addresses that are stored in the
+     *     directory.
      */
     public EnrollmentResult enroll(JoinToken token, EnrollmentOptions options, List<Target> explicit) {
         EnrollmentState state = state().orElse(null);
@@ -189,9 +193,11 @@ public final class Enrollment {
 
     /**
      * Returns whether the join token is from a different gateway than the one that enrolled the directory, as after a
-     * reinstallation. A token contains the fingerprint of its gateway's CA. An unknown fingerprint alone proves
-     * nothing, because the token may simply be older than a CA rotation, and must not prevent a restart then. The
-     * token's addresses must also lead to a gateway that has that CA.
+     * reinstallation.
+     *
+     * <p>A token contains the fingerprint of its gateway's CA. It is not enough that the directory has no CA with that
+     * fingerprint: the token may simply predate a CA rotation, and such a token must not prevent the node from
+     * restarting. This method therefore also checks that a gateway at one of the token's addresses really has that CA.
      */
     private boolean isForAnotherGateway(JoinToken token, EnrollmentState state, EnrollmentOptions options) {
         boolean isOwnToken = token.secret().isPresent() && state.joinTokenId().equals(tokenId(token));
@@ -247,8 +253,8 @@ public final class Enrollment {
     }
 
     /**
-     * Enrolls with the join token. If the directory already has a key, the key is kept. The old credentials can then be
-     * replaced in one atomic rename, and the same request can be repeated after a crash.
+     * Enrolls with the join token. If the directory already has a key, this method reuses it. Because the key never
+     * changes, one atomic rename can replace the old credentials, and the same request can be repeated after a crash.
      */
     private EnrollmentResult useToken(JoinToken token, EnrollmentOptions options, Optional<String> identity) {
         directory.foreignFile().ifPresent(file -> {
@@ -341,8 +347,9 @@ public final class Enrollment {
     }
 
     /**
-     * Adds advice if the token has only loopback addresses, and no gateway was found there. A transient failure stays
-     * transient, because a gateway on this machine may still be starting.
+     * Adds advice to the failure's message if the join token has only loopback addresses, and no gateway was found at
+     * them. Such a token works only on the gateway's machine. A transient failure stays transient, because this may be
+     * that machine, and its gateway may still be starting.
      */
     private static EnrollmentException explainLoopback(JoinToken token, EnrollmentException failure) {
         if (!NO_GATEWAY.contains(failure.reason())
@@ -432,9 +439,9 @@ public final class Enrollment {
     }
 
     /**
-     * Renews the credentials in the background whenever they are due, until the result is closed. A failed renewal is
-     * retried at least once a minute. The method also connects to the gateway's node port, to renew early if the
-     * gateways' addresses or CAs change.
+     * Renews the credentials in the background whenever they are due, until the returned {@link Renewal} is closed. A
+     * failed renewal is retried at least once a minute. The background task also regularly asks the gateway, at its
+     * node port, whether the gateways' addresses or CAs have changed, and renews early if they have.
      */
     public Renewal keepRenewed(RenewalListener listener) {
         writer.requireWritable();

@@ -111,8 +111,9 @@ public record EnrollmentDirectory(Path path) {
     }
 
     /**
-     * Returns the target of a link, or this directory if there is no such link. A link that may lead out of the
-     * directory is returned unresolved, so that {@link RootGuard} decides whether to follow it.
+     * Returns the target of the symbolic link with the given name, or this directory if there is no such link. If the
+     * target is absolute or contains {@code ..}, it may be outside this directory. This method then returns the path of
+     * the link itself, so that {@link RootGuard} can decide later whether to follow it.
      */
     Path target(String link) {
         try {
@@ -167,9 +168,9 @@ public record EnrollmentDirectory(Path path) {
     }
 
     /**
-     * Returns the key that signs an enrollment or renewal request. Root is refused the key of another user's directory.
-     * The directory's files determine where the request goes, and which file is sent as a pod's token, so their owner
-     * could make root send any file to any server.
+     * Returns the key that signs an enrollment or renewal request. Throws if this process runs as root and the
+     * directory's files belong to another user. Those files determine where the request goes, and which file it
+     * includes as the pod's service account token, so that user could make root send any file to any server.
      *
      * @throws CredentialsException if the key cannot be read, or must not be used
      */

@@ -3,7 +3,10 @@ package io.rollcall.client.internal.enrollment;
 import io.rollcall.client.EnrollmentException;
 import io.rollcall.file.OtherUserException;
 
-/** The reasons of an {@link EnrollmentException} that the client detects itself. */
+/**
+ * Defines the values of {@link EnrollmentException#reason} for failures that the client detects itself, and creates the
+ * exceptions for them.
+ */
 public final class EnrollmentFailures {
     static final String UNREACHABLE = "unreachable";
     static final String WRONG_PORT = "wrong_port";

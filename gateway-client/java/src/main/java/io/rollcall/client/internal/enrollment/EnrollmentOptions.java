@@ -8,10 +8,12 @@ import java.util.OptionalInt;
 /**
  * The options of an enrollment.
  *
- * @param kubernetesToken the file with a pod's service account token, which each renewal reads again. It requires the
- *     namespace's join token for pods, which has no secret.
- * @param name the unverified label that the gateway stores if the join token is used, or empty for the host name
- * @param replace whether to replace credentials from a gateway with another CA, as after a reinstallation
+ * @param kubernetesToken the file with a pod's service account token, which each renewal reads again. If it is set, the
+ *     join token must be the namespace's token for pods, which has no secret.
+ * @param name the machine's name, or empty to use the host name. When the directory enrolls with the join token, the
+ *     gateway stores this name as a label, without verifying it.
+ * @param replace whether to overwrite existing credentials that were issued by a gateway with another CA, as is needed
+ *     after the gateway was reinstalled
  * @param nodeId the ID that a new directory requests (E1), or empty to accept any
  */
 public record EnrollmentOptions(

@@ -98,8 +98,9 @@ final class EnrollmentReply {
     }
 
     /**
-     * Throws if the new certificate is not valid on this machine's clock. The gateway accepts requests from a clock
-     * that is five minutes off, which can be more than the certificate's lifetime or its backdating.
+     * Throws if the new certificate is expired or not yet valid according to this machine's clock. That can happen
+     * because the gateway accepts a request from a machine whose clock is up to five minutes off. Five minutes can be
+     * more than the certificate's lifetime, or more than the time by which the gateway backdates it.
      */
     private static void requireValidNow(X509Certificate certificate, HostPort gateway, Instant now) {
         Instant notBefore = certificate.getNotBefore().toInstant();
@@ -125,9 +126,10 @@ final class EnrollmentReply {
      * Returns whether this reply should replace the installed credentials, because those are damaged, due for renewal
      * or outdated.
      *
-     * <p>The reply's {@code version} changes with the gateways' addresses and CAs, but does not reveal every change. If
-     * the reply to an earlier enrollment was lost, the namespace may have been recreated, or the node may have become
-     * ephemeral, with the same version. The certificate's subject and the namespace's CAs are therefore compared too.
+     * <p>The {@code version} changes only with the gateways' addresses and CAs, so comparing it is not enough. Suppose
+     * that the directory has enrolled again, but the gateway's reply was lost. The installed credentials may then be
+     * from before the namespace was recreated, or from before the node became ephemeral, and still have the same
+     * version. To detect that, this method also compares the namespace's CAs and the certificate's subject.
      */
     boolean supersedes(EnrollmentState installed, Instant now) {
         if (installed.damage().isPresent()) {

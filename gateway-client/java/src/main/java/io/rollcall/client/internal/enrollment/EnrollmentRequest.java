@@ -37,7 +37,8 @@ final class EnrollmentRequest {
     private EnrollmentRequest(KeyPair key, String namespace, Optional<Path> kubernetesToken) {
         this.key = key;
         this.namespace = namespace;
-        // Read the file for each request, because the kubelet replaces the token before it expires.
+        // Read the pod's service account token from its file for each request, because the kubelet regularly replaces
+        // it.
         kubernetesToken.ifPresent(file -> claims.put("kubernetes_token", CredentialFile.token(file)));
     }
 
@@ -59,8 +60,8 @@ final class EnrollmentRequest {
     }
 
     /**
-     * Returns the machine's host name. It prefers Linux's file, because the JDK returns the name only if it can resolve
-     * it.
+     * Returns the machine's host name. On Linux, it is read from {@code /proc}, because
+     * {@code InetAddress.getLocalHost} fails if the name cannot be resolved.
      */
     private static Optional<String> hostName() {
         Path file = Path.of("/proc/sys/kernel/hostname");
@@ -83,8 +84,9 @@ final class EnrollmentRequest {
     }
 
     /**
-     * Adds the {@linkplain EnrollmentState#version() version} of the gateway addresses and CAs that the directory has
-     * now. Without it, the gateway would assume that the node installs the newer ones in its reply.
+     * Adds to the request the {@linkplain EnrollmentState#version() version} of the gateway addresses and CAs that the
+     * directory has now. Use this if the node might not install the reply. If a request has no version, the gateway
+     * assumes that the node will use the addresses and CAs in the reply from then on.
      */
     void reportInstalled(String version) {
         claims.put("installed_version", version);

@@ -39,11 +39,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes an {@link EnrollmentDirectory}. Several processes may do so concurrently without a lock: each writes its own
- * {@code issued-…} directory, and the last rename wins.
+ * Writes an {@link EnrollmentDirectory}. Several processes may do so concurrently without a lock. Each writes its own
+ * {@code issued-…} subdirectory, and then points the link {@code current} at it with an atomic rename, so the last
+ * writer wins.
  *
- * <p>Only the key is secret. The other files are readable by everyone who can enter the directory, so that a renewal by
- * another user of its group does not lock the owner out.
+ * <p>Only the key is secret. The other files are readable by everyone who can enter the directory. Otherwise, if
+ * another user in the directory's group renewed the credentials, the directory's owner could not read the new files.
  */
 record EnrollmentWriter(Path path) {
     private static final Logger log = LoggerFactory.getLogger(EnrollmentWriter.class);
@@ -194,8 +195,9 @@ record EnrollmentWriter(Path path) {
     }
 
     /**
-     * Returns whether a directory is old enough to delete. Its age is measured against the latest directory instead of
-     * this machine's clock, because a file server's clock can differ.
+     * Returns whether the directory {@code issued} is old enough to delete. Its modification time is compared with that
+     * of {@code latest}, the newest directory, instead of with the current time. The files may be on a file server
+     * whose clock differs from this machine's.
      */
     private static boolean isOld(Path issued, Path latest) throws IOException {
         try {

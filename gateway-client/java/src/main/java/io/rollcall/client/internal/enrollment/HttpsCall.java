@@ -76,8 +76,8 @@ final class HttpsCall {
     static Response post(HostPort server, String path, X509TrustManager trust, String body, Duration timeout)
             throws IOException {
         HttpsCall call = new HttpsCall(server, path, trust);
-        // Setting a verifier also overrides the JVM's default one, which the application may have changed to accept any
-        // host name.
+        // Always set a host name verifier. Otherwise, the connection would use the JVM's default verifier, which the
+        // application may have changed to accept any host name.
         call.connection.setHostnameVerifier(call::acceptsMismatch);
         return call.await(body, timeout);
     }

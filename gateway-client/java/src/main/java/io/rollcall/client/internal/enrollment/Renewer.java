@@ -34,12 +34,16 @@ public final class Renewer implements Renewal {
     private static final Duration MIN_DELAY = Duration.ofSeconds(1);
     private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(10);
     private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(1);
-    /** Once the credentials have expired, the node's lease is running out, so the retries are more frequent. */
+    /**
+     * The longest delay between renewal attempts once the credentials have expired. It is shorter than before the
+     * expiry, because the node can no longer send heartbeats, and its lease is running out.
+     */
     private static final Duration MAX_RETRY_DELAY_AFTER_EXPIRY = Duration.ofSeconds(10);
 
     /**
-     * A gateway that has lost etcd can refuse a newly renewed certificate, because it has not learned of the key. For
-     * at most this long, such a refusal counts as transient. By then, a load balancer has stopped using that gateway.
+     * How long after a renewal a refusal of the new certificate may still count as transient. A gateway that has lost
+     * contact with etcd can refuse the certificate because it has not learned of the node's key. After this time, a
+     * load balancer has stopped using such a gateway.
      */
     private static final Duration MAX_GATEWAY_LAG = Duration.ofSeconds(20);
 
@@ -52,8 +56,8 @@ public final class Renewer implements Renewal {
     private final Backoff backoff;
 
     /**
-     * The scheduler of the {@link UpdateCheck}. A check's call may wait for a renewal, so the two must not share a
-     * scheduler, which runs only one task at a time.
+     * The scheduler of the {@link UpdateCheck}. It is separate from the scheduler for renewals, because a check's call
+     * to the gateway may wait for a renewal, and a scheduler runs only one task at a time.
      */
     private final SessionScheduler checks = new SystemScheduler();
 
@@ -73,9 +77,12 @@ public final class Renewer implements Renewal {
      */
     private long ignoreRefusalsUntil;
     /**
-     * Until this time, a refusal of the renewed credentials is blamed on an outdated gateway, and counts as transient.
-     * The time is earlier than {@link #ignoreRefusalsUntil}. If it were not, each refusal could start the next period,
-     * and a lasting refusal would never be reported as permanent.
+     * The end of a short period that begins when a refusal of the credentials triggers a renewal. If a gateway refuses
+     * the new credentials too during this period, the client assumes that the gateway's state is outdated, and reports
+     * the refusal as transient.
+     *
+     * <p>The period must end before {@link #ignoreRefusalsUntil}. Otherwise, the first refusal after it would trigger
+     * another renewal and begin another period, so a lasting refusal would never be reported as permanent.
      */
     private long assumeLagUntil;
 
@@ -100,10 +107,11 @@ public final class Renewer implements Renewal {
     }
 
     /**
-     * Renews on the calling thread if the credentials are damaged or not valid now. Call this before {@link #start}.
+     * Renews on the calling thread if the credentials are damaged, expired or not yet valid. Call this before
+     * {@link #start}.
      *
-     * @throws CredentialsException if the renewal fails, unless the present credentials are valid, or the failure is
-     *     transient and a client can load them
+     * @throws CredentialsException if the renewal fails. The failure is only recorded, and not thrown, if the existing
+     *     credentials are still valid, or if the failure is transient and a client can still load the existing files.
      */
     public void renewIfInvalid() {
         boolean isValid = state().isValidAt(clock.instant().plus(MIN_DELAY));
@@ -141,7 +149,9 @@ public final class Renewer implements Renewal {
     /**
      * Starts to check regularly whether the gateways' addresses or CAs have changed. See {@link UpdateCheck}.
      *
-     * @param gateway makes one check's call to the gateway, like {@link UpdateCheck#report}
+     * @param gateway a function that asks the gateway whether the given state is outdated, as
+     *     {@link UpdateCheck#report} does. It returns the addresses at which to renew now, or an empty list if no
+     *     renewal is needed.
      */
     public void checkForUpdates(Function<EnrollmentState, List<String>> gateway) {
         new UpdateCheck(directory, isWritable, gateway, this::renewEarly, checks, random).schedule();
@@ -266,14 +276,18 @@ public final class Renewer implements Renewal {
     }
 
     /**
-     * Returns whether the credentials were refused and renewed only moments ago. A gateway that still refuses the new
-     * certificate has then probably lost etcd, and does not know the key or the namespace yet.
+     * Returns whether a refusal of the credentials triggered a renewal only moments ago. If a gateway refuses the new
+     * certificate too during that time, it has probably lost contact with etcd, and does not know the node's key or
+     * namespace yet.
      */
     synchronized boolean isGatewayLagPlausible() {
         return scheduler.nanoTime() - assumeLagUntil < 0;
     }
 
-    /** Returns a future that completes when no renewal that {@link #onRefused} has requested is in progress. */
+    /**
+     * Returns a future that completes when the renewal that {@link #onRefused} requested has succeeded or failed. If no
+     * such renewal is pending, the future is already complete.
+     */
     synchronized CompletableFuture<@Nullable Void> requestedRenewal() {
         return requested == null ? CompletableFuture.completedFuture(null) : requested;
     }

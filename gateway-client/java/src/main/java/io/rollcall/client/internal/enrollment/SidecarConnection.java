@@ -22,8 +22,8 @@ final class SidecarConnection {
     synchronized List<String> report(EnrollmentState state) {
         if (client == null || !state.equals(openedWith)) {
             close();
-            // A client that is given an enrolled directory starts to renew it. These paths lead into an issued-…
-            // subdirectory instead, so this client does not start a second renewer.
+            // Give the client the files in the issued-… subdirectory, and not the enrolled directory itself. A client
+            // renews an enrolled directory automatically, but this process already has a renewer for it.
             client = GatewayClient.builder()
                     .targets(state.targets())
                     .credentials(state.files())

@@ -68,9 +68,12 @@ public final class UpdateCheck {
     private int nextRenewal = FIRST_RENEWAL;
 
     /**
-     * @param isWritable returns whether this process may renew the directory, which takes many system calls
-     * @param gateway sends a report, and returns the addresses at which to renew now, if any
-     * @param renewal renews at the given addresses, or at the known ones if the list is empty
+     * Creates the check, which does not run until {@link #schedule} is called.
+     *
+     * @param isWritable returns whether this process may renew the directory. Calling it costs many system calls.
+     * @param gateway asks the gateway whether the given state is outdated, as {@link #report} does. It returns the
+     *     addresses at which to renew now, or an empty list if no renewal is needed.
+     * @param renewal renews the directory at the given addresses, or at the known ones if the list is empty
      */
     UpdateCheck(
             Supplier<EnrollmentState> directory,
@@ -148,8 +151,9 @@ public final class UpdateCheck {
         try {
             addresses = gateway.apply(state);
         } catch (GatewayException e) {
-            // After several failures, try a renewal, which also fetches the current addresses. The node port may have
-            // moved while the enrollment port has not, or an administrator may have corrected its address.
+            // The check could not get an answer from the gateway's node port. After several such failures, try a
+            // renewal, which uses the enrollment port and also fetches the current addresses. That helps if only the
+            // node port has moved, or if an administrator has corrected a wrong address for it.
             if (!countFailure(e) || e.retryAfter().isPresent()) {
                 throw e;
             }

@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that the machine has lost the IP address that a node advertises, as when a laptop changes networks. An
- * address that the machine has never had, such as that of a NAT router, is no loss. Not thread-safe.
+ * Detects that the machine has lost the IP address that a node advertises, as when a laptop changes networks. If the
+ * machine has never had the advertised address, as with the address of a NAT router, no loss is reported. Not
+ * thread-safe.
  */
 public final class AdvertisedAddress {
     private static final Logger log = LoggerFactory.getLogger(AdvertisedAddress.class);

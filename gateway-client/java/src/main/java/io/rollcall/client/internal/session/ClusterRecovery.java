@@ -6,7 +6,7 @@ import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.RecoverClusterRequest;
 import java.security.SecureRandom;
 
-/** Sends {@code RecoverCluster}, which only {@code rollcall volume recover} needs. */
+/** Calls the gateway's {@code RecoverCluster} RPC. Only the command {@code rollcall volume recover} uses this class. */
 public final class ClusterRecovery {
     private ClusterRecovery() {}
 

@@ -17,7 +17,10 @@ public final class Crashes {
 
     private Crashes() {}
 
-    /** Returns the failure to report, or an empty string if the exception only results from a request to stop. */
+    /**
+     * Returns the exception's class name, which the node reports to the gateway as its failure. Returns an empty string
+     * if the node was asked to stop, that is, if the thread was interrupted or the JVM is shutting down.
+     */
     public static String describe(Throwable cause) {
         boolean isInterrupted =
                 cause instanceof InterruptedException || Thread.currentThread().isInterrupted();
@@ -25,14 +28,17 @@ public final class Crashes {
     }
 
     /**
-     * Returns the exception's class name. Its message may contain secrets, and every node of the namespace can read the
-     * result.
+     * Returns the exception's class name, for a failure report. The report omits the exception's message, because the
+     * message may contain secrets, and every node of the namespace can read the report.
      */
     private static String typeOf(Throwable cause) {
         return Printable.line(cause.getClass().getName(), Printable.MAX_MESSAGE_LENGTH);
     }
 
-    /** Returns the failure with which the JVM is exiting, or an empty string. */
+    /**
+     * Returns the class name of the uncaught exception that is making the JVM exit, or an empty string if there is
+     * none.
+     */
     static String uncaught() {
         return Objects.requireNonNull(UNCAUGHT.get());
     }

@@ -45,8 +45,8 @@ final class DescriptionUpdates {
     private boolean isPending;
 
     /**
-     * Whether the application has ever changed the description. Only then can a restored backup of the gateway hold an
-     * outdated one.
+     * Whether the application has ever changed the description. If it has not, the gateway's copy cannot be outdated,
+     * even after a restore from a backup, and so never needs to be sent again.
      */
     private boolean hasChanged;
 
@@ -108,8 +108,9 @@ final class DescriptionUpdates {
     }
 
     /**
-     * Schedules the description to be sent again if the gateway may have lost the last update, as after a restore. The
-     * sign of that is a heartbeat reply whose revision is older than the update's, or is from another registry or
+     * Schedules the description to be sent again if a heartbeat reply suggests that the gateway has lost the last
+     * update, as after a restore from a backup. That is the case if the reply's revision ({@code current}) is older
+     * than the revision at which the gateway accepted the update ({@code acceptedAt}), or is from another registry or
      * branch.
      */
     synchronized void onHeartbeat(Revision current, Revision acceptedAt) {

@@ -48,13 +48,16 @@ public final class EpochRequester {
     private long respondedAt;
 
     /**
-     * Until this time, the previous epoch's members count as running even if they refuse connections. It is one node
-     * timeout after one of them last accepted a connection, as a {@link SessionScheduler#nanoTime} value. Only the
-     * scheduler's tasks use this field.
+     * Until this time, this node assumes that the members that stopped sending heartbeats are still running, even if
+     * its probes cannot connect to them. Each successful probe sets it to one node timeout in the future, as a
+     * {@link SessionScheduler#nanoTime} value. Only the scheduler's tasks use this field.
      */
     private long presumedRunningUntil;
 
-    /** The situation in which the node waits. If any part of it changes, a new request is sent immediately. */
+    /**
+     * The circumstances in which the node waits for the next epoch: its session, and whether the cluster still has a
+     * live member. If either changes, the node sends a new request immediately.
+     */
     private record Wait(int nodeId, long incarnation, boolean hasLiveMember) {}
 
     public EpochRequester(RetryingCalls calls, SessionLoop loop, SessionScheduler scheduler) {
@@ -70,7 +73,10 @@ public final class EpochRequester {
                 MIN_PAUSE_MILLIS, PAUSE_MILLIS_PER_NODE * latest.allNodes().size());
     }
 
-    /** Must be called whenever the session or the view has changed. Never blocks. */
+    /**
+     * Starts or stops requesting the next epoch, depending on whether the node has a member to join. Must be called
+     * whenever the session or the view has changed. Never blocks.
+     */
     public synchronized void onChange() {
         Registration registration = loop.latest().orElse(null);
         Wait next =
@@ -84,7 +90,10 @@ public final class EpochRequester {
         }
     }
 
-    /** Completes the sentence "The node is waiting for", or returns empty if the gateway has not stated a reason. */
+    /**
+     * Returns why the gateway has not opened the next epoch, as text that can follow "The node is waiting for". Returns
+     * empty if the gateway has not stated a reason.
+     */
     public synchronized Optional<String> describeWait() {
         if (response == null || response.getWaitingFor().isEmpty()) {
             return Optional.empty();

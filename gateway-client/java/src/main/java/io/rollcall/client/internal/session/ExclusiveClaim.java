@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ExclusiveClaim {
     /**
-     * How many heartbeats of the other session prove that its process is running. One is not enough, because the kernel
-     * can still deliver a request of a process that was killed.
+     * How many heartbeats the node's other session must send before its process counts as still running. One is not
+     * enough, because the kernel can still deliver a heartbeat that a process sent just before it was killed.
      */
     private static final int HEARTBEATS_OF_A_DUPLICATE = 2;
 
@@ -40,8 +40,8 @@ public final class ExclusiveClaim {
     }
 
     /**
-     * Returns whether the gateway has refused this registration in favor of another session of the same node, and has
-     * not accepted one since.
+     * Returns whether the gateway has refused to register this process because the same node has another session, and
+     * has not accepted a registration from this process since.
      */
     public synchronized boolean isContested() {
         return isContested;

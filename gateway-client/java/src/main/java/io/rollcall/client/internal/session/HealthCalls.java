@@ -61,9 +61,9 @@ public final class HealthCalls {
     }
 
     /**
-     * Registers a service that has no session, as when it has never passed its check, and returns the incarnation. The
-     * only purpose is {@link #reportFailure}, which needs a session. This session never becomes ready, and does not
-     * replace an active session of the node.
+     * Starts a session for a service only so that {@link #reportFailure} can end it, and returns the incarnation. A
+     * failure can be reported only for a session, but a service may have none, for example because it has never passed
+     * its health check. The new session never becomes ready, and does not replace an active session of the node.
      */
     public static long registerForFailure(GatewayClient client, NodeDescription service) {
         RegisterNodeRequest request = RegisterNodeRequest.newBuilder()

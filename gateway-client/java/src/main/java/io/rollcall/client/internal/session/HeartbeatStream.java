@@ -87,7 +87,7 @@ public final class HeartbeatStream implements StreamObserver<HeartbeatResponse> 
         return server == other && failure == null && !isClosed;
     }
 
-    /** Returns whether the client has replaced this stream's connection, for example after a renewal. */
+    /** Returns whether the client has replaced this stream's connection, as it does after renewing its credentials. */
     boolean isOnRetiredChannel() {
         return server.isRetired();
     }

@@ -25,12 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Performs the ready step on behalf of a legacy node. The node needs that step under {@code when-empty}, because only a
- * node that has registered as joining can start the next epoch (B4).
+ * Performs the ready step on behalf of a legacy node. The node needs that step under the bootstrap policy
+ * {@code when-empty}, because only a node that has registered as joining can start the next epoch (B4).
  *
- * <p>The order of the step is reversed: this class reports ready first, and only then passes the grant or the peers to
- * the application. A legacy application cannot discard a cluster that it has started, so it must not see a grant that
- * could still pass to another node. Only one thread at a time may call {@link #await}.
+ * <p>Normally, a node creates or joins its cluster and then reports ready. This class reverses that order: it reports
+ * ready first, and only then passes the bootstrap grant or the peers to the application. Until the ready report, the
+ * gateway could still give the grant to another node, and a legacy application cannot discard a cluster that it has
+ * started. Only one thread at a time may call {@link #await}.
  */
 public final class LegacyJoin {
     private static final Logger log = LoggerFactory.getLogger(LegacyJoin.class);
@@ -47,16 +48,18 @@ public final class LegacyJoin {
     private final ClusterMember member;
 
     /**
-     * If the gateway still listed this node's previous process as ready when this one started, the epoch of that entry.
-     * In all other cases, 0. See {@link #awaitCrashDetection}.
+     * The epoch in which this node's previous process was still listed as ready when this process began to join, or 0
+     * if it was not listed as ready. The other members of that epoch may have crashed too; see
+     * {@link #awaitCrashDetection}.
      */
     private final long doubtfulEpoch;
 
     private final long doubtfulUntil;
 
     /**
-     * The epoch and role for which a ready report has been sent, or null if none has. The gateway may have applied the
-     * report even if the wait timed out, so the next call of {@link #await} repeats the same one.
+     * The epoch and role (bootstrap or join) for which a ready report has been sent, or null if none has. If
+     * {@link #await} times out, the gateway may still have applied the report, so the next call repeats the same
+     * report.
      */
     private @Nullable ClusterStart reported;
 
@@ -92,9 +95,10 @@ public final class LegacyJoin {
     }
 
     /**
-     * Waits until the node is ready, and returns its session. After a timeout, the node stays registered and keeps
-     * waiting in the background. That is necessary because the gateway may start the next epoch only for a node that
-     * has been connected for longer than the timeout (B4). Any other failure ends the session.
+     * Waits until the node is ready, and returns its session. If the wait times out, this method throws, but the node
+     * stays registered and keeps waiting in the background. That is necessary because the gateway may require the node
+     * to stay connected for longer than {@code timeout} before it starts the next epoch (B4). Any other failure ends
+     * the session.
      */
     public LegacySession await(Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
@@ -157,8 +161,8 @@ public final class LegacyJoin {
     }
 
     /**
-     * Waits briefly for a leader. Legacy nodes expect the bootstrap node to be the leader from the start (B6), but that
-     * node can report itself only after it is ready.
+     * Waits briefly until the gateway lists a leader. Legacy nodes expect the bootstrap node to be the leader from the
+     * start (B6), but that node can report itself as the leader only after its ready report.
      */
     private Optional<Node> awaitLeader(long deadline) throws InterruptedException {
         try {
@@ -193,10 +197,10 @@ public final class LegacyJoin {
     }
 
     /**
-     * Adapts a registration for the legacy application. The gateway answered the first registration before the peers
-     * were ready, so its peers and leader are replaced with those that {@link #await} found. The reply to a later
-     * update does not repeat the bootstrap grant, so the grant is copied from the first registration of the same
-     * session.
+     * Returns the registration as the legacy application must see it. The gateway answered the node's first
+     * registration before the peers were ready, so this method replaces its peers and leader with those that
+     * {@link #await} found. If the node later updates its description, the gateway's reply no longer contains the
+     * bootstrap grant, so this method copies the grant from the first registration of the same session.
      */
     Registration forApplication(Registration latest) {
         Registration first = result;

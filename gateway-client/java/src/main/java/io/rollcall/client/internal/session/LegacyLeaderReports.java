@@ -46,7 +46,10 @@ public final class LegacyLeaderReports implements ReplyObserver {
     private final SessionScheduler scheduler;
     private final int nodeId;
 
-    /** Held during a report, so that a repeated report cannot overtake a newer one from the application. */
+    /**
+     * Held while a leader report is being sent, so that a repetition of an old report cannot arrive after a newer
+     * report from the application.
+     */
     private final Object sending = new Object();
 
     private @Nullable Claim claim;
@@ -122,9 +125,9 @@ public final class LegacyLeaderReports implements ReplyObserver {
         } else if (reply instanceof HeartbeatResponse heartbeat
                 && heartbeat.getStatus().equals("acknowledged")) {
             adoptGrant();
-            // While this node believes that it leads, read the recorded leader whenever the revision changes. The
-            // application may never read it. A replaced leader would then keep its old report, and send it again after
-            // all leases have expired.
+            // While this node believes that it leads, ask the gateway for the leader whenever the revision changes,
+            // because the application may never ask. Without this check, a node that is no longer the leader would keep
+            // its remembered report, and would send it again after all leases have expired.
             if (claim != null && (claim.incarnation() != loop.incarnation() || !revision.equals(checkedAt))) {
                 scheduler.schedule(Duration.ZERO, this::check);
             }
@@ -140,9 +143,10 @@ public final class LegacyLeaderReports implements ReplyObserver {
     }
 
     /**
-     * Reads the recorded leader, so that {@link #onReply} drops this node's remembered report if another node leads. If
-     * the report remains, and the current session has not sent it yet, sends it. After a failure, the next heartbeat
-     * causes another attempt.
+     * Checks whether this node is still the leader, and repeats its remembered leader report if necessary. The method
+     * first asks the gateway for the leader. If the reply names another node, {@link #onReply} drops the remembered
+     * report. Otherwise the report is sent, unless the current session has already sent it. If a call fails, the next
+     * heartbeat triggers another check.
      */
     private void check() {
         try {

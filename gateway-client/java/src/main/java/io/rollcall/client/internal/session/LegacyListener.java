@@ -11,8 +11,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards a member's events to a legacy node. It omits the registrations of a node that is not ready yet, because the
- * application could act on a grant that may still pass to another node (B3). Thread-safe.
+ * Forwards the session events of a cluster member to the listener of a legacy application. Until the node is ready,
+ * registration events are withheld. They can contain a bootstrap grant, and the application could act on it while the
+ * gateway can still give the grant to another node (B3). Thread-safe.
  */
 final class LegacyListener implements SessionListener {
     private volatile SessionListener target;

@@ -28,7 +28,8 @@ final class MemberProbe {
     /**
      * Returns the first member that accepts a connection.
      *
-     * @throws ExecutionException if no socket can be created, which proves nothing about the members
+     * @throws ExecutionException if this process cannot create a socket, so that it is unknown whether the members are
+     *     running
      */
     static Optional<ProbeTarget> findRunning(List<ProbeTarget> members)
             throws InterruptedException, ExecutionException {

@@ -46,14 +46,15 @@ public final class MemberReports {
     private long answeredAt;
 
     /**
-     * The revision of the latest view in which the effect of the last leader report was missing, or 0 if there is none.
-     * If it is higher than {@link #answeredAt}, the report has been undone, and is sent again.
+     * The revision of the latest view that did not reflect this node's last leader report, or 0 if there is no such
+     * view. If this revision is higher than {@link #answeredAt}, a later change at the gateway has undone the report,
+     * so the report is sent again.
      */
     private long undoneAt;
 
     /**
-     * Whether a new report or a new registration has arrived since {@link #step} last began. If so, another step is
-     * already scheduled.
+     * Whether the application has made a new report, or the node has registered again, since {@link #step} last began.
+     * If so, the next run of {@code step} is already scheduled.
      */
     private boolean hasNews;
     /**
@@ -78,8 +79,8 @@ public final class MemberReports {
 
     private record Leader(int id, OptionalLong term, boolean isWithdrawn) {
         /**
-         * Returns whether the view lacks the effect of this report. An operator may have cleared the leader (L1), or an
-         * older request of this node may have arrived late.
+         * Returns whether the view shows that the gateway no longer reflects this leader report. An operator may have
+         * cleared the leader (L1), or an older report of this node may have reached the gateway after this one.
          */
         boolean isUndoneIn(ClusterView view, int self) {
             OptionalInt recorded = view.leaderId();
@@ -99,7 +100,10 @@ public final class MemberReports {
         this.backoff = new Backoff(random);
     }
 
-    /** Returns a future that completes with the acknowledgment, or fails with a {@link GatewayException}. */
+    /**
+     * Sends the ready report in the background. The returned future completes when the gateway acknowledges the report,
+     * or fails with a {@link GatewayException}.
+     */
     public synchronized CompletableFuture<Void> reportReady(ClusterStart start, boolean hasBeenReady) {
         if (ready == null
                 || ready.result().isCompletedExceptionally()
@@ -246,10 +250,10 @@ public final class MemberReports {
         try {
             calls.call(GatewayServiceGrpc.getReportReadyMethod(), request);
         } catch (GatewayException e) {
-            // Give up only if the epoch has ended and the node has never been ready; its caller then receives the
-            // refusal. For a node that has been ready, nobody waits for the result, so keep retrying until the session
-            // ends. The session may survive, if the gateway loses its state first, and without a retry the node would
-            // stay listed as joining.
+            // Give up only if the epoch has ended and the node has never been ready. The application is then waiting
+            // for the result, and receives the refusal. If the node has been ready before, nobody waits for the result,
+            // so retry even EPOCH_ENDED until the session ends. A retry can still succeed if the gateway loses its
+            // state in the meantime, and without it the node would stay listed as joining.
             if (!e.hasReason("EPOCH_ENDED") || report.hasBeenReady()) {
                 throw e;
             }
@@ -257,8 +261,8 @@ public final class MemberReports {
             report.result().completeExceptionally(e);
             return;
         }
-        // If the node has registered again during the call, the acknowledgment was for the old session. Leave the
-        // result open, because the new registration triggers another report.
+        // If the node has registered again during the call, the acknowledgment was for the old session, and markReady
+        // returns false. Do not complete the future then, because the report is sent again for the new session.
         if (loop.markReady(registration.incarnation(), report.start().epoch())) {
             report.result().complete(null);
         }

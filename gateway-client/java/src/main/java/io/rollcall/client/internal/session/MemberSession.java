@@ -79,8 +79,9 @@ public final class MemberSession {
     }
 
     /**
-     * Sends a heartbeat at once if the view shows that the session has ended, because the heartbeat's reply states the
-     * reason. Called whenever the session or the view changes, because either change can arrive first.
+     * Sends a heartbeat at once if the view shows that the session has ended, because only the heartbeat's reply states
+     * why it has ended. The check compares the view with the latest registration, so it must run whenever either of
+     * them changes.
      */
     private void checkRegistration(ClusterView view) {
         if (loop.outage().isEmpty()

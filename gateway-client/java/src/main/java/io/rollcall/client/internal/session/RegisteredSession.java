@@ -34,7 +34,7 @@ public sealed class RegisteredSession implements NodeSession permits LegacySessi
         calls.addObserver(observer);
     }
 
-    /** Registers the client's node, retrying for up to {@code timeout}, and returns a session that ends with the client. */
+    /** Registers the client's node, retrying for up to {@code timeout}. The session ends with the client. */
     public static <S extends NodeSession> S register(
             ClientContext client,
             NodeDescription description,

@@ -95,8 +95,9 @@ public final class SessionLoop {
     private long retryNotBefore;
 
     /**
-     * Of the revisions in the client's replies since the last heartbeat was scheduled, the one with the highest epoch.
-     * It shows whether a new epoch began during a call. Guarded by {@code this}.
+     * The revision with the highest epoch that the client has received in any reply since the last heartbeat was
+     * scheduled. If a new epoch begins while the session is in the middle of a call, this field reveals it afterwards.
+     * Guarded by {@code this}.
      */
     private @Nullable Revision lastSeen;
 
@@ -134,7 +135,8 @@ public final class SessionLoop {
     /**
      * Performs the first registration in the background, as a joining node (B3). Retries until the loop is closed.
      *
-     * @param onChange runs before the listener after a registration, a new kind of failure, or the end of the session
+     * @param onChange runs when the node has registered, when a call fails with a different error than before, and when
+     *     the session ends. In each case, it runs before the listener is notified.
      */
     public void startJoining(Runnable onChange) {
         notifier.onChange(onChange);
@@ -178,8 +180,9 @@ public final class SessionLoop {
         if (state.isTerminal()) {
             return;
         }
-        // Record the state of the credential files before the attempt. If the attempt fails, the listener may fix the
-        // files from its callback. longBackoff retries early only if the files differ from this recorded state.
+        // Record the state of the credential files before the call, not after it. If the call fails, the listener may
+        // repair the files from its callback. longBackoff then sees that the files differ from the recorded state, and
+        // retries early.
         List<String> stamps = calls.credentialStamps();
         try {
             notifier.warnIfExpiring(calls.credentials());
@@ -217,7 +220,8 @@ public final class SessionLoop {
     }
 
     /**
-     * Returns whether the failure is a revocation that must end the session. There are two exceptions:
+     * Returns whether the call failed because the node was revoked, so that the session must end. Even after such a
+     * failure, the result is false in two cases:
      *
      * <ul>
      *   <li>The node has never registered or been a member. The caller that waits for the registration receives the
@@ -328,8 +332,9 @@ public final class SessionLoop {
     }
 
     /**
-     * Checks a new view for a new epoch and for this node's entry. If the entry shows an outdated description, as after
-     * a restore of the gateway or a delayed request, the current description is sent again.
+     * Checks whether a view shows a new epoch, or an outdated description of this node. The description can be outdated
+     * after the gateway was restored from a backup, or after an old update arrived late. In that case, the current
+     * description is sent again.
      */
     public void onView(ClusterView view) {
         onRevision(view.revision());
@@ -348,8 +353,9 @@ public final class SessionLoop {
      * the session.
      */
     private void sendUpdate() {
-        // Follow the update with a heartbeat on the stream. The gateway treats a broken stream as a sign of a crash
-        // only if that stream was the last to renew the lease, and the update renews it through a separate call.
+        // Send a heartbeat on the stream right after the update. The update is a unary call, and also renews the lease.
+        // The gateway treats a broken stream as a sign of a crash only if the latest renewal came through that stream,
+        // so it would not detect a crash until the next heartbeat.
         isHeartbeatDue = true;
         try {
             Registration updated = sendRegistration(deadline(), updates.latest());
@@ -390,8 +396,9 @@ public final class SessionLoop {
                 }
             }
             case SESSION_END_REMOVED -> end(SessionState.EVICTED);
-            // After a reset, a member must stop instead of registering again. It cannot rely on the gateway to refuse
-            // it, because the gateway can cancel a bootstrap grant without changing the epoch.
+            // After a reset of the namespace, a member must stop instead of registering again. The gateway refuses
+            // members of an older epoch, but that is not enough here: it can also cancel a bootstrap grant without
+            // changing the epoch, and would then accept a member of the abandoned cluster.
             case SESSION_END_RESET -> {
                 if (memberOfEpoch != 0) {
                     end(SessionState.EPOCH_ENDED);
@@ -540,9 +547,10 @@ public final class SessionLoop {
         }
         recordResponse();
         notifier.registered(newRegistration);
-        // Send the first heartbeat at once, because it opens the stream by which the gateway detects a crash. The
-        // exception is a node whose previous session ended at its very first heartbeat, which waits one interval. That
-        // happens if the node alternates between two gateways with different registries, and would become a busy loop.
+        // Send the first heartbeat at once, because it opens the stream by which the gateway detects a crash. However,
+        // wait one interval if the previous session ended before any heartbeat was acknowledged. That happens if the
+        // node alternates between two gateways with different registries. Without the wait, the node would register and
+        // lose its session in a busy loop.
         if (!awaitsFirstHeartbeat) {
             isHeartbeatDue = true;
         }
@@ -643,8 +651,8 @@ public final class SessionLoop {
     }
 
     /**
-     * Makes later registrations declare that the node is a ready member of the given epoch. Returns false and changes
-     * nothing if the session that reported ready is no longer the current one.
+     * Records that the node is a ready member of the given epoch, which its later registrations then tell the gateway.
+     * Returns false and changes nothing if the session that reported ready is no longer the current one.
      */
     public synchronized boolean markReady(long reportingIncarnation, long epoch) {
         if (incarnation != reportingIncarnation) {
@@ -655,7 +663,7 @@ public final class SessionLoop {
         return true;
     }
 
-    /** Makes later registrations declare whether the member is unready (B9). */
+    /** Records whether the member is unready, which its later registrations then tell the gateway (B9). */
     void setUnready(boolean value) {
         isUnready = value;
     }
@@ -672,7 +680,7 @@ public final class SessionLoop {
         return memberOfEpoch != 0;
     }
 
-    /** Returns what the gateway's refusals have shown about another process that is registered as this node. */
+    /** Returns the object that tracks whether another process is already registered as this node. */
     public ExclusiveClaim claim() {
         return claim;
     }

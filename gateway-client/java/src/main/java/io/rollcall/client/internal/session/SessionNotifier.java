@@ -42,7 +42,10 @@ final class SessionNotifier {
         this.listener = listener;
     }
 
-    /** Sets an action that runs before the listener is notified of a registration, an outage or the session's end. */
+    /**
+     * Sets an action that runs whenever the node registers, an outage is reported, or the session ends. The action runs
+     * before the listener is notified of the event.
+     */
     void onChange(Runnable action) {
         onChange = action;
     }

@@ -1,7 +1,7 @@
 package io.rollcall.client.internal.session;
 
 /**
- * What a session declares in each of its registrations, and cannot change.
+ * The options that a session sends with each of its registrations. They cannot change during the session.
  *
  * @param hasDisk whether the node stores its cluster's data on disk, so that the gateway expects it to return (H1)
  * @param isExclusive what happens if the same node ID already has an active session. If true, this session waits until

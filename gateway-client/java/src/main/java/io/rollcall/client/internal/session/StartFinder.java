@@ -56,9 +56,9 @@ public final class StartFinder {
     }
 
     /**
-     * Returns whether a joining node cannot proceed in this epoch, and should request the next one. That is the case if
-     * the cluster has no ready member or, before the bootstrap is confirmed, if the bootstrap node is suspected. Always
-     * false for a node that is not leader-eligible.
+     * Returns whether a joining node cannot proceed in this epoch, and should request the next one. If the bootstrap
+     * grant is confirmed, that is the case when the cluster has no ready member. If it is not confirmed yet, that is
+     * the case when the bootstrap node is suspected. Always false for a node that is not leader-eligible.
      */
     static boolean isStalled(Registration registration, ClusterView view) {
         if (!includes(view, registration)

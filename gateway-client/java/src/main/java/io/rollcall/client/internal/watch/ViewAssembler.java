@@ -55,7 +55,7 @@ public final class ViewAssembler {
     /** Whether the next message on this stream must be a snapshot. */
     private boolean awaitsSnapshot;
 
-    /** @param isVisible selects the nodes of {@link #view}, and is called once for each node that is received */
+    /** @param isVisible decides which nodes {@link #view} contains. It is called once for each received node. */
     public ViewAssembler(Predicate<Node> isVisible) {
         this.isVisible = isVisible;
     }
@@ -212,8 +212,8 @@ public final class ViewAssembler {
 
     private void checkProgress(Revision revision) {
         Revision expected = requireView().revision();
-        // Do not compare the branches at revision 0. The empty namespace is the same on every branch, and each gateway
-        // reports its own branch for it.
+        // Do not compare the branches at revision 0, where the namespace is still empty. No gateway has written that
+        // revision, so each gateway reports its own branch for it, although the state is the same.
         boolean isSameBranch = revision.number() == 0
                 || revision.branch() == expected.branch()
                 || revision.branch() == 0

@@ -54,14 +54,17 @@ public final class WatchLoop {
     /** The latest failure of the current outage, or null if there is no outage. */
     private volatile @Nullable GatewayException outage;
 
-    /** Whether the listeners were last notified that the gateway has lost etcd. Accessed only by the watch's thread. */
+    /**
+     * Whether the listeners were last told that the view is stale, because the gateway has lost contact with etcd.
+     * Accessed only by the watch's thread.
+     */
     private boolean isStale;
 
     public WatchLoop(RetryingCalls calls, SessionScheduler scheduler, RandomGenerator random) {
         this(calls, node -> true, scheduler, random);
     }
 
-    /** @param isVisible selects the nodes of the views that callers and listeners receive */
+    /** @param isVisible decides which nodes appear in the views that callers and listeners receive */
     public WatchLoop(
             RetryingCalls calls, Predicate<Node> isVisible, SessionScheduler scheduler, RandomGenerator random) {
         this.assembler = new ViewAssembler(isVisible);
@@ -102,9 +105,9 @@ public final class WatchLoop {
         GatewayException cause;
         List<String> stamps = calls.credentialStamps();
         try {
-            // On the first attempt, wait only for a part of the deadline, to move on quickly from an unresponsive
-            // address. After a failure, wait for the whole deadline, so that the watch can start even if every gateway
-            // is slow.
+            // On the first attempt, give the gateway only a part of the deadline to respond, so that the watch quickly
+            // moves on from an unresponsive address. After a failure, allow the whole deadline, so that the watch can
+            // start even if every gateway is slow.
             Duration timeout = outage != null ? calls.deadline() : calls.firstAttemptTimeout();
             calls.stream(
                     GatewayServiceGrpc.getWatchNodesMethod(), assembler.begin(canResume), timeout, this::onMessage);
@@ -193,8 +196,9 @@ public final class WatchLoop {
     }
 
     /**
-     * One listener. Its first view is delivered on the thread that subscribes, and later events on the watch's thread.
-     * The methods are synchronized so that a later event cannot reach the listener before the first view.
+     * The subscription of one listener. The listener receives its first view on the thread that subscribes, and later
+     * events on the watch's thread. The methods are synchronized so that a later event cannot reach the listener before
+     * the first view.
      */
     private final class Subscription {
         private final WatchListener listener;
