@@ -5,9 +5,10 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * An administrator's change to an account, a team or an API token. The audit log has a limited size, and keeps the
- * records of these changes in a hash chain of their own. A tenant who causes many other events therefore cannot push
- * them out of the log.
+ * An administrator's change to an account, a team or an API token.
+ *
+ * <p>The audit log consists of several hash chains of records, and drops old records to limit its size. These changes
+ * are recorded in a separate chain, so that a tenant cannot push them out of the log by causing many other events.
  */
 public enum AccountChange {
     ADD_ACCOUNT,

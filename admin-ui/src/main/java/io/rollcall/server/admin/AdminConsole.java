@@ -284,8 +284,8 @@ public final class AdminConsole implements AutoCloseable {
     }
 
     /**
-     * Stores the API token whose hash is in {@code admin-token-sha256}. Blocks on the store, unless the hash is the
-     * same as at the previous import.
+     * Stores the API token whose hash is in {@code admin-token-sha256}. This method blocks while it accesses the store.
+     * It returns immediately if an earlier call has just imported the same hash.
      */
     void importToken(GatewayConfig config) throws IOException {
         Optional<String> hash = config.get(Setting.ADMIN_TOKEN_SHA256);
@@ -332,7 +332,10 @@ public final class AdminConsole implements AutoCloseable {
         return server.unsafe.internalRouter.allHttpHandlers().stream().map(handler -> handler.endpoint);
     }
 
-    /** Returns the URL of the console's own port. It never has a wildcard address, which a browser cannot open. */
+    /**
+     * Returns the console's URL, with the port on which the console itself listens. If the gateway listens on a
+     * wildcard address, which a browser cannot open, the URL names the gateway's public host instead.
+     */
     public String url() {
         String host = settings.get(Setting.HOST);
         return "https://"
@@ -343,12 +346,13 @@ public final class AdminConsole implements AutoCloseable {
      * Returns the address at which browsers reach the console, and whether they receive the gateway's own certificate
      * there.
      *
-     * <p>If {@code console-url} is set, it may name a proxy that has its own certificate. The URL is known to reach the
-     * gateway's TLS server only if it names the console's own port, or the address to which nodes connect. A proxy at
-     * the nodes' address has to pass TLS through.
+     * <p>If {@code console-url} is set, it may name a proxy that presents its own certificate. There are only two
+     * addresses at which the gateway itself is known to terminate TLS. One is the console's own port. The other is the
+     * address to which nodes connect, because any proxy at that address has to pass TLS through.
      *
      * @param nodes the address at which nodes reach the gateway
-     * @param hasConsoleCertificate tests whether clients of a host receive {@code console-certificate}
+     * @param hasConsoleCertificate tests whether a client that connects to the given host name receives the separately
+     *     configured {@code console-certificate}
      */
     ConsoleAddress externalAddress(HostPort nodes, Predicate<String> hasConsoleCertificate) {
         String own = HostPort.text(nodes.host(), port());
@@ -399,7 +403,7 @@ public final class AdminConsole implements AutoCloseable {
     /**
      * Removes the roles that accounts, API tokens and sessions have in a deleted namespace.
      *
-     * @param conditions the conditions for each write
+     * @param conditions the conditions that must hold in the store for each of this method's writes to succeed
      */
     public void removeRoles(String namespace, List<RecordStore.Change> conditions) throws IOException {
         accounts.removeRoles(namespace, conditions);

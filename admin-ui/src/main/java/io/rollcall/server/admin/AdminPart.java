@@ -71,8 +71,9 @@ public final class AdminPart implements Reloadable, AutoCloseable {
     private final AdminConsole console;
 
     /**
-     * The console's listeners for changes to the registry. They are created separately, because the registry needs them
-     * when it opens, and the rest of {@link AdminPart} needs the open registry.
+     * The registry listeners that keep the console up to date. They are created before {@link AdminPart} to avoid a
+     * circular dependency: the registry needs its listeners in order to open, but {@code AdminPart} needs a registry
+     * that is already open.
      */
     public record Listeners(
             ConsoleChanges changes, LastHour lastHour, ReplicatedEvents events, IncidentRecorder incidents) {
@@ -246,7 +247,10 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 all, token, secret -> apiTokens.accessOf(secret).map(permitted), apiTokens::recordFailure);
     }
 
-    /** Loads the credentials that a start with this configuration would use. Opens no connection. */
+    /**
+     * Checks that the OIDC settings, the first administrator's password and the metrics token in this configuration can
+     * be loaded, and adds any errors to {@code problems}. Opens no network connection.
+     */
     public static void checkCredentials(GatewayConfig config, Problems problems) {
         OidcConfigReader.check(config, problems);
         problems.check(() -> InitialPassword.of(config));

@@ -4,12 +4,17 @@ package io.rollcall.server.admin;
  * The names under which callers appear in the audit log, in rate limits and in the records that they create.
  *
  * <pre>
- *   anna        an account         anna#laptop        its personal token
- *   oidc/4711   an OIDC user       oidc/4711#laptop   that user's personal token
- *   token/job   a gateway token    team/ml#ci         a token of the team ml
+ *   NAME               CALLER
+ *   anna               the account anna
+ *   anna#laptop        anna's personal API token "laptop"
+ *   oidc/4711          the OIDC user with the subject 4711
+ *   oidc/4711#laptop   that user's personal API token "laptop"
+ *   team/ml#ci         the API token "ci" of the team ml
+ *   token/job          the API token "job", which belongs to the gateway itself
  * </pre>
  *
- * <p>No account, team or token has a {@code #} in its own name, and an OIDC subject has it percent-encoded.
+ * <p>A {@code #} always separates an owner from its token. The names of accounts, teams and tokens cannot contain that
+ * character, and in an OIDC subject it is percent-encoded.
  */
 public final class CallerNames {
     private static final char SEPARATOR = '#';

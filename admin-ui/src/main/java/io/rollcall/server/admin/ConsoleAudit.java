@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 public record ConsoleAudit(Audit audit, Clock clock) {
     private static final AuditRateLimiter.Budget REFUSAL_BUDGET = new AuditRateLimiter.Budget(10, 10);
 
-    /** Limits the audit records for each type of event that a signed-in user can cause as often as they like. */
+    /**
+     * The rate limit for the audit records of events that a signed-in user can repeat at will, such as refused actions.
+     * It applies separately to each type of event.
+     */
     private static final AuditRateLimiter.Budget USER_BUDGET =
             new AuditRateLimiter.Budget(30, 1.0 / 60, Duration.ofMinutes(1));
 
@@ -37,8 +40,8 @@ public record ConsoleAudit(Audit audit, Clock clock) {
      *     namespaces.
      * @param node the id of the node that the action affects, or an empty string if there is none
      * @param details a description of what the action changes; may be empty
-     * @param team the ID of the team to which the record is charged, or null. If the action has no namespace, its
-     *     record goes into that team's audit hash chain.
+     * @param team the ID of the team for which the user acts, or null. The audit log has a hash chain of records for
+     *     each team, and an action without a namespace is recorded in this team's chain.
      */
     public record UserAction(
             String name,
@@ -92,7 +95,7 @@ public record ConsoleAudit(Audit audit, Clock clock) {
         FORBIDDEN,
         /** The user has repeated the action too often. */
         TOO_MANY_ACTIONS,
-        /** The action was permitted and recorded, but then failed. */
+        /** The action was permitted and written to the audit log, but its execution then failed. */
         FAILED
     }
 
@@ -100,7 +103,10 @@ public record ConsoleAudit(Audit audit, Clock clock) {
         enqueueAccepted(user, event(Kind.SIGN_IN, user, address));
     }
 
-    /** Also records the user's display name, because the subject in {@code user} is usually an opaque ID. */
+    /**
+     * Records a sign-in through OIDC. The record includes the user's display name, because {@code user} contains the
+     * OIDC subject, which is usually an opaque ID.
+     */
     public void signedInWithOidc(String user, String displayName, String address) {
         enqueueAccepted(user, event(Kind.SIGN_IN, user, address).with("display_name", displayName));
     }
@@ -144,12 +150,12 @@ public record ConsoleAudit(Audit audit, Clock clock) {
     }
 
     /**
-     * Builds the audit record of an action that the user was permitted to perform, and selects its hash chain. An
-     * {@link AccountChange} goes into the chain for account changes, and a team's action without a namespace goes into
-     * the team's chain.
+     * Builds the audit record of an action that the user was permitted to perform, and selects which of the audit log's
+     * hash chains receives the record. An {@link AccountChange} goes into the chain for account changes, and a team's
+     * action without a namespace goes into the team's chain.
      *
-     * <p>The records of refused requests never go into these two chains. Any user can cause refusals, and could push
-     * the older records out with them.
+     * <p>The records of refused requests never go into these two chains. The log drops old records to limit its size,
+     * so any user could otherwise erase those chains' history by sending many requests that are refused.
      */
     private AuditEvent permitted(String user, String address, UserAction action) {
         AuditEvent event = event(user, address, action);

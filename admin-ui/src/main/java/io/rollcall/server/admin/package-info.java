@@ -1,4 +1,7 @@
-/** The console and the administration API, whose routes reach the core only through {@code AdminFacade}. */
+/**
+ * The console and the administration API. Their request handlers access the gateway's core module only through
+ * {@code AdminFacade}.
+ */
 @NullMarked
 package io.rollcall.server.admin;
 

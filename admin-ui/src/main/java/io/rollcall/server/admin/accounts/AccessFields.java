@@ -60,11 +60,11 @@ public record AccessFields(List<Row> rows) {
     }
 
     /**
-     * Returns the field values for existing roles, with the highest role first.
+     * Returns the field values that show the given roles in the form, with the highest role first.
      *
-     * @param access roles {@linkplain AdminFacade#withoutDeletedTeams without deleted teams}. The form identifies teams
-     *     only by name. If it showed a role in a deleted team, saving it would grant that role in a new team of the
-     *     same name.
+     * @param access the roles to show, from which the caller must have {@linkplain AdminFacade#withoutDeletedTeams
+     *     removed the roles in deleted teams}. The form identifies teams only by name. If it showed a role in a deleted
+     *     team, saving the form would grant that role in any new team of the same name.
      */
     static AccessFields of(RoleBindings access) {
         List<Row> rows = new ArrayList<>();

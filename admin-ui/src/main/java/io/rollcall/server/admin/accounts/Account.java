@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param password the password hash, which is either Argon2id or the hash of a {@link OneTimePassword}
  * @param version a random value that is regenerated whenever the account is modified or recreated. A session is valid
  *     only while the account has the version that it had at sign-in.
- * @param editVersion the version that the account had after an administrator last created, changed or reset it. An
- *     administrator's change is refused if this value has changed since the account was read. If that check used
- *     {@code version}, a user could prevent a reset by changing the password repeatedly.
+ * @param editVersion like {@code version}, but regenerated only when an administrator creates, changes or resets the
+ *     account. It detects concurrent edits: an administrator's change is refused if this value has changed since the
+ *     administrator read the account. That check cannot use {@code version}, because a user could then make every
+ *     password reset fail by changing the password repeatedly.
  * @param passwordExpiresAt the time at which the one-time password expires. Null for a user-chosen password.
  * @param passwordLocation the path and host of the file to which a gateway wrote the one-time password. Null if the
  *     password is not in a file.

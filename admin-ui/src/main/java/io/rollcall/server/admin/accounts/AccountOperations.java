@@ -16,9 +16,11 @@ import java.time.Clock;
 import java.util.List;
 
 /**
- * Validates, audits and applies changes to accounts, for the pages and the API. The routes must first call
- * {@link AuditedActions#requireAccountManager}, because even a "name already exists" error reveals another tenant's
- * users.
+ * Validates, audits and applies changes to accounts. Both the console's pages and the API use this class.
+ *
+ * <p>This class does not check that the user may manage accounts, so a route must call
+ * {@link AuditedActions#requireAccountManager} before any method here. Otherwise, even a "name already exists" error
+ * would reveal another tenant's users.
  */
 public record AccountOperations(Accounts accounts, ApiTokens tokens, AuditedActions actions, Clock clock) {
 
@@ -55,8 +57,9 @@ public record AccountOperations(Accounts accounts, ApiTokens tokens, AuditedActi
     }
 
     /**
-     * Returns the credentials, such as join tokens and API tokens, that the user may know and that keep working after
-     * the account is reduced to the {@code remaining} roles. They are shown to the administrator, who can revoke them.
+     * Returns the credentials, such as join tokens and API tokens, whose secrets the account's user may know. They keep
+     * working after the account is reduced to the {@code remaining} roles, so the console shows them to the
+     * administrator, who can revoke them.
      */
     List<IssuedCredential> credentials(Context ctx, Account account, RoleBindings remaining) {
         return IssuedCredential.of(

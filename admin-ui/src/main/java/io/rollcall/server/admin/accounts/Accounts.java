@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * Stores the console's accounts and verifies their passwords. The last account that can manage accounts cannot be
  * removed or demoted. Thread-safe.
  *
- * <p>Any change to an account invalidates its sessions (see {@link Account#version}). A method that changes
- * an account throws {@link WriteConflictException} if the given account is out of date, or if one of the given
- * conditions fails.
+ * <p>Any change to an account invalidates its sessions (see {@link Account#version}). A method that changes an account
+ * throws {@link WriteConflictException} if the stored account has changed since the caller read it. It also does so if
+ * the store does not satisfy one of the write conditions that the caller has passed.
  */
 public final class Accounts {
 
@@ -51,7 +51,8 @@ public final class Accounts {
      * Loads the accounts, and creates the first administrator if there are none.
      *
      * @param dataDir the directory for the file that holds the first administrator's one-time password
-     * @param host the host on which the console listens, which other gateways log as the location of that file
+     * @param host the host on which the console listens. Other gateways log it to tell the operator which machine has
+     *     the password file.
      * @param initialPassword the first administrator's password, or empty to generate a one-time password
      * @throws IOException if the store or the files are inaccessible or corrupt
      */
@@ -145,7 +146,8 @@ public final class Accounts {
     /**
      * Sets a user-chosen password and returns the updated account.
      *
-     * @param version the version of the account with which the user signed in
+     * @param version the version that the account had when the user signed in. If the account has changed since then,
+     *     the password is not set.
      */
     public Account choosePassword(String name, String version, String password) throws IOException {
         Account old =

@@ -27,7 +27,10 @@ public record AccountsPage(AccountOperations operations, Pages pages, Clock cloc
     private static final String PATH = "/accounts";
     private static final String ACCOUNT_PATH = PATH + "/{user}";
 
-    /** The view model of the page that follows the removal of an account or a role. */
+    /**
+     * The view model of the page that an administrator sees after removing an account or one of its roles. The page
+     * lists the credentials that the account's user may still hold.
+     */
     public record Reduced(String title, String user, List<IssuedCredential> credentials) {}
 
     public void register(RoutesConfig routes) {

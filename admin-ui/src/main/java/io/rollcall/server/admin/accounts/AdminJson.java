@@ -11,13 +11,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of an {@code admin.json} with which {@code rollcall} reaches and verifies the gateway.
+ * The contents of {@code admin.json}, the credentials file of the {@code rollcall} command, apart from the API token.
  *
- * @param ca the gateway's CAs in PEM format, or null for the client's own trust store
+ * @param url the URL at which {@code rollcall} reaches the gateway
+ * @param ca the CAs with which {@code rollcall} verifies the gateway, in PEM format, or null if it should use its own
+ *     trust store
  */
 public record AdminJson(String url, @Nullable String ca) {
     /**
-     * Reads the certificates of {@code tls-ca}, without anything else that the file contains, such as a key.
+     * Creates an instance with the given URL and the certificates from the {@code tls-ca} file. Anything else in that
+     * file, such as a private key, is not copied.
      *
      * @throws IllegalArgumentException if the file cannot be used; the message names the file
      */
@@ -43,8 +46,11 @@ public record AdminJson(String url, @Nullable String ca) {
     }
 
     /**
-     * Encodes the file for a data URL (RFC 2397), so that the gateway need not keep the secret for a download. The
-     * template must supply the URL's prefix, because jte drops an {@code href} value that starts with {@code data:}.
+     * Returns the contents of {@code admin.json} in Base64, for a download link with a data URL (RFC 2397). Such a link
+     * contains the whole file, so the gateway need not keep the token's secret until the user downloads it.
+     *
+     * <p>The result lacks the URL's {@code data:} prefix. The page template must contain that prefix literally, because
+     * the template engine, jte, drops a computed {@code href} value that starts with it.
      */
     public String base64(String secret) {
         return Base64.getEncoder().encodeToString(withToken(secret).getBytes(StandardCharsets.UTF_8));

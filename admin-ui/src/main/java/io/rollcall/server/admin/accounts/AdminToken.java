@@ -4,7 +4,10 @@ import io.rollcall.server.base.system.Secrets;
 import java.security.SecureRandom;
 import java.time.Duration;
 
-/** A new API token for the setting {@code admin-token-sha256}. */
+/**
+ * A newly generated API token for the administrator. A gateway imports it once its hash is in the setting
+ * {@code admin-token-sha256}.
+ */
 public record AdminToken(String secret) {
     /** The time for which the token is valid after a gateway has imported it. */
     public static final Duration LIFETIME = ConfiguredToken.LIFETIME;

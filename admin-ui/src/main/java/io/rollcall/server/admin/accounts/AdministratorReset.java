@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 public final class AdministratorReset {
     private static final Logger log = LoggerFactory.getLogger(AdministratorReset.class);
 
-    /** The user in the audit record. No account can have this name. */
+    /** The user name that the audit log shows for a reset. No account can have this name. */
     private static final String REQUESTER = "(command line)";
 
     private static final UserAction ACTION = AccountChange.RESET_PASSWORD.action(USER + ": " + FULL_ACCESS.describe());

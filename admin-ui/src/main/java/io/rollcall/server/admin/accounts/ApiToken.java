@@ -10,7 +10,8 @@ import java.time.Instant;
  * stored as JSON, so renaming a component changes the stored format.
  *
  * @param name a name that is unique among the owner's tokens
- * @param access the token's roles. An account's token stores none, and {@link ApiTokens} adds the account's.
+ * @param access the token's roles. A token that belongs to an account is stored without roles, and {@link ApiTokens}
+ *     fills in the account's current roles whenever it returns the token.
  * @param createdBy the user who created the token
  * @param end the time at which the token expires
  */

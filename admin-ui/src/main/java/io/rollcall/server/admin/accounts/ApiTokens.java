@@ -85,7 +85,7 @@ public final class ApiTokens {
         return PREFIX + Secrets.generate(random);
     }
 
-    /** Returns whether the text has the form of a generated secret. */
+    /** Returns whether the text starts with the prefix that the secret of every generated API token has. */
     public static boolean hasPrefix(String secret) {
         return secret.startsWith(PREFIX);
     }
@@ -133,7 +133,10 @@ public final class ApiTokens {
         return list(token -> true).stream().map(Listed::token).toList();
     }
 
-    /** Returns the tokens whose stored form passes the filter, sorted by owner and name. */
+    /**
+     * Returns the tokens that pass the filter, sorted by owner and name. The filter sees each token as it is stored,
+     * before its current roles are filled in.
+     */
     public List<Listed> list(Predicate<ApiToken> filter) {
         List<Listed> found = new ArrayList<>();
         tokens.matching(filter.and(token -> !isPastRetention(token))).forEach((key, stored) -> owners.current(stored)
@@ -145,8 +148,8 @@ public final class ApiTokens {
     }
 
     /**
-     * Returns whether a token has been expired for so long that it is no longer listed. An OIDC user's tokens expire
-     * every day, so they are dropped immediately instead of cluttering the list.
+     * Returns whether a token has been expired for so long that it is no longer listed. An OIDC user's token is dropped
+     * as soon as it expires. Such a user needs a new token every day, and the expired ones would clutter the list.
      */
     private boolean isPastRetention(ApiToken token) {
         boolean isOidc = token.owner().type() == TokenOwner.Type.OIDC_USER;
@@ -157,7 +160,10 @@ public final class ApiTokens {
         return token.expiresSoon(clock.instant());
     }
 
-    /** Refuses a new token whose name is taken, or whose owner has too many. Reads only the cache. */
+    /**
+     * Refuses a new token if its name is taken, or if its owner already has the maximum number of tokens. This check
+     * uses the cached tokens, and does not access the store.
+     */
     void requireRoom(ApiToken token) throws ChangeRefusedException {
         List<ApiToken> valid = sameIndex(token).values().stream()
                 .filter(old -> !hasEnded(old, token))
@@ -198,9 +204,9 @@ public final class ApiTokens {
     }
 
     /**
-     * Makes room for a new token. If an old token that {@linkplain #hasEnded no longer works} has the same name, or the
-     * owner has reached the maximum number of tokens, this method removes old tokens that no longer work. Returns the
-     * owner's current {@link Index}, after loading all of its tokens into the cache.
+     * Makes room for a new token by removing old tokens that {@linkplain #hasEnded no longer work}. Such a token is
+     * removed only if it has the new token's name, or if the owner has reached the maximum number of tokens. This
+     * method also loads all of the owner's tokens into the cache, and returns the owner's current {@link Index}.
      */
     private Index makeRoom(ApiToken token, List<Change> conditions) throws IOException {
         Index index = readIndex(token);
@@ -275,9 +281,11 @@ public final class ApiTokens {
     }
 
     /**
-     * Stores a token whose secret was generated elsewhere. If the token already exists, it keeps its roles and
-     * lifetime. The same transaction removes all other tokens that have the same {@link ApiToken#createdBy}, so a newly
-     * configured token replaces the previous one.
+     * Stores the API token whose hash is in the gateway's configuration. If the token already exists, it keeps its
+     * roles and lifetime.
+     *
+     * <p>A newly configured token must replace the previous one. All configured tokens have the same
+     * {@link ApiToken#createdBy}, so the transaction also removes every other token with that creator.
      *
      * @throws WriteConflictException if the token was imported before
      */
@@ -299,7 +307,10 @@ public final class ApiTokens {
         }
     }
 
-    /** Removes a token together with its last use and its entry in the index, unless it is already gone. */
+    /**
+     * Removes a token, the time of its last use, and its entry in its owner's index of tokens. Does nothing if the
+     * token no longer exists.
+     */
     void remove(String key, List<Change> conditions) throws IOException {
         Conflicts.retry(() -> {
             ApiToken token = tokens.refresh(key).orElse(null);

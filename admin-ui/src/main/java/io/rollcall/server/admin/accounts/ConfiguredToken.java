@@ -22,7 +22,10 @@ public final class ConfiguredToken {
     /** The longest lifetime that the console allows. */
     public static final Duration LIFETIME = Duration.ofDays(366);
 
-    /** The token's creator in the console and the audit log. No account can have this name. */
+    /**
+     * The name that the console and the audit log show as the creator of an imported token. No account can have this
+     * name.
+     */
     private static final String CREATOR = "(configuration)";
 
     private static final int HASH_DIGITS_IN_NAME = 8;

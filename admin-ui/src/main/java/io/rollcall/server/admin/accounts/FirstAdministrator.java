@@ -20,16 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates the initial account, {@value #USER}, on a gateway that has no accounts. Unless a password is configured,
- * the account gets a one-time password, which is written to a file in the data directory.
+ * Creates the initial account, {@value #USER}, on a gateway that has no accounts. Unless a password is configured, the
+ * account gets a one-time password, which is written to the file {@code console-admin-password} in the data directory.
+ * That file is deleted when the password is replaced, at this gateway or at any other.
  *
- * <pre>
- * console-admin-password           Holds the one-time password until that password is replaced at any gateway.
- * .console-admin-password.pending  Holds a new password until the store has accepted or refused it.
- * </pre>
- *
- * <p>Gateways that start together each try to store a password, and only one succeeds. The pending file lets a gateway
- * find out whether it was that gateway, even after a crash. Thread-safe.
+ * <p>If several gateways start together, each generates a password and tries to store the account, but only one
+ * succeeds. Each gateway therefore first writes its password to the <em>pending file</em>,
+ * {@code .console-admin-password.pending}. By comparing that file with the stored account, the gateway can find out
+ * whether its own password was stored, even after a crash. Thread-safe.
  */
 final class FirstAdministrator {
 
@@ -59,8 +57,8 @@ final class FirstAdministrator {
     }
 
     /**
-     * Creates the {@value #USER} account at startup. Deletes the password file if the one-time password in it
-     * is no longer valid.
+     * Runs at startup, and creates the {@value #USER} account if there are no accounts. Also deletes the password file
+     * if the one-time password in it is no longer valid.
      *
      * @throws IOException if the files cannot be read or written
      */

@@ -27,15 +27,19 @@ import org.jspecify.annotations.Nullable;
 public record IssuedCredential(String name, String access, String createdBy, String revokePath) {
     /**
      * Returns the valid credentials that a user may still hold after losing roles, so that an administrator can revoke
-     * them.
+     * them. The list contains:
      *
-     * <p>The list contains the credentials that the user has issued, directly or through an API token. A credential is
-     * also listed if an API token issued it and has since been removed, because this user may have created that token.
-     * The list also contains the API tokens and join tokens of the teams and namespaces in which the user loses a role,
-     * because the user may have received them from a colleague.
+     * <ul>
+     *   <li>The credentials that the user has issued, directly or through an API token.
+     *   <li>The credentials that were issued through an API token that no longer exists. That token's creator is
+     *       unknown, and may have been this user.
+     *   <li>The API tokens and join tokens of the teams and namespaces in which the user loses a role, because the user
+     *       may have received them from a colleague.
+     * </ul>
      *
-     * <p>Nodes are omitted, because a single join token can enroll a whole cluster. Personal tokens are omitted,
-     * because they lose their roles together with the account. Each credential precedes the API token that issued it.
+     * <p>The credentials of nodes are omitted, because a single join token can enroll a whole cluster of them. Personal
+     * tokens are omitted, because they lose their roles together with the account. If an API token has issued a
+     * credential, the list has that credential before the token.
      *
      * @param remaining the roles that the account keeps; if it loses none, the result is empty
      */
@@ -87,8 +91,8 @@ public record IssuedCredential(String name, String access, String createdBy, Str
 
     /**
      * Returns whether the user may have issued a credential, directly or through API tokens. If the issuer is an API
-     * token, this method looks up who created that token, and repeats the step if that is another token. The lookups
-     * can form a cycle if a token's name was reused.
+     * token, this method looks up who created that token, and repeats the step if that is another token. It stops at a
+     * name that it has already visited, because the lookups can form a cycle if a token's name was reused.
      */
     private static boolean mayBe(String user, String issuer, Map<String, String> creators) {
         Set<String> visited = new HashSet<>();

@@ -14,11 +14,13 @@ import java.util.function.Supplier;
 /**
  * Hashes and checks passwords with {@link Argon2Hash}.
  *
- * <p>Hashing is expensive, so concurrency is limited. Clients that have never signed in may together run two hash
- * computations at a time, with up to 32 more waiting. Clients that have signed in before have a separate limit of one
- * computation, with up to eleven waiting, and the places in that queue are divided among the namespaces in which the
- * accounts have roles. A flood of sign-ins therefore uses at most 57 MiB and 46 threads, and does not lock out an
- * administrator who has signed in before.
+ * <p>Hashing is expensive, so concurrency is limited, separately for two groups of clients. Clients that have never
+ * signed in may together run two hash computations at a time, with up to 32 more waiting. Clients that have signed in
+ * before may together run one computation, with up to eleven waiting. Those eleven places are divided among tenants,
+ * and a request counts toward the tenants in which its account has roles.
+ *
+ * <p>A flood of sign-ins therefore uses at most 57 MiB and 46 threads, and does not lock out an administrator who has
+ * signed in before.
  */
 public final class PasswordHasher {
 

@@ -11,14 +11,12 @@ import java.util.Optional;
 
 /**
  * A request from another process to reset the first administrator's password. Only the gateway may write to its store
- * and its audit log, so the request is passed through files in the data directory. Write access to that directory is
- * the only authorization. The password itself is never written to a file.
+ * and its audit log, so the request is passed through files in the data directory. Anyone who can write to that
+ * directory may request a reset. The password itself is never written to a file.
  *
- * <pre>
- * .console-admin-reset          Holds the hash of the new one-time password. The gateway deletes this file after it has
- *                               applied or refused the request.
- * .console-admin-reset.failed   Holds the reason for a refusal. The gateway writes this file first.
- * </pre>
+ * <p>The requesting process writes the hash of the new one-time password to {@code .console-admin-reset}. The gateway
+ * deletes that file after it has applied or refused the request. If it refuses the request, it writes the reason to
+ * {@code .console-admin-reset.failed} before the deletion.
  */
 public final class ResetRequest {
 
@@ -58,7 +56,10 @@ public final class ResetRequest {
         return isPending() ? FirstAdministrator.readIfExists(requestFile) : "";
     }
 
-    /** Reports the outcome of the request for the given hash, unless a newer request has replaced it. */
+    /**
+     * Tells the requesting process that the gateway has applied or refused the request with the given password hash.
+     * Does nothing if a newer request has replaced that one.
+     */
     void complete(String hash, Optional<String> failure) throws IOException {
         if (!hash().equals(hash)) {
             return;

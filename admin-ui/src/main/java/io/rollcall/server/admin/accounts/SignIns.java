@@ -26,6 +26,6 @@ public interface SignIns {
      */
     SignIn of(Context ctx);
 
-    /** Ends all sessions of a user, under the given write conditions. */
+    /** Ends all sessions of a user. Each write to the store succeeds only if the given conditions hold. */
     void endAllOf(String user, List<Change> conditions) throws IOException;
 }

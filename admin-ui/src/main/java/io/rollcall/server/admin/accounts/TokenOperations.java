@@ -53,14 +53,17 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
         return issue(ctx, token, access, List.of());
     }
 
-    /** Returns the refusal for a team that the user does not administer. It does not reveal whether the team exists. */
+    /**
+     * Returns the 403 error for a user who tries to create a token for a team without being its administrator. The
+     * error does not reveal whether the team exists.
+     */
     ForbiddenResponse refuseTeam(Context ctx) {
         return actions.forbidden(ctx, "Only a team's administrators can create its tokens.");
     }
 
     /**
-     * Creates a personal token for the signed-in user. For an OIDC user, {@code lifetime} is ignored, because the
-     * token's expiry time follows from the user's sign-in.
+     * Creates a personal token for the signed-in user. For an OIDC user, {@code lifetime} is ignored, because the token
+     * always expires a fixed time after the user signed in.
      */
     IssuedSecret createPersonal(Context ctx, String name, Duration lifetime) throws ChangeRefusedException {
         SignIns.SignIn signIn = signIns.of(ctx);
@@ -78,7 +81,7 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
         return now.plus(lifetime);
     }
 
-    /** Returns the name if a token can have it. */
+    /** Returns {@code name} if it is a valid token name, and throws {@link IllegalArgumentException} otherwise. */
     public static String requireValidName(String name) {
         checkArgument(
                 NAME.matcher(name).matches(),
@@ -100,10 +103,10 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
     }
 
     /**
-     * Revokes the token that has this owner and name and passes the filter. Responds with 404 if there is no such token
-     * that the user may manage.
+     * Revokes the token with the given owner and name, provided that {@code filter} accepts it. Responds with 404 if
+     * there is no such token, or if the user may not manage it.
      *
-     * @param owner see {@link TokenOwner#name}
+     * @param owner the {@linkplain TokenOwner#name name of the token's owner}, or an empty string for the gateway
      */
     public void revoke(Context ctx, String owner, String name, Predicate<ApiToken> filter) {
         if (owner.isEmpty()) {
@@ -137,9 +140,12 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
     }
 
     /**
-     * Returns the audit record for creating or revoking a token. It is an {@link AccountChange} only if the user
-     * administers all namespaces. The audit log keeps account changes in a separate hash chain, and if tenants could
-     * write to that chain, they could push older records out of it by creating many tokens.
+     * Returns the action to record in the audit log when a token is created or revoked. If the user administers all
+     * namespaces, the action is the {@link AccountChange} {@code central}. Otherwise, it is an ordinary action with the
+     * name {@code ofTenant}.
+     *
+     * <p>The audit log keeps account changes in a separate hash chain of limited size. If tenants could write to that
+     * chain, they could push older records out of it by creating many tokens.
      */
     private static UserAction action(Context ctx, AccountChange central, String ofTenant, String details) {
         return Viewer.isGlobalAdministrator(ctx) ? central.action(details) : new UserAction(ofTenant, details);

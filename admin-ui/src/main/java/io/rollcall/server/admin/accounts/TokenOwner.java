@@ -7,13 +7,15 @@ import io.rollcall.server.base.system.Secrets;
 
 /**
  * The owner of an API token. A token works only while its owner exists and has the {@code version} that is recorded
- * here. Removing the owner therefore invalidates all of its tokens at once, without further writes that could fail or
- * miss a new token.
+ * here. Removing the owner therefore invalidates all of its tokens at once. The tokens need not be deleted one by one,
+ * which could fail halfway or miss a token that has just been created.
  *
  * <p>This record is stored as JSON, so renaming a component changes the stored format.
  *
  * @param name one of the {@link io.rollcall.server.admin.CallerNames}, or an empty string for the gateway
- * @param version a team's ID, the hash of the OIDC settings, or a fingerprint of an account's salted password hash
+ * @param version a value that changes when the owner's tokens must stop working. For a team, it is the team's ID. For
+ *     an OIDC user, it is the hash of the OIDC settings. For an account, it is a fingerprint of the salted password
+ *     hash.
  * @param displayName a name for display only, which need not be unique
  */
 public record TokenOwner(Type type, String name, String version, String displayName) {
@@ -38,7 +40,10 @@ public record TokenOwner(Type type, String name, String version, String displayN
         return new TokenOwner(Type.ACCOUNT, account.name(), Secrets.fingerprint(account.password()), account.name());
     }
 
-    /** Returns the owner of a token for automation. A token whose only role is in one team belongs to that team. */
+    /**
+     * Returns the owner of a new token with these roles that is meant for automation rather than for a person. If the
+     * token's only role is in one team, that team owns it. Otherwise, the gateway does.
+     */
     static TokenOwner ofAutomation(RoleBindings access) {
         if (access.canViewAll()
                 || !access.namespaces().isEmpty()

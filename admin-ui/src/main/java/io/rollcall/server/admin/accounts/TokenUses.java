@@ -23,10 +23,16 @@ public final class TokenUses {
 
     private final StoredRecords<Use> uses;
 
-    /** The keys of the tokens whose use is being stored. If the store is slow, only one request per token waits. */
+    /**
+     * The keys of the tokens whose time of last use is currently being written to the store. Other requests with the
+     * same token skip the write, so a slow store delays only one request per token.
+     */
     private final Set<String> writing = ConcurrentHashMap.newKeySet();
 
-    /** This record is stored as JSON, so renaming a component changes the stored format. */
+    /**
+     * The time at which a token was last used. This record is stored as JSON, so renaming a component changes the
+     * stored format.
+     */
     public record Use(Instant at) {}
 
     /** @throws IOException if the store is unreadable or corrupt */

@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param tokens the tokens that the user may revoke
  * @param roles the user's roles, which determine the forms that the page offers
- * @param personalEnd see {@link SignIns.SignIn#end}
+ * @param personalEnd for an OIDC user, the time at which a new personal token would expire; empty if the user can
+ *     choose the lifetime (see {@link SignIns.SignIn#end})
  * @param issued the token that this request created, or null if there is none
- * @param submitted the form that this request refused, or {@link Form#NONE}
+ * @param submitted the values that the user submitted, if the gateway refused them, or else {@link Form#NONE}
  */
 public record TokensModel(
         PageUser user,

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves {@code /api-tokens}. Every user manages personal tokens there, a team's administrator also the team's tokens,
- * and an administrator of all namespaces all tokens.
+ * Serves {@code /api-tokens}, the page on which users manage their personal API tokens. A team's administrator can also
+ * manage the team's tokens there, and an administrator of all namespaces can manage all tokens.
  */
 public record TokensPage(TokenOperations operations, Pages pages, GatewayConfig settings, Clock clock) {
     private static final Logger log = LoggerFactory.getLogger(TokensPage.class);

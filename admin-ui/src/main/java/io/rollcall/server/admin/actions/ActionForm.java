@@ -3,7 +3,7 @@ package io.rollcall.server.admin.actions;
 import java.util.List;
 
 /**
- * The content of a confirmation page.
+ * The content of the page on which a user confirms an administrative action.
  *
  * @param question the page heading, which names the action
  * @param consequences the effects of the action
@@ -11,7 +11,8 @@ import java.util.List;
  * @param confirmation the label of a required checkbox, or empty if there is none
  * @param button the label of the submit button
  * @param returnPath the path to which the user returns after submitting or canceling
- * @param version identifies the state that the form describes; the form is refused if that state has changed
+ * @param version identifies the state that the page describes to the user. If that state has changed by the time the
+ *     user submits the form, the submission is refused.
  */
 public record ActionForm(
         String question,

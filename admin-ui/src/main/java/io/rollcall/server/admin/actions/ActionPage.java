@@ -38,7 +38,10 @@ public record ActionPage(Pages pages, AuditedActions actions) {
                 new ActionModel(form, csrf, concernsNamespace, reason, refusal));
     }
 
-    /** Checks the user's role, the reason and the version of a submitted form, and performs the operation. */
+    /**
+     * Handles a submitted confirmation form. Performs the operation if the user has the required role and has given a
+     * valid reason, and if the state that the form describes has not changed since the form was shown.
+     */
     void execute(Context ctx, ActionForm form, Operation<?> operation) {
         actions.requireRole(ctx, operation);
         submit(ctx, form, reason -> actions.perform(ctx, operation, reason));
@@ -48,7 +51,10 @@ public record ActionPage(Pages pages, AuditedActions actions) {
         void apply(String reason) throws ChangeRefusedException;
     }
 
-    /** Like {@link #execute}, for a change that consists of several operations. */
+    /**
+     * Like {@link #execute}, for a change that consists of several operations. This method does not check the user's
+     * role.
+     */
     void submit(Context ctx, ActionForm form, Change change) {
         String reason = Parameters.formValue(ctx, "reason");
         Optional<String> problem = Reasons.problem(reason);

@@ -39,7 +39,10 @@ public final class AdmissionOperations {
         }
     }
 
-    /** Returns a certificate's block. Responds with 404 if there is none that the viewer may see. */
+    /**
+     * Returns the blocklist entry of a certificate. Responds with 404 if the certificate is not blocked, or if the
+     * viewer may not see the entry.
+     */
     public static CertificateBlock existingBlock(Viewer viewer, String member, String serial) {
         return viewer.facade().admission().blocks().stream()
                 .filter(block -> block.certificate().member().equals(member)

@@ -51,6 +51,8 @@ public final class EnrollmentOperations {
     }
 
     /**
+     * Returns the operation that changes a namespace's settings.
+     *
      * @param previous the namespace's record as the user saw it before the change
      */
     public static Operation<Done> configureNamespace(

@@ -3,7 +3,10 @@ package io.rollcall.server.admin.actions;
 import io.rollcall.server.tenant.state.KubernetesRule;
 import io.rollcall.server.tenant.state.NodeIdRange;
 
-/** A Kubernetes rule as text, as the console's form and the API show it. */
+/**
+ * The fields of a Kubernetes rule as strings, for the console's form and the API. The rule determines which pods may
+ * enroll in a namespace.
+ */
 public record KubernetesRuleFields(
         String namespace,
         String serviceAccount,

@@ -26,7 +26,10 @@ import java.util.function.Function;
 
 /** Serves the form that creates a managed namespace, and the same form for the settings of an existing one. */
 public record ManagedNamespacePage(Pages pages, AuditedActions actions) {
-    /** Not {@code /namespaces/create}, because that path would hide the page of a namespace named "create". */
+    /**
+     * The path of the form that creates a namespace. It cannot be {@code /namespaces/create}, because that is the page
+     * of a namespace named "create".
+     */
     private static final String CREATE = "/create-namespace";
 
     private static final String CONFIGURE = "/namespaces/{name}/configure";
@@ -76,8 +79,8 @@ public record ManagedNamespacePage(Pages pages, AuditedActions actions) {
     }
 
     /**
-     * Restores the namespace's Kubernetes rule in the submitted settings. A team's administrator sees no fields for
-     * that rule, so saving the form would otherwise remove it.
+     * Copies the namespace's existing Kubernetes rule into the settings that a team's administrator has submitted. That
+     * user's form has no fields for the rule, so saving the form would otherwise remove it.
      */
     private static IssuanceRules withHiddenRule(Context ctx, IssuanceRules submitted, ManagedNamespace namespace) {
         return Viewer.isGlobalAdministrator(ctx) || submitted.kubernetes() != null
@@ -121,8 +124,9 @@ public record ManagedNamespacePage(Pages pages, AuditedActions actions) {
             if (!version.isEmpty() || !Viewer.of(ctx).access().canCreateNamespaces()) {
                 throw e;
             }
-            // A team's administrator was refused a new namespace. Show the form again instead of an error page, because
-            // the user can correct it, for example by adding the team's prefix to the name.
+            // The user administers only a team, and is not permitted to create this namespace. Show the form again
+            // instead of an error page, because the user can correct the input, for example by adding the team's prefix
+            // to the name.
             show(ctx.status(HttpStatus.FORBIDDEN), name, fields, version, String.valueOf(e.getMessage()));
         }
     }

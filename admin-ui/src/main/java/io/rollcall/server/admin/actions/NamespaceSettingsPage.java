@@ -90,7 +90,10 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
         }
     }
 
-    /** Returns the fields that differ from the current values. An empty field selects the default. */
+    /**
+     * Returns the settings that the user has changed in the submitted form. If the user has cleared a field, that
+     * setting is reset to its default.
+     */
     static NamespaceSettings submitted(Context ctx, Map<String, String> current) {
         NamespaceSettings changes = NamespaceSettings.NONE;
         for (Setting<?> setting : Setting.ofNamespaces()) {

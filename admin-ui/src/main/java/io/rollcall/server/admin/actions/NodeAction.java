@@ -30,16 +30,23 @@ public enum NodeAction {
     EVICT,
     /** Locks out the holder of the credentials. */
     REVOKE,
-    /** Deletes the entry and the enrolled key of a node that holds no lease, which frees the id. */
+    /**
+     * Removes a node that holds no lease from the registry, and deletes its enrolled key. Another node can then use the
+     * id.
+     */
     REMOVE;
 
-    /** Returns the route of the confirmation page, which is also the route below {@code /api/v1}. */
+    /**
+     * Returns the route of this action's confirmation page. The API offers the action at the same route, with the
+     * prefix {@code /api/v1}.
+     */
     public String route() {
         return "/namespaces/{name}/" + Parameters.enumValue(this) + "-nodes";
     }
 
     /**
-     * Refuses a node whose state does not allow the action. The registry repeats this check when it makes the change.
+     * Throws if the node's state does not allow this action: only a registered node can be evicted, and only a node
+     * without a lease can be removed. The registry repeats this check when it makes the change.
      */
     void requireApplicable(String namespace, NodeRow row) throws ChangeRefusedException {
         if (this == EVICT && row.registration().isEmpty()) {

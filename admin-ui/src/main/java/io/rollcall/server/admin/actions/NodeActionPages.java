@@ -5,7 +5,10 @@ import io.javalin.http.Context;
 import io.rollcall.server.admin.view.NodeRow;
 import java.util.List;
 
-/** Serves the pages that evict, revoke or remove the nodes in a query such as {@code ?node=3&node=reader/prom}. */
+/**
+ * Serves the pages that evict, revoke or remove nodes. The query string selects the nodes, as in
+ * {@code ?node=3&node=reader/prom}.
+ */
 public record NodeActionPages(ActionPage page, NodeActions actions) {
 
     public void register(RoutesConfig routes) {

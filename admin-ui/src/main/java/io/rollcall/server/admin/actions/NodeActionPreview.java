@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Describes what a {@link NodeAction} would do to a selection, for its confirmation page and for the API's dry run. */
+/**
+ * Describes what a {@link NodeAction} would do to the nodes that a user has selected. The description appears on the
+ * action's confirmation page, and in the API's response to a dry run.
+ */
 final class NodeActionPreview {
 
     private static final String MAY_RETURN_AFTER_REVOCATION =
@@ -130,8 +133,9 @@ final class NodeActionPreview {
 
     /**
      * Returns whether the node may hold the key of the CA that {@code rollcall run} creates for a cluster. This is
-     * assumed for every node of a cluster with disks. The node's registration cannot narrow it down, because a stopped
-     * node has none, and whoever has stolen a node's credentials can register with any role and metadata.
+     * assumed for every node of a cluster with disks. The role and metadata with which a node has registered cannot
+     * prove that it lacks the key: a stopped node has no registration, and whoever has stolen a node's credentials can
+     * register with any values.
      */
     private boolean mayHaveClusterCa(NodeRow row) {
         return namespace.hasDisks() && row.identity().nodeId().isPresent();

@@ -26,11 +26,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record NodeActions(AuditedActions actions, Ticker ticker, Clock clock) {
 
-    /** The maximum size of a selection, which is one page of the node list. */
+    /** The maximum number of nodes that one request may select. It equals the size of a page of the node list. */
     private static final int MAX_NODES = 100;
 
     /**
-     * The time after which a request changes no further nodes. With a slow store, a full selection could take minutes.
+     * The time limit for one request. Once it has passed, the remaining selected nodes are left unchanged. Without the
+     * limit, changing all selected nodes could take minutes if the store is slow.
      */
     private static final Duration MAX_DURATION = Duration.ofSeconds(20);
 

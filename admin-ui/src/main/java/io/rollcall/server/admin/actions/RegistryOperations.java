@@ -39,7 +39,10 @@ public final class RegistryOperations {
                 (gateway, actor, reason) -> gateway.actions().clearLeader(actor, name, reason));
     }
 
-    /** Returns the name of a namespace that is served or has data. Responds with 404 for any other name. */
+    /**
+     * Returns {@code name} if the gateway serves that namespace, or still stores data for it. Responds with 404
+     * otherwise.
+     */
     public static String servedOrStoredNamespace(Viewer viewer, String name) {
         AdminFacade facade = viewer.facade();
         if (facade.summary(name).isEmpty()

@@ -7,8 +7,8 @@ import io.rollcall.server.tenant.state.KubernetesRule;
 import io.rollcall.text.Durations;
 
 /**
- * The text of the form that creates or configures a managed namespace. Only the form for a new namespace has the
- * bootstrap policy.
+ * The values in the form that creates or configures a managed namespace. The bootstrap policy is a field only when the
+ * form creates a namespace.
  */
 public record SettingsFields(
         String lifetime, boolean certificateOnlyDiscovery, String bootstrapPolicy, KubernetesRuleFields rule) {

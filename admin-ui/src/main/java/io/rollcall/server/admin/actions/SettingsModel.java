@@ -5,8 +5,10 @@ import java.util.List;
 /**
  * The model of the page that creates or configures a managed namespace.
  *
- * @param teams the teams to which the user is limited, or none for an administrator of all namespaces
- * @param version identifies the settings that the form replaces, or is empty for a new namespace
+ * @param teams the teams in which the user may create namespaces. The list is empty for an administrator of all
+ *     namespaces, who is not limited to any team.
+ * @param version identifies the namespace's current settings, so that a concurrent change can be detected; empty for a
+ *     new namespace
  * @param obstacle the reason why the user cannot submit the form, or empty if there is none
  * @param refusal the error message for a refused submission, or empty if the form is shown for the first time
  */

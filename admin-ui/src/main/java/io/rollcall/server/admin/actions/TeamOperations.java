@@ -23,9 +23,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations on teams, and the list of who has a team's roles.
+ * Provides the administrative operations on teams, and lists the accounts, API tokens and OIDC groups that have roles
+ * in a team.
  *
- * @param oidcRoles the rules of this gateway's {@code oidc-roles}
+ * @param oidcRoles the rules in this gateway's setting {@code oidc-roles}, which grant roles to OIDC groups
  */
 public record TeamOperations(Accounts accounts, ApiTokens tokens, List<RoleMapping> oidcRoles) {
     public static final String ACTIVITY = "manage teams";
@@ -94,9 +95,9 @@ public record TeamOperations(Accounts accounts, ApiTokens tokens, List<RoleMappi
     }
 
     /**
-     * Refuses to delete a team while an account or token has a role in a namespace that does not exist, but whose name
-     * has the team's prefix. A later team of the same name could create that namespace, and the leftover role would
-     * then give access to it.
+     * Refuses to delete a team if an account or token has a role in one of the team's future namespaces. That is a
+     * namespace whose name has the team's prefix, but which does not exist yet. A later team of the same name could
+     * create that namespace, and the leftover role would then give access to it.
      */
     private void requireNoWaitingRole(Team team, EnrollmentFacade namespaces) throws ChangeRefusedException {
         String holders = roleHolders(team)

@@ -35,8 +35,11 @@ public record TeamPages(TeamOperations operations, ActionPage page) {
     public record ListModel(Map<Team, Integer> namespaces, boolean mayManage, Form form) {}
 
     /**
-     * @param roles empty unless the user administers the team
-     * @param deleted a namespace name by which the list of deletions is filtered, or empty for no filter
+     * The model of a team's page.
+     *
+     * @param roles the accounts, API tokens and OIDC groups that have a role in the team; empty unless the user
+     *     administers the team
+     * @param deleted a namespace name that filters the page's list of deleted namespaces, or empty for no filter
      */
     public record Model(
             Team team,

@@ -146,7 +146,11 @@ public record AccountApi(AccountOperations accountOperations, TokenOperations to
         }
     }
 
-    /** @param owner null for a token of the gateway */
+    /**
+     * An API token in a response.
+     *
+     * @param owner the user or team that owns the token, or null if the token belongs to the gateway itself
+     */
     record Token(
             String name,
             @Nullable String owner,

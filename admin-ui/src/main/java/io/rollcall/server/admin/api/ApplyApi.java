@@ -30,14 +30,18 @@ import java.util.Map;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Serves the route of {@code rollcall namespace apply}, which creates or updates a namespace of either kind. */
+/**
+ * Serves the route that {@code rollcall namespace apply} calls. It creates or updates a namespace, which may be managed
+ * or use an external CA.
+ */
 public record ApplyApi(AuditedActions actions) {
 
     private static final int LARGE_BODY_BYTES = 256 << 10;
 
     /**
-     * Lets only one large request be applied at a time. Applying a definition with a large CRL briefly needs many times
-     * the request's size in memory, and the console's memory budget does not cover that.
+     * Ensures that only one request with a large body is processed at a time. A namespace definition can contain a
+     * large certificate revocation list. Applying it briefly needs many times the request's size in memory, and the
+     * console's memory budget does not account for that.
      */
     private static final Lock LARGE_BODIES = new ReentrantLock(true);
 
@@ -74,7 +78,8 @@ public record ApplyApi(AuditedActions actions) {
     }
 
     private Result apply(Context ctx, String name) throws IOException, ChangeRefusedException {
-        // A misspelled parameter must not turn a dry run into a change.
+        // Reject unknown parameters. If a misspelled dry_run were ignored, the request would really change the
+        // namespace.
         ctx.queryParamMap().forEach((key, values) -> {
             if (!key.matches("dry_run|trust_only") || !String.join(",", values).matches("true|false")) {
                 throw new BadRequestResponse(

@@ -74,7 +74,9 @@ final class JsonBody {
         }
     }
 
-    /** Returns whether the field is present and null, which removes a setting. */
+    /**
+     * Returns whether the field is explicitly set to null, as opposed to absent. Clients send null to remove a setting.
+     */
     boolean isNull(String field) {
         return object.path(field).isNull();
     }
@@ -83,7 +85,9 @@ final class JsonBody {
         return object.has(field);
     }
 
-    /** Returns a nested object whose fields the caller validates. */
+    /**
+     * Returns the JSON object in a required field. This class does not check that object's fields, so the caller must.
+     */
     JsonNode requiredTree(String field) {
         return value(field, JsonNode::isObject, "an object").orElseThrow(() -> missing(field));
     }
@@ -96,7 +100,12 @@ final class JsonBody {
         return text(field).orElseThrow(() -> missing(field));
     }
 
-    /** @param parser throws {@link IllegalArgumentException} with a message for the user */
+    /**
+     * Parses a string field, or returns empty if the field is absent.
+     *
+     * @param parser converts the string. If the string is invalid, it must throw {@link IllegalArgumentException} with
+     *     a message for the user.
+     */
     <T> Optional<T> parsed(String field, Function<String, T> parser) {
         return text(field).map(text -> validated(field, () -> parser.apply(text)));
     }
@@ -162,7 +171,10 @@ final class JsonBody {
         return text(REASON).isPresent() ? reason() : "";
     }
 
-    /** Creates a value from a field, and reports an {@link IllegalArgumentException} as an error in that field. */
+    /**
+     * Returns the result of {@code value}, which converts or validates a field. If it throws
+     * {@link IllegalArgumentException}, this method responds with 400 and names the field.
+     */
     <T> T validated(String field, Supplier<T> value) {
         try {
             return value.get();

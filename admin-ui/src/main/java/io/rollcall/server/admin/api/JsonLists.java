@@ -9,7 +9,10 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Streams a JSON list that may be long, alone or as the last field of an object. */
+/**
+ * Streams a JSON list that may be long. The list is either the whole response, or the last field of an enclosing
+ * object.
+ */
 final class JsonLists {
     private static final String END = "]}";
 

@@ -64,8 +64,8 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
         EnrollmentFacade facade = Viewer.of(ctx).facade().enrollment();
         // If the namespace already exists and matches the request, succeed without a change, so that a script can be
         // run again. Settings that the request omits are not compared, because the script may have set them in a later
-        // step. The idle time is compared even if it is omitted, so that a request for a permanent namespace is not
-        // satisfied by a throwaway one.
+        // step. The exception is the idle time, after which a throwaway namespace is deleted. A request without an idle
+        // time asks for a permanent namespace, so an existing throwaway namespace does not match it.
         boolean isNew = !facade.hasSettings(name, own(body), current -> settings(body, current))
                 || !facade.namespace(name).flatMap(ManagedNamespace::idleTime).equals(idleTime);
         if (isNew) {
@@ -135,7 +135,7 @@ public record ManagedNamespaceApi(AuditedActions actions, Clock clock) {
         ctx.json(NamespaceJson.managed(namespace, Viewer.of(ctx).facade().enrollment(), clock.instant()));
     }
 
-    /** Returns {@code base} with the settings that the body contains. */
+    /** Returns a copy of {@code base} in which the settings from the request's body replace the previous values. */
     private static IssuanceRules settings(JsonBody body, IssuanceRules base) {
         Duration lifetime = body.seconds(LIFETIME).orElse(body.isNull(LIFETIME) ? null : base.explicitLifetime());
         boolean certificateOnly =

@@ -124,7 +124,8 @@ public record NamespaceApi(Clock clock) {
 
     /**
      * Serves Prometheus HTTP service discovery (http_sd). Prometheus replaces its targets with every list that it
-     * receives, even an empty one, but keeps them after an error. A list that may be incomplete is therefore refused.
+     * receives, even an empty one, but keeps them after an error. If the gateway's node list may be incomplete, this
+     * method therefore responds with an error, so that Prometheus does not drop the missing nodes.
      */
     private static void targets(Context ctx) {
         String name = ctx.pathParam("name");
@@ -151,7 +152,7 @@ public record NamespaceApi(Clock clock) {
      * Returns the requested page of the matching nodes, or all matching nodes if the request does not specify a page.
      */
     private static List<NodeRow> nodes(Context ctx, NodeSelection selection) {
-        // The rows are copied because they are a view that would keep all matching nodes in memory.
+        // Copy the page's rows, because rows() returns a sublist that would keep all matching nodes in memory.
         return ctx.queryParam("page") == null ? selection.found() : List.copyOf(selection.rows());
     }
 

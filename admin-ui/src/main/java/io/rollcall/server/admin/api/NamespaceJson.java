@@ -52,8 +52,9 @@ final class NamespaceJson {
     }
 
     /**
-     * Returns a cluster's status. When {@code rollcall status} uses the node port instead of this API, it builds the
-     * same JSON itself, except for the mute. Keep the two in sync.
+     * Returns a cluster's status as JSON. {@code rollcall status} can also get the status from the gateway's gRPC port
+     * for nodes. It then builds the same JSON itself, without the field {@code mute}, so keep its code and this method
+     * in sync.
      */
     static JsonObject status(NamespaceSummary namespace, AdminFacade facade) {
         return withCluster(new JsonObject().put("namespace", namespace.name()), namespace)

@@ -79,8 +79,8 @@ public record NodeApi(NodeActions actions) {
     }
 
     /**
-     * Adds the fields of a node's registration. When {@code rollcall} uses the node port instead of this API, it builds
-     * the same fields itself. Keep the two in sync.
+     * Adds the fields of a node's registration to {@code json}. The {@code rollcall} command can also read a node from
+     * the gateway's gRPC port. It then builds the same fields itself, so keep its code and this method in sync.
      */
     private static void addRegistration(JsonObject json, NodeView node) {
         json.put("host", node.details().host());
@@ -101,8 +101,8 @@ public record NodeApi(NodeActions actions) {
     }
 
     /**
-     * Rounds a time to milliseconds. {@code rollcall} does the same when it reads a node from the node port instead of
-     * this API, so it shows the same time either way.
+     * Rounds a time to milliseconds. The {@code rollcall} command rounds in the same way when it reads a node over gRPC
+     * instead of from this API, so it shows the same time in both cases.
      */
     private static Instant rounded(Instant time) {
         return time.plusNanos(500_000).truncatedTo(ChronoUnit.MILLIS);
@@ -150,7 +150,10 @@ public record NodeApi(NodeActions actions) {
                 .put("token", connection.token().map(token -> new Token(token.id(), token.validUntil())));
     }
 
-    /** Reports how far a node, which need not be registered, has progressed from connecting to its first heartbeat. */
+    /**
+     * Responds with a checklist of the steps that a starting node goes through, from connecting to sending its first
+     * heartbeat, and the state of each step. The node need not be registered yet.
+     */
     private static void joining(Context ctx) {
         Viewer viewer = Viewer.of(ctx);
         String namespace = viewer.summary(ctx.pathParam("name")).name();

@@ -20,8 +20,9 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * Serves the routes that clear the leader, reset the bootstrap state, mute clusters, block certificates
- * and dismiss gateways. Each has the path of its confirmation page, and requires a reason as that page does.
+ * Serves the API routes that clear the leader, reset the bootstrap state, mute clusters, block certificates and dismiss
+ * gateways. Below {@code /api/v1}, each route has the same path as the console page that confirms the action. Like that
+ * page, it requires the user to give a reason.
  */
 public record OperationApi(AuditedActions actions, boolean isClustered) {
 

@@ -28,12 +28,14 @@ import java.time.Instant;
 import java.util.function.Supplier;
 
 /**
- * The objects that all facades share. They check no permissions, so pages and API routes must not use them.
+ * The gateway components on which the console's facades are built. These components check no permissions, so pages and
+ * API routes must use a facade instead.
  *
  * @param consoleAddress supplies the address to which browsers connect, once the console's port is open
- * @param cells caches the cells of the fleet map for each snapshot that has been viewed. The keys must be weak, so that
- *     the cache does not keep old snapshots in memory.
- * @param blockLock makes the check of the number of blocked certificates atomic with the addition of a block
+ * @param cells caches the cells of the fleet map, a grid with one cell per node, for each snapshot of a namespace that
+ *     has been viewed. The keys must be weak, so that the cache does not keep old snapshots in memory.
+ * @param blockLock the lock to hold while checking the number of blocked certificates and then blocking another, so
+ *     that the two steps are atomic
  */
 public record Backend(
         Registry registry,

@@ -74,7 +74,10 @@ public record NodeViews(
                 .max(Comparator.naturalOrder());
     }
 
-    /** Returns the first of the nodes that is connected to this gateway from another machine. */
+    /**
+     * Returns the first node in {@code nodes} that has a connection to this gateway from a machine other than the
+     * gateway's own.
+     */
     public Optional<Node> firstRemote(NamespaceName namespace, List<Node> nodes) {
         LocalNetwork network = new LocalNetwork();
         // Check each host only once, because a check lists this machine's network interfaces, which is slow.

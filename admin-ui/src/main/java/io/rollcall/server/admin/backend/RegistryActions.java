@@ -46,7 +46,10 @@ public record RegistryActions(
     private static final String TIMEOUT_MESSAGE =
             "The registry did not respond in time. The change may still be applied, so check again shortly.";
 
-    /** Blocks until the change is durable, for at most {@value #DEADLINE_SECONDS} seconds. */
+    /**
+     * Applies an administrator's action, and waits until the change is durable. Throws if that takes longer than
+     * {@value #DEADLINE_SECONDS} seconds.
+     */
     public void submit(AdministratorAction.Builder builder) throws ChangeRefusedException {
         AdministratorAction action = builder.build();
         NamespaceRegistry namespace = NamespaceName.parse(action.getNamespace())
@@ -82,9 +85,9 @@ public record RegistryActions(
      * does not own the namespace. The user's account is checked again, because the forwarding gateway may not have
      * received the account's latest change yet (I2).
      *
-     * <p>Before it acts, this gateway catches up with the store. The action may be the removal of a node that was just
-     * revoked or blocked. A gateway that had not yet received the revocation would remove the node, and then let it
-     * register again (E4).
+     * <p>Before it executes an action, this gateway reads all outstanding changes from the shared store. This matters
+     * if the action removes a node that was just revoked or blocked at another gateway. Without the revocation, this
+     * gateway would remove the node, but then let it register again (E4).
      *
      * @param mayOperate tests whether the given user may change the given namespace
      */
@@ -119,8 +122,8 @@ public record RegistryActions(
             }
             case REMOVE_REVOKED_NODE -> {
                 NodeId node = NodeId.of(action.getRemoveRevokedNode().getNodeId());
-                // If the revoked identity has since been removed, a new node may have enrolled with the same ID. That
-                // node must stay registered.
+                // Remove the node only if its ID has no enrolled key. Since the revocation, the old identity may have
+                // been deleted, and a new node may have enrolled with the same ID. That new node must stay registered.
                 yield hasNoEnrolledKey.test(new Caller.NodeCaller(namespace.name(), node))
                         ? submit.apply(new RemoveNode(node, 0, RemoveNode.Kind.REVOCATION, "", clock.instant()))
                         : CompletableFuture.completedFuture(outcome(""));

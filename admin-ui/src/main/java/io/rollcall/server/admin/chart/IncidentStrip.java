@@ -12,8 +12,9 @@ import java.util.stream.Stream;
 /**
  * A bar that shows a namespace's incidents of the last 24 hours. Positions are percentages of the bar's width.
  *
- * @param recordedFrom the position before which nothing was recorded
- * @param marks the colored sections of the bar, in an order of drawing in which a neighbor does not hide a short outage
+ * @param recordedFrom the position at which the recording of incidents began; there is no data to the left of it
+ * @param marks the colored sections of the bar, in drawing order. The most severe are drawn last, so that an
+ *     overlapping section does not hide a short outage.
  */
 public record IncidentStrip(TimeAxis axis, double recordedFrom, List<Mark> marks) {
     /** The period that the strip and the overview's list of incidents cover. */

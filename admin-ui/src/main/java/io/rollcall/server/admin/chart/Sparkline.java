@@ -18,10 +18,10 @@ public record Sparkline(String line, String area) {
     }
 
     /**
-     * Creates a sparkline. Adjacent samples are merged into one point that shows their maximum, and negative samples
-     * are drawn as gaps.
+     * Creates a sparkline. If there are more samples than the chart has pixels of width, each point shows the maximum
+     * of several consecutive samples. Negative samples mark missing data, and are drawn as gaps.
      *
-     * @param minYRange the minimum range of the y axis
+     * @param minYRange the value that the y axis reaches even if all samples are smaller
      */
     public static Sparkline of(Samples samples, int minYRange) {
         int perPoint = (samples.size() + WIDTH - 1) / WIDTH;

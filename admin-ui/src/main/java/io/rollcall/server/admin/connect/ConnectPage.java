@@ -29,12 +29,12 @@ import java.util.function.Supplier;
 /**
  * Serves {@code /connect}, which shows the commands that start a new node, and then tracks the node's progress.
  *
- * <pre>
- *   external CA            GET ?namespace=&amp;node=    what the node's credentials need, and its progress
- *   managed namespace      GET ?namespace=          the form that creates a join token
- *                          POST                     the command with the new token, and the token's progress
- *                          GET ?namespace=&amp;token=   only the token's progress, by the token's id
- * </pre>
+ * <p>For a namespace with an external CA, {@code GET ?namespace=&node=} shows the requirements for the node's
+ * credentials, and the node's progress.
+ *
+ * <p>For a managed namespace, {@code GET ?namespace=} shows a form that creates a join token. The response to the
+ * form's {@code POST} shows the enrollment command with the new token, and the progress of the machine that uses the
+ * token. {@code GET ?namespace=&token=} takes the token's id, and shows only that progress.
  */
 public record ConnectPage(Pages pages, AuditedActions actions, Clock clock) {
     private static final String TITLE = "Connect a node";

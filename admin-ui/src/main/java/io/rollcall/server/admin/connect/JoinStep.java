@@ -6,9 +6,12 @@ import io.rollcall.server.admin.view.Diagnosis.Stage;
 import java.util.List;
 import java.util.Optional;
 
-/** One line of a checklist that shows a {@link Diagnosis}. */
+/**
+ * One step in the checklist that shows how far a new node has come in connecting to the gateway. The steps are derived
+ * from the node's {@link Diagnosis}.
+ */
 public record JoinStep(String name, boolean isDone, Optional<Problem> problem) {
-    /** Returns the steps of a node that already has credentials. */
+    /** Returns the checklist for a node that already has credentials, and therefore does not need to enroll. */
     public static List<JoinStep> of(Diagnosis diagnosis) {
         return List.of(
                 of("TCP and TLS", Stage.CONNECTION, Stage.CONNECTION, diagnosis),

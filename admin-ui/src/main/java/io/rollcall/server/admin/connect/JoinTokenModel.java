@@ -69,7 +69,8 @@ public record JoinTokenModel(JoinTokenRecord token, List<JoinStep> steps, Instan
     }
 
     /**
-     * Returns whether the last step is done. That stays true if another machine is later refused with the same token.
+     * Returns whether the node has completed the last step of the checklist. The result stays true even if the gateway
+     * later refuses another machine that uses the same join token.
      */
     public boolean isComplete() {
         return steps.get(steps.size() - 1).isDone();

@@ -12,7 +12,10 @@ public enum Language {
             # an adapter, Java or Python.
             rollcall register %s--credentials %s --address :5000
             """),
-    /** The sample serves an empty directory, because the working directory contains the node's key. */
+    /**
+     * The sample runs an HTTP file server under {@code rollcall run}. The server is given an empty directory, because
+     * by default it would publish the working directory, which contains the node's private key.
+     */
     RUN("rollcall run", "--target %s \\\n  ", """
             # Runs a server, and lists it while the check passes.
             # To form an etcd, Galera or MongoDB cluster, add --volume,
@@ -65,7 +68,10 @@ public enum Language {
         return template.formatted(targetTemplate.formatted(gateway), credentials);
     }
 
-    /** Returns the sample code for an enrolled directory, which contains the addresses of the gateways. */
+    /**
+     * Returns the sample code for a node whose credentials directory was created by enrollment. The code names no
+     * gateway address, because such a directory already contains the addresses.
+     */
     public String enrolledSampleCode(String directory) {
         return template.formatted("", directory);
     }

@@ -9,10 +9,10 @@ import io.rollcall.text.Durations;
 import java.time.Duration;
 
 /**
- * The text of the form that creates a join token.
+ * The values in the form that creates a join token, as the user typed them.
  *
- * @param identity a node id, a range of node ids, a name such as {@code reader/prometheus}, or empty for the next
- *     free node id
+ * @param identity a node id, a range of node ids, a name such as {@code reader/prometheus}, or empty for the next free
+ *     node id
  */
 public record TokenFields(String identity, String uses, String lifetime, boolean ephemeral, String description) {
 

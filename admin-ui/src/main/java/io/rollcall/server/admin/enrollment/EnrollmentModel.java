@@ -32,7 +32,7 @@ public record EnrollmentModel(
         return namespace.isRotating(now);
     }
 
-    /** Returns what happens next to a trusted CA, in the order in which it happens. */
+    /** Returns the scheduled changes for one of the CAs that the namespace trusts, in chronological order. */
     public List<ScheduledStep> schedule(Authority ca) {
         List<ScheduledStep> steps = new ArrayList<>();
         Authority signing = namespace.signing(now);

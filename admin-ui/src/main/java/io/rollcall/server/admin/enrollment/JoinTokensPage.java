@@ -28,10 +28,13 @@ public record JoinTokensPage(Pages pages, Clock clock) {
     private static final int MAX_ROWS = 100;
 
     /**
-     * @param tokens as many of the matching tokens as the page shows. Tokens that can still enroll a node come first,
-     *     because only they can do harm if they leak.
-     * @param found the number of matching tokens
-     * @param podToken the join token for pods, which has no secret, or empty if there is no Kubernetes rule
+     * The model of the list of join tokens.
+     *
+     * @param tokens the tokens that match the search text, up to the page's maximum number of rows. Tokens that can
+     *     still enroll a node come first, because only they can do harm if they leak.
+     * @param found the total number of matching tokens
+     * @param podToken the join token with which Kubernetes pods enroll, or empty if the namespace has no Kubernetes
+     *     rule. It contains no secret, because a pod proves its identity with its Kubernetes token.
      */
     public record Model(
             String name,

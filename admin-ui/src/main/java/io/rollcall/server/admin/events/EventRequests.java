@@ -34,10 +34,11 @@ public final class EventRequests {
     }
 
     /**
-     * Parses the event filter.
+     * Parses the query parameters that filter a list of events.
      *
-     * @param defaultKinds applies if the request has neither a {@code kind} nor a {@code reason}
-     * @param defaultSize applies if the request has no {@code size}
+     * @param defaultKinds the kinds of events to list if the request has neither a {@code kind} nor a {@code reason}
+     *     parameter
+     * @param defaultSize the page size to use if the request has no {@code size} parameter
      */
     public static EventQuery query(Context ctx, Set<EventKind> defaultKinds, int defaultSize, int maxSize) {
         Parameters parameters = new Parameters(ctx);

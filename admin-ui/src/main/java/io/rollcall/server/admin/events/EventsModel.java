@@ -16,9 +16,11 @@ import java.util.Set;
 /**
  * The model of the event list.
  *
- * @param auditHead the head of the audit log's latest checkpoint, or empty if the user may not see it
- * @param isTab whether the list is the Events tab of the query's namespace
- * @param dataDir the data directory as an argument for the audit commands that the page shows
+ * @param auditHead the sequence number and hash of the audit log's latest checkpoint, against which the log can be
+ *     verified; empty if the user may not see them
+ * @param isTab whether the list is shown as the Events tab of one namespace's page
+ * @param dataDir the gateway's data directory, quoted for the {@code rollcall-gateway audit} commands that the page
+ *     suggests
  */
 public record EventsModel(
         EventQuery query, FoldedEvents page, Optional<String> auditHead, boolean isTab, String dataDir) {
@@ -32,8 +34,9 @@ public record EventsModel(
     }
 
     /**
-     * Returns whether the page must explain that gateways list different events. That is the case if an event on the
-     * page is known only to this gateway, or comes from the replicated state instead of the audit log.
+     * Returns whether the page must explain that each gateway of a gateway cluster lists different events. The
+     * explanation is needed if the page has an event that only this gateway knows, or an event that this gateway
+     * learned from the shared store instead of from its own audit log.
      */
     public boolean hasClusterEvents() {
         return page.rows().stream().anyMatch(row -> row.newest().origin() != EventOrigin.AUDIT_LOG);

@@ -76,8 +76,9 @@ public final class ChangeBroadcaster implements AutoCloseable {
 
     /**
      * Returns a number that increases whenever the pages of a user with these roles may be out of date. A cached
-     * rendering of a page is valid only while the number is unchanged. Changes in other namespaces do not count,
-     * because a user could otherwise detect them by observing when a page is rendered again (I1).
+     * rendering of a page is valid only while the number is unchanged. Changes in namespaces that the user may not see
+     * do not increase it. Otherwise, the user could detect those changes by observing when a page is rendered again
+     * (I1).
      */
     public long tick(RoleBindings access) {
         if (access.canViewAll()) {
@@ -128,8 +129,9 @@ public final class ChangeBroadcaster implements AutoCloseable {
             long current = tick.incrementAndGet();
             names.forEach(name -> lastChangeTicks.put(name, current));
             if (isAgeRefreshDue) {
-                // tick() never returns less than lastAgeRefreshTick, so entries up to that tick have no effect. Remove
-                // them, so that the map does not keep the names of deleted namespaces.
+                // The method tick() never returns less than lastAgeRefreshTick, so entries of lastChangeTicks up to
+                // that value no longer affect its result. Remove them, so that the map does not keep the names of
+                // deleted namespaces.
                 lastChangeTicks.values().removeIf(changedAt -> changedAt <= lastAgeRefreshTick);
                 lastAgeRefreshTick = current;
             }

@@ -44,7 +44,9 @@ final class StreamGroup {
     private boolean hasBanner;
 
     /**
-     * @param gateway the facade for the roles of the scope
+     * Creates a group that has no streams yet.
+     *
+     * @param gateway a facade that has the roles in {@code scope}, through which the group reads namespaces
      * @param minIntervalNanos the minimum interval between two change events, in nanoseconds
      * @param now the current time on the monotonic clock, in nanoseconds
      */
@@ -100,8 +102,8 @@ final class StreamGroup {
             return;
         }
         gateway = gateway.refreshed();
-        // A team loses its role in a namespace when the namespace is deleted. Its open pages must still refresh to drop
-        // that namespace, so also accept the names that this group has reported before.
+        // When a namespace is deleted, the members of its team lose their permission to view it. Their open pages must
+        // still refresh to remove the namespace, so also queue the names that this group has reported before.
         subscribed.stream()
                 .filter(name -> gateway.access().canView(name) || reported.containsKey(name))
                 .forEach(name -> pendingChanges.add(name));

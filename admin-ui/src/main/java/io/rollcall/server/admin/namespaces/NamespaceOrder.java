@@ -9,7 +9,10 @@ import java.util.Comparator;
 /** The sort orders of the namespace list. Ties are broken by name. */
 @SuppressWarnings("ImmutableEnumChecker") // The comparators are stateless.
 public enum NamespaceOrder {
-    /** Namespaces with an issue first, by its severity; then by the cluster's health. */
+    /**
+     * Lists the namespaces that have issues first, ordered by their most severe issue. Ties are broken by the cluster's
+     * health, worst first.
+     */
     SEVERITY(Comparator.comparing(
                     (NamespaceSummary namespace) -> namespace.worstSeverity().orElse(null), nullsLast(naturalOrder()))
             .thenComparing(NamespaceSummary::health)),

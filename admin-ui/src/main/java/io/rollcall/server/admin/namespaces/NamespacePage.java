@@ -28,8 +28,9 @@ public record NamespacePage(Pages pages, Clock clock) {
     private static final int MAX_CHANGES = 5;
 
     /**
-     * The maximum number of incidents and recording gaps that the page requests. It is high enough to include all that
-     * are stored for one namespace.
+     * The maximum number of periods that the page requests for its timeline of incidents. A period is either an
+     * incident or a time in which nothing was recorded. The maximum is high enough to include all periods that are
+     * stored for one namespace.
      */
     private static final int MAX_PERIODS = 100;
 

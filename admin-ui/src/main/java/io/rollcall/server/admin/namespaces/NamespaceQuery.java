@@ -13,7 +13,8 @@ import java.util.function.Predicate;
  * The filter, sort order and page of the namespace list, as given in a query string such as
  * {@code ?q=raft&show=attention&sort=name&page=2}.
  *
- * @param text in lower case, a substring of the namespace's name or the whole name of a machine; empty matches all
+ * @param text the search text, in lower case. A namespace matches if its name contains this text, or if it has a node
+ *     on a machine with exactly this name. An empty text matches all namespaces.
  * @param page the page number, starting at 1
  */
 public record NamespaceQuery(String text, Show show, NamespaceOrder order, int page) {

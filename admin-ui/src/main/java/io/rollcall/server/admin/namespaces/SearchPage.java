@@ -14,9 +14,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Serves {@code /search?q=…} by redirecting: {@code alpha} goes to that namespace, {@code alpha/17} to that node,
- * and {@code alpha/gpu} to the filtered node list, as does a machine that is in only one cluster. Any other text goes to
- * the namespace list, whose filter also finds all clusters of a machine.
+ * Serves {@code /search?q=…} by redirecting to the page that best matches the search text:
+ *
+ * <ul>
+ *   <li>A namespace's name, such as {@code alpha}, leads to that namespace.
+ *   <li>{@code alpha/17} leads to node 17 of that namespace.
+ *   <li>{@code alpha/gpu} leads to the namespace's node list, filtered by "gpu".
+ *   <li>The name of a machine that is in only one namespace leads to that namespace's node list, filtered by the name.
+ *   <li>Any other text leads to the namespace list, filtered by that text. For a machine's name, this list shows all
+ *       namespaces in which the machine has a node.
+ * </ul>
  */
 public final class SearchPage {
     private static final Pattern NODE = Pattern.compile("([a-z0-9-]+)\\s*[/ :]\\s*(.+)");

@@ -4,7 +4,10 @@ import io.rollcall.server.tenant.deletion.NamespaceDeleter;
 import io.rollcall.server.tenant.deletion.NamespaceDeleter.Cause;
 import java.util.List;
 
-/** The model of the list of namespaces that have data but are not served. */
+/**
+ * The model of the list of namespaces whose data is in the store, but which the gateway does not serve, for example
+ * because they are damaged or no longer configured.
+ */
 public record UnservedModel(List<NamespaceDeleter.Unserved> rows, boolean canDelete) {
 
     public static String label(Cause cause) {

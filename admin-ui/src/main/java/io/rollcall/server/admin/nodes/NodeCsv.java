@@ -18,8 +18,11 @@ import java.util.stream.Stream;
  *
  * <p>Spreadsheets evaluate a cell as a formula if it starts with a character such as "=", and nodes can choose the
  * values that are exported. To prevent CSV injection, such cells are prefixed with an apostrophe, which marks them as
- * text. A reader that splits at semicolons or tabs, or ignores quotes, also starts cells inside the JSON. A formula
- * character at such a position is written as a JSON escape, so the JSON keeps its value.
+ * text.
+ *
+ * <p>Some spreadsheets also split lines at semicolons or tabs, or ignore quotes, and may therefore start a new cell in
+ * the middle of a JSON value. An apostrophe there would alter the value, so a formula character at such a position is
+ * written as a JSON escape sequence instead.
  */
 public final class NodeCsv {
     private static final ObjectMapper JSON = new ObjectMapper();

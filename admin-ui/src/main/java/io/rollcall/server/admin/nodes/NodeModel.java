@@ -36,7 +36,8 @@ import java.util.TreeMap;
  * @param isManaged whether the gateway issues the namespace's credentials
  * @param row the node's entry in the node list, or empty if the node is neither registered nor enrolled
  * @param problem the reason why the node is not working, if any
- * @param isClustered whether other gateways may have refused the node
+ * @param isClustered whether this gateway is part of a gateway cluster. If so, the page notes that it does not show the
+ *     node's refusals at other gateways.
  * @param events the node's events, newest first
  * @param blocks the node's blocked certificates, most recently blocked first
  * @param access the signed-in user's roles
@@ -130,17 +131,17 @@ public record NodeModel(
                 .toList();
         List<Issue> issues = new ArrayList<>(explain(others));
         if (others.size() < cluster.issues().size()) {
-            // The namespace's warning about duplicate addresses names only a few nodes, so look up this node
-            // separately.
+            // The namespace has a warning about nodes with duplicate addresses, but the warning names only a few of
+            // them. Check separately whether this node shares its address with another.
             DuplicateAddresses.findFor(id, cluster.cluster().state()).ifPresent(issues::add);
         }
         return issues;
     }
 
     /**
-     * Returns the issues that explain why this node is not ready. These are the issues that name the node, or whose
-     * cause is the node's reason for not being ready. If there are none, returns the issues of the other nodes, because
-     * this node may be waiting for them.
+     * Returns the issues that explain why this node is not ready. An issue qualifies if it names the node, or if its
+     * cause matches the reason why the node is not ready. If no issue qualifies, this method returns the issues about
+     * other nodes, because this node may be waiting for those nodes.
      */
     private List<Issue> explain(List<Issue> candidates) {
         Optional<NodeHealth> health = row.flatMap(NodeRow::notReady);

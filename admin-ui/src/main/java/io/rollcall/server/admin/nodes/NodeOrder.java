@@ -22,7 +22,10 @@ public enum NodeOrder {
     /** The oldest registration first. */
     JOINED;
 
-    /** Rows that have no value in the column come last. */
+    /**
+     * Returns a comparator that sorts by this column in ascending order. Rows that have no value in the column come
+     * last.
+     */
     private Comparator<NodeRow> ascending() {
         return switch (this) {
             case NODE -> Comparator.comparing(NodeRow::identity);

@@ -71,8 +71,8 @@ public record NodePage(Pages pages, boolean isClustered, Clock clock) {
                 report,
                 managed.isPresent(),
                 row,
-                // Omit missing heartbeats as a problem, because the cluster's issues on the same page already report
-                // them.
+                // If the diagnosed problem is that heartbeats are missing, omit it. The page also shows the cluster's
+                // issues, which already report that.
                 diagnosis.problem().filter(problem -> diagnosis.stage() != Diagnosis.Stage.HEARTBEAT),
                 isClustered,
                 events,

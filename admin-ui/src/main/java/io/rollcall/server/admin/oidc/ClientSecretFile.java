@@ -21,7 +21,10 @@ final class ClientSecretFile implements Supplier<String> {
         this.secret = read(file);
     }
 
-    /** Returns the previous secret if the file is missing or empty, as it may be while a program replaces it. */
+    /**
+     * Reads the secret from the file. If the file is missing or empty, as it may be while a program replaces it,
+     * returns the secret that was last read.
+     */
     @Override
     public synchronized String get() {
         try {

@@ -22,7 +22,10 @@ public record GroupRoles(List<RoleMapping> rules) {
         rules = List.copyOf(rules);
     }
 
-    /** Finds a team by its name, and returns a role in it. Returns empty if the team does not exist. */
+    /**
+     * Looks up a team by its name, and returns the bindings that grant the given role in that team. Returns empty if
+     * the team does not exist.
+     */
     @FunctionalInterface
     public interface TeamRoles {
         Optional<RoleBindings> find(String team, Role role);

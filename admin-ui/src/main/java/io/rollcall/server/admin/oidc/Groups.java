@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The groups that an OIDC provider reports for a user.
  *
- * @param diagnosis the reason to log if the groups grant no role
+ * @param diagnosis the explanation to log if the user gets no role, such as that the groups claim is missing or that no
+ *     rule matches the groups
  */
 public record Groups(List<String> names, String diagnosis) {
 
@@ -43,9 +44,9 @@ public record Groups(List<String> names, String diagnosis) {
     }
 
     /**
-     * Returns the groups in a claim's value. Some providers send an object whose keys are the groups: Zitadel maps each
-     * role to the organizations that have granted it. A key whose value is {@code false} or an empty object does not
-     * state a membership, so it is skipped.
+     * Returns the groups in a claim's value. Some providers send an object instead of a list, and the object's keys are
+     * then the groups. For example, Zitadel uses the user's roles as keys, and the organizations that granted each role
+     * as values. A key counts as a group only if its value is {@code true} or a non-empty object.
      */
     private static List<?> elements(Object value) {
         if (value instanceof Map<?, ?> object) {
@@ -59,8 +60,9 @@ public record Groups(List<String> names, String diagnosis) {
     }
 
     /**
-     * Looks up the whole path as one name first, and then splits it at each dot in turn, because a name can contain
-     * dots, as in {@code https://example.org/roles}.
+     * Returns the claim at a dot-separated path, or null if there is none. A dot may also be part of a claim's name, as
+     * in {@code https://example.org/roles}. This method therefore first tries the whole path as one name, and then
+     * tries each dot in turn as the separator before a nested claim.
      */
     private static @Nullable Object find(Map<?, ?> claims, String path) {
         Object value = claims.get(path);

@@ -150,8 +150,9 @@ final class OidcProvider {
             throws BadJOSEException, JOSEException, OidcSignInException {
         IDTokenClaimsSet token = validator.validate(idToken, new Nonce(nonce));
         Map<String, Object> claims = token.toJSONObject();
-        // The claim azp (authorized party) names the client to which the token was issued. The Nimbus library checks it
-        // only if the token has both that claim and several audiences, so check the remaining cases here.
+        // The claim azp (authorized party) names the client to which the token was issued. It must name this client,
+        // and it is required if the token has several audiences. The Nimbus library checks azp only if the claim is
+        // present and the token has several audiences, so check the other cases here.
         Object party = claims.get("azp");
         if (party == null ? token.getAudience().size() > 1 : !party.equals(settings.clientId())) {
             throw new OidcSignInException("the ID token's azp claim does not name the client " + clientId);

@@ -20,8 +20,9 @@ public final class OidcSignInException extends Exception {
     }
 
     /**
-     * Reports an OAuth error response. Anyone can put an error into a callback URL, so the message includes the code
-     * only if it has the form of a standard code, such as {@code invalid_scope}.
+     * Creates the exception for an OAuth error response. Anyone can put arbitrary text into the {@code error} parameter
+     * of a callback URL. The exception's message therefore includes the error code only if it looks like a standard
+     * code, such as {@code invalid_scope}.
      */
     static OidcSignInException ofError(String source, @Nullable String code) {
         boolean isWellFormed = code != null && ERROR_CODE.matcher(code).matches();

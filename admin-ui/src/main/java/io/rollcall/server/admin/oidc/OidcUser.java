@@ -14,7 +14,8 @@ import java.util.stream.Stream;
  *
  * @param subject the {@code sub} claim, which is the only stable and unique identifier of a user (OpenID Connect Core
  *     §5.7). Unusual characters are percent-encoded, so the value is safe to log and still unique.
- * @param displayName a name for people to read. It identifies nobody, because many providers let users choose it.
+ * @param displayName a name for people to read. Do not use it to identify the user, because many providers let users
+ *     choose it.
  * @param signOutUri the URI that ends the user's session at the provider, or empty if the provider has none. The URI
  *     contains the ID token.
  */

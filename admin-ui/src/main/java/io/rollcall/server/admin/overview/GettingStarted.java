@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The first steps, which the overview shows while the gateway has no nodes.
+ * The model of the card that tells a new user what to do first. The overview page shows this card while the gateway has
+ * no nodes.
  *
  * @param address the address to which nodes connect
  * @param mayCreate whether the user's role allows creating a namespace
@@ -19,13 +20,16 @@ public record GettingStarted(Step step, String address, boolean mayCreate, Optio
     /** The suggested next step for the user. */
     public enum Step {
         CREATE_NAMESPACE,
-        /** Declare a namespace with an external CA, because the gateway has no master key. */
+        /**
+         * Define a namespace that uses an external CA. This gateway has no master key, so it cannot create a managed
+         * namespace.
+         */
         DECLARE_NAMESPACE,
         /** Enroll a node in a managed namespace. */
         ENROLL,
         /** Give a node credentials from an external CA. */
         ISSUE_CREDENTIALS,
-        /** A node has registered, so the card is hidden. */
+        /** No step is left, because a node has registered. The overview page then hides the getting-started card. */
         NONE
     }
 

@@ -59,8 +59,9 @@ public record OverviewPage(Pages pages, Clock clock) {
                         GettingStarted.of(viewer, namespaces, gateway.address(), backup)),
                 new Part("overview-totals", "overview/totals.jte", totals),
                 new Part("overview-incidents", "overview/incidents.jte", RecentIncidents.of(facade.incidents(), now)),
-                // A refresh never replaces the container of the node grid. A refresh replaces only the data in
-                // the "overview-cells" element, which fleet.js then draws into the container.
+                // The node grid is split into two parts. "overview-map" is the container, which a refresh never
+                // replaces. "overview-cells" holds the data, which a refresh does replace, and which fleet.js then
+                // draws into the container.
                 new Part("overview-map", "overview/map.jte", !isEmpty),
                 new Part("overview-cells", "fleet/cells.jte", FleetMap.of(sortedBySeverity(namespaces), overview)),
                 new Part("overview-leaders", "overview/leaders.jte", LeaderTimeline.of(histories, overview, now)),

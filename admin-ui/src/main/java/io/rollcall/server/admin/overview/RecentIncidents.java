@@ -5,7 +5,10 @@ import io.rollcall.server.admin.view.IncidentReport;
 import io.rollcall.server.admin.viewer.IncidentFacade;
 import java.time.Instant;
 
-/** The model of the overview's list of the last day's incidents in all of the user's namespaces. */
+/**
+ * The model of the incident list on the overview page. The list covers the last day, and all namespaces that the user
+ * may see.
+ */
 public record RecentIncidents(IncidentReport report, Instant now) {
     private static final int MAX_PERIODS = 30;
 

@@ -31,8 +31,8 @@ import org.slf4j.spi.LoggingEventBuilder;
 /**
  * Executes user actions, each only after it has been recorded in the audit log. Thread-safe.
  *
- * <p>The record of an executed action must never be dropped. To keep users from flooding the log, this class therefore
- * limits the rate of the actions themselves.
+ * <p>A user must not be able to flood the audit log. Dropping excess records is not an option, because every executed
+ * action must be recorded. This class therefore limits how often a user may perform an action.
  */
 public final class AuditedActions {
 
@@ -55,7 +55,10 @@ public final class AuditedActions {
                 Caffeine.newBuilder().ticker(ticker).expireAfterWrite(WINDOW).build(key -> new AtomicLong());
     }
 
-    /** Refuses an operation with 403, and records the refusal, unless the user has its role. */
+    /**
+     * Checks that the user has the role that the operation requires. If not, records the refusal in the audit log and
+     * responds with 403.
+     */
     public void requireRole(Context ctx, Operation<?> operation) {
         Viewer viewer = Viewer.of(ctx);
         if (!viewer.access().allows(operation.role(), operation.scope())
@@ -78,15 +81,16 @@ public final class AuditedActions {
         Viewer viewer = Viewer.of(ctx);
         Team team = operation.delegation().team();
         if (team != null) {
-            // Limit the rate for the whole team as well as for the user. Each deleted namespace leaves a stored record,
-            // so a team must not be able to raise its rate by adding users.
+            // Limit the rate for the whole team as well as for the user. A team can create and delete namespaces, and
+            // each deletion leaves a record in the store. With only a limit per user, a team could add users to produce
+            // those records faster.
             limitRate(ctx, viewer.name(), recorded(viewer, operation, reason), "team " + team.id(), "your team has");
         }
         UserAction charged = recorded(viewer, operation, reason).chargedTo(team == null ? mainTeam(viewer) : team.id());
         return execute(ctx, viewer.name(), charged, () -> {
             // Check the session or API token again, because it may have been revoked while the audit record was being
-            // written. A write to the RecordStore would detect that through the actor's write conditions, but a change
-            // to the registry has no such conditions.
+            // written. A write to the RecordStore is conditional on the user's account or token being unchanged, so it
+            // would fail by itself. A change to the registry has no such condition, and would succeed.
             if (!viewer.isValid().getAsBoolean()) {
                 throw new WriteConflictException();
             }
@@ -115,7 +119,8 @@ public final class AuditedActions {
 
     /**
      * Refuses a request with 403, and records the refusal, unless the user administers all namespaces. Unlike
-     * {@link #requireRole}, this needs no operation, so it can run before the request's body is parsed.
+     * {@link #requireRole}, this method takes no {@code Operation} argument, so a handler can call it before parsing
+     * the request's body.
      */
     public void requireGatewayAdministrator(Context ctx, String activity) {
         if (!Viewer.isGlobalAdministrator(ctx)) {
@@ -159,8 +164,8 @@ public final class AuditedActions {
     }
 
     /**
-     * Returns the ID of the team to which the user's audit records are charged, which is the team in which the user has
-     * the highest role. Returns null for an administrator of all namespaces, and for a user without a team.
+     * Returns the ID of the team against whose limits the user's audit records count. This is the team in which the
+     * user has the highest role. Returns null for an administrator of all namespaces, and for a user without a team.
      */
     private static @Nullable String mainTeam(Viewer viewer) {
         if (viewer.access().canManageAccounts()) {
@@ -220,7 +225,11 @@ public final class AuditedActions {
         }
     }
 
-    /** @param party the user or team whose actions are counted */
+    /**
+     * Counts an action, and refuses it with 429 if it has been performed too often.
+     *
+     * @param party the user or team whose actions are counted
+     */
     private void limitRate(Context ctx, String user, UserAction action, String party, String subject) {
         if (!Viewer.isGlobalAdministrator(ctx)
                 && counts.get(action.name() + " " + party).incrementAndGet() > MAX_ACTIONS) {

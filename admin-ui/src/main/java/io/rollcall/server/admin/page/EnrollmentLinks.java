@@ -24,7 +24,10 @@ public final class EnrollmentLinks {
         return "/namespaces/" + token.namespace().name() + "/join-tokens/" + token.id() + "/revoke";
     }
 
-    /** Returns the URL of the page that follows the progress of a token's node. The token's id is not secret. */
+    /**
+     * Returns the URL of the page that shows how far the node that uses this join token has progressed in connecting.
+     * The URL contains only the token's ID, which is not secret.
+     */
     public static String progress(JoinTokenRecord token) {
         return "/connect?namespace=" + token.namespace().name() + "&token=" + token.id();
     }

@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 public final class Formats {
 
     /**
-     * The time zone of all clock times that pages show or accept, which is also that of the logs and the API. It cannot
-     * depend on the user, because a rendered page is cached for several users. A page must name the zone wherever it
-     * shows a clock time.
+     * The time zone in which pages show times and interpret the times that users enter. The logs and the API use the
+     * same zone. The zone cannot depend on the user, because one cached rendering of a page serves several users. A
+     * page must name the zone wherever it shows a time of day.
      */
     public static final ZoneId ZONE = ZoneId.of("UTC");
 
@@ -126,7 +126,10 @@ public final class Formats {
         return TIME_OF_DAY.format(instant);
     }
 
-    /** Formats the time of day, such as "14:02". Adds the date, as in "12-18 14:02", if it is not that of {@code near}. */
+    /**
+     * Formats the time of day of {@code instant}, such as "14:02". If {@code instant} and {@code near} fall on
+     * different days, the result also includes the date, as in "12-18 14:02".
+     */
     public static String clockTime(Instant instant, Instant near) {
         boolean isSameDay = LocalDate.ofInstant(instant, ZONE).equals(LocalDate.ofInstant(near, ZONE));
         return (isSameDay ? "" : DAY.format(instant) + " ") + timeOfDay(instant);
@@ -139,8 +142,9 @@ public final class Formats {
 
     /** Formats an instant as the value of a {@code datetime-local} field, such as "2026-11-23T14:02". */
     public static String fieldValue(Instant instant) {
-        // A browser omits zero seconds from a field's value, and so does toString. If the two spellings
-        // differed, filter.js would conclude that the user has edited the field.
+        // Browsers omit the seconds from a field's value if they are zero, and so does toString. The formats must
+        // match, because filter.js compares a field's current value with its initial value to detect whether the user
+        // has edited the field.
         return LocalDateTime.ofInstant(instant, ZONE).toString();
     }
 }

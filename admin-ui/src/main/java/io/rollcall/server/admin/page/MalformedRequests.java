@@ -9,9 +9,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses requests whose parameters cannot be decoded, before any handler reads them. Javalin decodes parameters on
- * first use. It throws for an unknown charset or a malformed multipart body, and silently drops a parameter with
- * invalid percent-encoding.
+ * Refuses requests whose parameters cannot be decoded, before any handler reads them. Without this check, Javalin would
+ * decode the parameters only when a handler first uses them. Javalin would then throw an exception for an unknown
+ * charset or a malformed multipart body, and would silently drop a parameter with invalid percent-encoding.
  */
 public final class MalformedRequests {
     public static final String JSON_ONLY = "Send the body as JSON in UTF-8, with 'Content-Type: application/json'.";

@@ -8,10 +8,10 @@ import io.rollcall.server.tenant.state.Team;
 import java.util.Optional;
 
 /**
- * The heading that the tabs of a namespace share.
+ * The model of the heading and the tab bar, which appear at the top of each of a namespace's pages.
  *
  * @param team the namespace's team, if the user may open that team's page
- * @param current the label of the tab that is shown
+ * @param current the label of the selected tab
  */
 public record NamespaceTabs(String name, Optional<String> team, boolean isManaged, String current) {
 

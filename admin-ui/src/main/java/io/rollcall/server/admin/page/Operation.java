@@ -29,7 +29,10 @@ public record Operation<T>(UserAction action, Role role, String scope, Delegatio
         return new Operation<>(action, role, scope, toTeam, effect);
     }
 
-    /** Applies the change. The facade argument enforces the user's permissions. */
+    /**
+     * The code that applies an operation's change. It makes the change through the {@code AdminFacade} that it
+     * receives, which enforces the user's permissions.
+     */
     @FunctionalInterface
     public interface Effect<T> {
         T apply(AdminFacade gateway, Actor actor, String reason) throws IOException, ChangeRefusedException;

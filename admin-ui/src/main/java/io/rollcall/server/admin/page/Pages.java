@@ -31,8 +31,10 @@ public final class Pages {
     private final RefreshHandler refreshes;
 
     /**
-     * @param tick returns a number that increases whenever the pages of users with the given roles need to refresh.
-     *     Each increase invalidates the cached renderings.
+     * Creates the page renderer.
+     *
+     * @param tick given a user's roles, returns a counter that increases whenever that user's open pages need to
+     *     refresh. Each increase invalidates the pages that are cached for those roles.
      */
     public Pages(Assets assets, Freshness freshness, boolean isClustered, ToLongFunction<RoleBindings> tick) {
         this.assets = assets;
@@ -42,8 +44,9 @@ public final class Pages {
     }
 
     /**
-     * Adds a header to every response to a refresh, including errors. By this header, {@code live.js} distinguishes the
-     * gateway's responses from those of a proxy, such as the proxy's sign-in page.
+     * Adds a marker header to every response to a page's refresh request, including error responses. A proxy may answer
+     * such a request itself, for example with its own sign-in page. {@code live.js} uses the header to check that a
+     * response came from the gateway.
      */
     public static void markRefreshes(RoutesConfig routes) {
         routes.before(ctx -> {
@@ -62,9 +65,11 @@ public final class Pages {
     }
 
     /**
-     * Like {@link #renderLive(Context, Supplier)}, but adds a private section after the view's first section. Refreshes
-     * are cached and shared between users, so a secret or a CSRF token must be in this section. Only the response to
-     * this request contains it, and a refresh leaves it on screen.
+     * Like {@link #renderLive(Context, Supplier)}, but inserts a private section after the view's first section.
+     *
+     * <p>The view's own sections are cached and shared between users, so any secret or CSRF token must go into the
+     * private section. That section is never cached, and is sent only in the response to this request. Later refreshes
+     * leave it on screen unchanged.
      */
     public void renderLive(Context ctx, Supplier<View> view, String privateTemplate, Object privateModel) {
         renderLive(ctx, view, output -> templates.render(privateTemplate, privateModel, output));
@@ -160,8 +165,9 @@ public final class Pages {
     }
 
     /**
-     * Renders the banner that warns that the gateway's state is stale. The banner is empty if another gateway is known
-     * to have newer state, because {@link StaleStateFilter} then replaces every page with an error page.
+     * Renders the banner that warns that this gateway's state is stale. If another gateway is known to have newer
+     * state, the banner is left empty. It is not needed then, because {@link StaleStateFilter} replaces every page with
+     * an error page.
      */
     private RenderedPart banner() {
         return render(new Part("stale", "part/stale.jte", freshness.isBehind() ? Duration.ZERO : freshness.age()));

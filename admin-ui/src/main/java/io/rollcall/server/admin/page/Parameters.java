@@ -57,7 +57,11 @@ public record Parameters(Context request) {
         return Objects.requireNonNullElse(ctx.formParam(field), "").strip();
     }
 
-    /** @throws IllegalArgumentException if the text of a form field is not a duration; the message names the field */
+    /**
+     * Parses the text of a form field as a duration.
+     *
+     * @throws IllegalArgumentException if the text is not a duration; the message names the field
+     */
     public static Duration duration(String field, String text) {
         try {
             return Durations.parse(text);
@@ -86,7 +90,10 @@ public record Parameters(Context request) {
         return number;
     }
 
-    /** Parses a time as in RFC 3339. A time without an offset, as a form submits it, is in {@link Formats#ZONE}. */
+    /**
+     * Parses the parameter as an RFC 3339 timestamp. HTML forms submit times without a UTC offset, and such a time is
+     * interpreted in {@link Formats#ZONE}.
+     */
     public Optional<Instant> instant(String name) {
         String value = text(name);
         if (value.isEmpty()) {

@@ -6,13 +6,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the commands in the text of a remedy, so that pages can format them as code. Remedies mark commands with single
- * quotes instead of markup, because the same text appears in logs and terminals.
+ * Finds the shell commands in a remedy (a text that tells the user how to fix a problem), so that pages can format them
+ * as code. A remedy marks its commands with single quotes instead of HTML, because the same text also appears in logs
+ * and terminals.
  */
 public final class QuotedCommands {
     /**
-     * Matches a quoted command. A remedy may include text that a tenant wrote, so the pattern excludes characters that
-     * are special to a shell. A page could otherwise offer a tenant's shell code as a command to copy.
+     * Matches a command in single quotes. The advice that is searched for commands may include text that a tenant
+     * wrote. The pattern therefore excludes characters that are special to a shell, so that a page never presents a
+     * tenant's shell code as a command to copy.
      */
     private static final Pattern COMMAND =
             Pattern.compile("'((?:rollcall|rollcall-gateway|journalctl|systemctl|kubectl|etcdctl) [\\w ./:=,-]+)'");

@@ -21,7 +21,10 @@ public final class Reasons {
         return Optional.empty();
     }
 
-    /** The zero-width joiner and non-joiner are allowed, because Persian and Indic scripts need them. */
+    /**
+     * Returns whether a character may appear in the reason that a user gives for an action. Besides printable
+     * characters, the zero-width joiner and non-joiner are allowed, because Persian and Indic scripts need them.
+     */
     private static boolean isAllowed(int codePoint) {
         return Printable.isPrintable(codePoint) || codePoint == 0x200C || codePoint == 0x200D;
     }

@@ -71,8 +71,9 @@ final class RefreshHandler {
     private record ResponseKey(RenderKey renderKey, List<String> hashes) {}
 
     /**
-     * Returns a builder for a cache whose entries expire soon. Once pages have been signaled to refresh again, the
-     * older entries are never read, and would occupy memory until the cache is full.
+     * Returns a builder for a cache whose entries expire soon. The cache keys include the number of refresh signals
+     * that have been sent to open pages, so an entry is never read again after the next signal. Without expiry, such
+     * entries would occupy memory until the cache is full.
      */
     private static Caffeine<Object, Object> newCache() {
         return Caffeine.newBuilder()
@@ -87,9 +88,11 @@ final class RefreshHandler {
     }
 
     /**
-     * Returns the cache key of the requested page, which includes the current count of refresh signals. Call this
-     * before reading the page's data. In the opposite order, data from before a change could be cached under the count
-     * that follows the change, and browsers would receive the outdated page.
+     * Returns the cache key of the requested page. The key includes the tick, a counter that increases whenever a
+     * change requires open pages to refresh.
+     *
+     * <p>Call this method before reading the page's data. If the data were read first, a change could happen between
+     * the two steps. The old data would then be cached under the new tick, and browsers would receive an outdated page.
      */
     RenderKey key(Context ctx) {
         RoleBindings access = Viewer.of(ctx).access();
@@ -97,9 +100,9 @@ final class RefreshHandler {
     }
 
     /**
-     * Caches the rendering of a full page load. The browser requests a refresh as soon as the page has opened its event
-     * stream. With this entry, that refresh needs no second rendering, and cannot return an older one than the browser
-     * already shows.
+     * Caches a page that was rendered for a full page load. The browser requests a refresh as soon as that page has
+     * opened its event stream. The cache entry saves rendering the page again for this refresh. It also ensures that
+     * the refresh does not return older content than the browser already shows.
      */
     void cache(RenderKey key, RenderedView view) {
         rendered.put(key, view);

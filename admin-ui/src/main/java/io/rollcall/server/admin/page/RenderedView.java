@@ -21,7 +21,12 @@ record RenderedView(
         RenderedPart api,
         List<RenderedPart> parts) {
 
-    /** @param privateSection the content that follows the first part and is not refreshed */
+    /**
+     * Returns the page's own content for a full page load.
+     *
+     * @param privateSection content for this user only, which is inserted after the page's first section and is never
+     *     refreshed
+     */
     Content content(Content privateSection) {
         return output -> {
             parts.get(0).content().writeTo(output);

@@ -3,8 +3,8 @@ package io.rollcall.server.admin.page;
 import io.rollcall.server.admin.view.GatewayView;
 
 /**
- * Formats the shell commands that the "API" menu shows as alternatives to a page. The commands use the relative
- * credential paths of the identity guide, such as {@code alpha/node-1}.
+ * Formats the shell commands that fetch the same data as a page, for the page's "API" menu. The commands assume that
+ * the credentials are at the relative paths that the manual's identity guide uses, such as {@code alpha/node-1}.
  */
 public final class ShellCommand {
     private ShellCommand() {}

@@ -11,7 +11,8 @@ import java.util.List;
  */
 public record RefusedCallers(RefusalCount reason, List<GatewayEvent> latest) {
     /**
-     * Returns the remedies for the callers' specific causes, or the reason's general remedy if there are no callers.
+     * Returns advice on how to fix these refusals. If refused callers are listed, the result has the advice for each
+     * caller's specific problem. Otherwise, it has the general advice for this refusal reason.
      */
     public List<String> remedies() {
         return latest.isEmpty()

@@ -63,9 +63,9 @@ public record AccountPage(
      */
     private Optional<String> checkCurrentPassword(Context ctx, BrowserSession session) {
         String address = ctx.req().getRemoteAddr();
-        // Rate-limit password attempts per session instead of per IP address, so that an attacker with a stolen session
-        // cannot bypass the limit by using many addresses. A limit per account would let that attacker prevent the
-        // user from changing the password.
+        // Limit the password attempts per session. An attacker with a stolen session could bypass a limit per IP
+        // address by using many addresses. The same attacker could exhaust a limit per account, and thereby prevent the
+        // real user from changing the password.
         Optional<Duration> wait = failures.attempt(session.id());
         if (wait.isPresent()) {
             audit.actionRefused(session.user(), address, UserAction.CHANGE_PASSWORD, RefusalReason.TOO_MANY_ATTEMPTS);

@@ -63,8 +63,8 @@ public final class ApiTokenAuthenticator {
                                     ? token.owner().displayName()
                                     : null,
                             facades.forRoles(token.access()),
-                            // The viewer stays valid only while the token is unchanged, so a change of roles closes its
-                            // event streams.
+                            // This check fails once the token has changed. A change to the token's roles therefore
+                            // closes the event streams that were opened with the token.
                             () -> tokens.find(secret).equals(found),
                             conditions)
                     .attachTo(ctx);
@@ -76,8 +76,9 @@ public final class ApiTokenAuthenticator {
     }
 
     /**
-     * Returns the resolved roles of an API token, or empty if the secret is not valid. Also returns empty while other
-     * gateways have newer state than this one, because the token may have been removed at another gateway (I2).
+     * Returns the roles of an API token, with each team role expanded to the team's namespaces. Returns empty if the
+     * secret is not valid. Also returns empty while other gateways have newer state than this one, because the token
+     * may have been removed at another gateway (I2).
      */
     public Optional<RoleBindings> accessOf(String secret) {
         Optional<ApiToken> found = tokens.find(secret).filter(token -> !freshness.isBehind());
@@ -86,9 +87,11 @@ public final class ApiTokenAuthenticator {
     }
 
     /**
-     * Counts and audits an invalid token, and returns the status for the response: 401, or 429 if the client's network
-     * has presented too many invalid tokens. Valid tokens are never delayed, because one client with an expired token
-     * would otherwise lock out all clients at its address.
+     * Records a request with an invalid token in the failure count and the audit log. Returns the status for the
+     * response: 401, or 429 if the client's network has presented too many invalid tokens.
+     *
+     * <p>This limit never applies to requests with a valid token. Otherwise, one client with an expired token could
+     * lock out all other clients at the same address.
      */
     public HttpStatus recordFailure(Context ctx) {
         String address = ctx.req().getRemoteAddr();

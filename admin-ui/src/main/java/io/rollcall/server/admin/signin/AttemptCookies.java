@@ -25,7 +25,10 @@ public final class AttemptCookies {
     private static final int STATE_CHARACTERS_IN_NAME = 8;
     private static final Duration LIFETIME = Duration.ofMinutes(10);
 
-    /** The most attempt cookies per browser. Each has up to 1 KiB, and the server refuses headers that exceed 8 KiB. */
+    /**
+     * The maximum number of cookies for unfinished sign-ins in one browser. Each cookie takes up to 1 KiB, and the
+     * server refuses a request whose headers exceed 8 KiB.
+     */
     private static final int MAX_ATTEMPTS = 5;
 
     private final CookieSigner signer;
@@ -39,7 +42,10 @@ public final class AttemptCookies {
         this.clock = clock;
     }
 
-    /** Creates an attempt for the browser that sent the request. The caller must then {@link #add} the attempt. */
+    /**
+     * Creates an OIDC sign-in attempt for the browser that sent the request. This method sets no cookie, so the caller
+     * must then pass the attempt to {@link #add}.
+     */
     SignInAttempt begin(Context ctx, String next) {
         String browser =
                 pending(ctx).stream().map(SignInAttempt::browser).findFirst().orElseGet(() -> Secrets.generate(random));

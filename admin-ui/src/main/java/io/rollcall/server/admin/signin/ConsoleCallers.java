@@ -13,8 +13,9 @@ import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines whose limits apply to a console request, before the request is given a thread. {@link AuthFilter} decides
- * later whether the credentials permit the request.
+ * Identifies the user and the tenants that a console request counts against, so that their resource limits can be
+ * applied before the request gets a thread. This class does not authorize the request. {@link AuthFilter} decides later
+ * whether the credentials permit it.
  */
 public record ConsoleCallers(Sessions sessions, ApiTokens tokens, List<MonitoringEndpoint> monitoring, Tenants tenants)
         implements CallerIdentifier {

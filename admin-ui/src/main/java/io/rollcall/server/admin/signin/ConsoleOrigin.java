@@ -27,8 +27,9 @@ public record ConsoleOrigin(Optional<URI> external) {
     }
 
     /**
-     * Returns whether an {@code Origin} header names this console. The requested origin is accepted as well as the
-     * external one, so that administrators can still use the console directly while the proxy is down.
+     * Returns whether an {@code Origin} header names this console. Two origins are accepted: the one in
+     * {@code console-url}, and the one to which this request was addressed. The latter lets administrators connect
+     * directly to the gateway while the proxy at {@code console-url} is down.
      */
     boolean matches(Context ctx, @Nullable String origin) {
         return requested(ctx).equals(origin)

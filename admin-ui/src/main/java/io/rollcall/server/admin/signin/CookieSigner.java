@@ -34,7 +34,10 @@ final class CookieSigner {
         key();
     }
 
-    /** Returns the key, and creates it if it is missing, as it is after etcd has been restored from an old snapshot. */
+    /**
+     * Returns the signing key, after creating it if the store has none. The key can go missing while the gateway runs,
+     * if etcd is restored from an old snapshot.
+     */
     private Key key() {
         if (keys.get(RECORD).isEmpty()) {
             // This write has no effect if another thread or gateway stores its key first.

@@ -9,12 +9,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Proves that a browser has signed in to an account before (OWASP, "Slow Down Online Guessing Attacks with Device
- * Cookies"). Such a browser has its own count of failed sign-ins, so an attacker behind the same proxy or NAT cannot
- * lock the user out. The cookie grants no access.
+ * A cookie that proves that a browser has signed in to an account before (OWASP, "Slow Down Online Guessing Attacks
+ * with Device Cookies"). The failed sign-ins of such a browser are counted separately from those of its IP address, so
+ * an attacker behind the same proxy or NAT cannot lock the user out. The cookie grants no access.
  *
- * <p>The value is an ID and its HMAC. The key is the account's password hash, so the cookie works at every gateway
- * until the password changes.
+ * <p>The cookie's value is an ID followed by an HMAC of that ID. The HMAC key is the account's password hash, so the
+ * cookie works at every gateway until the password changes.
  */
 final class DeviceCookie {
     private static final String NAME = "__Host-rollcall-device";

@@ -8,8 +8,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Counts failed attempts by key. After its free attempts, a key must wait 2 s, 4 s, 8 s and so on, up to 15 minutes.
- * The counts of up to 10,000 keys are kept in memory, each for an hour after the key's last failure. Thread-safe.
+ * Counts failed authentication attempts per key, such as a network or a session. Each key gets a fixed number of
+ * attempts without delay. After that, it must wait 2 s, 4 s, 8 s and so on between attempts, up to 15 minutes.
+ *
+ * <p>The counts of up to 10,000 keys are kept in memory, each for an hour after the key's last failure. Thread-safe.
  */
 public final class FailureCounter {
     private static final Duration MAX_DELAY = Duration.ofMinutes(15);
@@ -32,7 +34,10 @@ public final class FailureCounter {
                 .build();
     }
 
-    /** Returns a counter that allows as many free attempts as the sign-in page does for an account. */
+    /**
+     * Returns a counter for password attempts. It allows the same number of attempts without delay as the sign-in page
+     * allows for one account.
+     */
     public static FailureCounter forPasswords(Ticker ticker) {
         return new FailureCounter(ticker, SignInLimiter.FREE_ATTEMPTS_PER_ACCOUNT);
     }
@@ -63,7 +68,10 @@ public final class FailureCounter {
         return previous == null ? 0 : previous.count();
     }
 
-    /** Subtracts attempts from the key's count, and ends the delay that the last of those attempts started. */
+    /**
+     * Stops counting the given number of attempts as failures of this key. Also cancels the delay that the key's latest
+     * attempt has started.
+     */
     synchronized void refund(String key, int attempts) {
         int remaining = count(key) - attempts;
         if (remaining > 0) {

@@ -8,16 +8,14 @@ import io.rollcall.server.base.error.TokenBuckets;
 import java.time.Duration;
 
 /**
- * Limits the rate of failed OIDC requests. Anyone can start a sign-in and return with an invented authorization code,
- * and each such callback costs a request to the provider and a log line.
+ * Limits the rate of failed OIDC requests. Anyone can start a sign-in and then call the callback URL with an invented
+ * authorization code. Each such call costs a request to the provider and a log line.
  *
- * <pre>
- *   each network (IPv4 address or IPv6 /64)       20 failures, and then one per second
- *   all networks without a sign-in, combined     200 failures, and then two per second
- * </pre>
+ * <p>Each network (an IPv4 address or an IPv6 /64) is allowed 20 failures, and then one per second. In addition, all
+ * networks from which nobody has signed in yet share a limit of 200 failures, and then two per second.
  *
- * <p>Unlike {@link SignInLimiter}, this limiter never makes a network wait longer, because there is no password to
- * guess and all users behind a proxy share one address. Thread-safe.
+ * <p>Unlike in {@link SignInLimiter}, the delay does not grow with the number of failures, because there is no password
+ * to guess and all users behind a proxy share one address. Thread-safe.
  */
 final class OidcLimiter {
 
@@ -57,8 +55,8 @@ final class OidcLimiter {
     }
 
     /**
-     * Same as {@link #refund}, for a completed sign-in. From then on, the network is exempt from the limit that all
-     * networks without a sign-in share.
+     * Records a completed sign-in. Like {@link #refund}, this stops counting the request as a failure. It also exempts
+     * the network from the shared failure limit, which applies only to networks from which nobody has signed in yet.
      */
     synchronized void signedIn(String network) {
         refund(network);

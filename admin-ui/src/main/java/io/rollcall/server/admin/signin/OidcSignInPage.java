@@ -87,9 +87,9 @@ public final class OidcSignInPage {
             ctx.redirect(next, HttpStatus.SEE_OTHER); // The user has signed in from another tab in the meantime.
         } else if (origin.differsFromRequest(ctx) && ctx.queryParam("redirected") == null) {
             // The browser has used a different host name than the one in console-url, but the provider will send it
-            // back to console-url. Redirect there first, so that the sign-in attempt's cookie is set for the right
-            // host. A proxy may replace the Host header, so the parameter "redirected" prevents an endless loop of
-            // redirects.
+            // back to console-url. Redirect the browser to console-url first, so that the sign-in attempt's cookie is
+            // set for that host. If a proxy replaces the Host header, the names still differ after the redirect. The
+            // parameter "redirected" prevents an endless loop in that case.
             URI external = origin.resolve(ctx, NextPage.withNext(PATH, next) + "&redirected=true");
             ctx.redirect(external.toString(), HttpStatus.SEE_OTHER);
         } else {

@@ -101,9 +101,11 @@ public final class Sessions implements SignIns {
     }
 
     /**
-     * Creates a session for an OIDC user, who has no console account. If the user has just signed in from another tab
-     * of the same browser, the new cookie overwrites that tab's cookie. The new session therefore replaces that tab's
-     * session and inherits its CSRF token, so that the forms in both tabs work.
+     * Creates a session for an OIDC user, who has no console account.
+     *
+     * <p>The user may have just signed in from another tab of the same browser. Tabs share their cookies, so the new
+     * session cookie overwrites the earlier one. In that case, the new session replaces the earlier session and
+     * inherits its CSRF token, so that the forms in both tabs keep working.
      *
      * @return the value of the session cookie
      */
@@ -182,8 +184,9 @@ public final class Sessions implements SignIns {
     }
 
     /**
-     * Returns whether the stored session is valid, and still has the roles that it had when {@code seen} was read. If
-     * the session has lost a role, its open streams and running requests must stop.
+     * Returns whether the stored session is valid, and still has the same roles as {@code seen}, which is the copy that
+     * a request read when it started. The roles are compared because open event streams and running requests must stop
+     * if their session loses a role.
      */
     private boolean isValidFor(StoredSession stored, BrowserSession seen) {
         return isValid(stored) && stored.session().access().equals(seen.access());
@@ -198,10 +201,11 @@ public final class Sessions implements SignIns {
     }
 
     /**
-     * Removes every session's role in a deleted namespace, but keeps the sessions open.
+     * Removes the role in a deleted namespace from every session that has one. The sessions themselves stay open.
      *
-     * <p>An OIDC user receives the role again at each sign-in, even while the namespace does not exist. If removing the
-     * role ended the session, a team could sign that user out again and again by creating and deleting the namespace.
+     * <p>Ending them would be open to abuse. An OIDC user whose group is mapped to this namespace receives the role
+     * again at each sign-in, even while the namespace does not exist. A team could therefore sign that user out again
+     * and again by creating and deleting the namespace.
      */
     public void removeRoles(String namespace, List<Change> conditions) throws IOException {
         for (StoredSession stored : sessions.matching(
@@ -269,10 +273,12 @@ public final class Sessions implements SignIns {
     }
 
     /**
-     * Frees capacity before a new session is created for {@code user}. Removes all expired sessions, and evicts the
-     * least recently used session if the per-user or total limit has been reached. A session is not removed merely
-     * because its version differs from that of its account, because this gateway may not have received the account's
-     * latest change yet.
+     * Frees capacity before a new session is created for {@code user}. Removes all expired sessions. If the user has
+     * reached the per-user limit, evicts that user's least recently used session. If the total limit has been reached,
+     * evicts a session of the tenant that has the most sessions.
+     *
+     * <p>A session that records a different account version than this gateway knows is not removed for that reason
+     * alone. The session may be valid, and this gateway may just not have received the account's latest change yet.
      */
     private synchronized void evict(String user) {
         sessions.matching(this::isExpired).values().forEach(this::remove);
@@ -292,10 +298,10 @@ public final class Sessions implements SignIns {
     }
 
     /**
-     * Returns the order in which sessions are evicted when there are too many. Sessions are counted by {@code group},
-     * such as the tenant, and those of the group with the most sessions come first. A tenant with many users therefore
-     * evicts only its own sessions (I4). If a user belongs to several groups, the group with the fewest sessions
-     * counts.
+     * Returns the order in which sessions are evicted when there are too many. The function {@code group} assigns the
+     * sessions to groups, for example by tenant, and the sessions of the largest group are evicted first. A tenant with
+     * many users therefore displaces only its own sessions (I4). A session that belongs to several groups is ranked by
+     * the smallest of them.
      */
     private Comparator<StoredSession> busiestFirst(List<StoredSession> all, Function<Payer, Object> group) {
         Multiset<Object> counts = HashMultiset.create();

@@ -11,17 +11,18 @@ import java.util.Optional;
 /**
  * Slows down password guessing without locking out users who know the password.
  *
- * <pre>
- *  Every client gets 5 attempts at an account, and then waits 2 s, 4 s, 8 s … up to 15 min. A client is a browser with
- *  the account's {@link DeviceCookie}, or otherwise a network (IPv4 address or IPv6 /64).
+ * <p>A <em>client</em> is a browser that has the account's {@link DeviceCookie}. For a request without that cookie, the
+ * client is the request's network (an IPv4 address or an IPv6 /64). A client is <em>known</em> if it has signed in to
+ * the account before. Only the first of these three limits applies to known clients:
  *
- *  A known client has signed in to that account before. Only the limit above applies to a known client.
- *  Unknown clients also share 20 attempts per network for all accounts, with the same delays after that.
- *  They also need a permit from a token bucket that all networks share:
- *    for the network's first attempt   a bucket of 500 permits, refilled at one per second
- *    after a failed attempt            a bucket of 50 permits, refilled at one every two seconds
- *  If the bucket is empty, the network must wait 30 s, and is then guaranteed an attempt.
- * </pre>
+ * <ol>
+ * <li>Each client gets 5 attempts per account. After that, it must wait 2 s, 4 s, 8 s and so on, up to 15 minutes.
+ * <li>Each network gets 20 attempts for all accounts combined, followed by the same delays.
+ * <li>Each attempt needs a permit from one of two token buckets that all networks share. A network without failed
+ *     attempts uses a bucket of 500 permits, refilled at one per second. Other networks use a bucket of 50 permits,
+ *     refilled at one every two seconds. If its bucket is empty, the network must wait 30 s, and is then guaranteed an
+ *     attempt.
+ * </ol>
  *
  * <p>{@link SignInPage} does not apply these limits to a correct one-time password.
  *
@@ -94,10 +95,11 @@ public final class SignInLimiter {
     }
 
     /**
-     * Returns how many nanoseconds an unknown client must wait for a shared bucket. A result of
-     * zero or less means no wait. If the shared bucket is empty, the network gets a reservation for one attempt 30
-     * seconds from now. That attempt needs no permit from the bucket, so other networks cannot delay the attempt
-     * further.
+     * Takes a permit for a sign-in attempt from a token bucket that all networks share. Returns how many nanoseconds
+     * the network must wait, which is zero or less if the attempt may proceed.
+     *
+     * <p>If the bucket is empty, the network gets a reservation for one attempt 30 seconds from now. That attempt needs
+     * no permit, so other networks cannot delay it further.
      */
     private long delayForSharedBucket(String network, Bucket bucket, long now) {
         Long reservedTime = reservations.getIfPresent(network);

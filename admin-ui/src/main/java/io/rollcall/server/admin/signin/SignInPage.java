@@ -74,9 +74,10 @@ public record SignInPage(
         }
         Optional<Account> account;
         try {
-            // Password checks wait in one of two queues, for known and for unknown clients. A correct one-time password
-            // bypasses the limit on attempts, so its holder could flood the queue that all unknown clients share. Use
-            // the queue for known clients instead, in which each account has a limited number of places.
+            // Password checks wait in one of two queues: one for clients that have signed in to the account before, and
+            // one that all other clients share. A correct one-time password bypasses the limit on attempts, so its
+            // holder could flood the shared queue. Such a check therefore goes into the first queue, in which each
+            // account has a limited number of places.
             account = accounts.verify(user, password, hasOneTimePassword || limiter.isKnown(client));
         } catch (PasswordHasher.BusyException e) {
             if (!hasOneTimePassword) {
@@ -116,8 +117,9 @@ public record SignInPage(
         sessions.end(session);
         audit.signedOut(session.user(), ctx.req().getRemoteAddr());
         SessionCookie.clear(ctx);
-        // Link to the provider instead of redirecting. The user may want to stay signed in to other applications, and
-        // browsers apply the policy "form-action 'self'" to the redirects that follow a form submission.
+        // Show a link to the OIDC provider's sign-out page instead of redirecting to it, because the user may want to
+        // stay signed in to other applications. The browser would also block the redirect: it would follow a form
+        // submission, and the console's Content-Security-Policy has "form-action 'self'".
         session.providerSignOutUrl()
                 .ifPresentOrElse(
                         url -> pages.renderPlain(ctx, "Signed out", "signedout.jte", url),

@@ -10,14 +10,18 @@ import java.util.Optional;
  * The last backup that was made at this gateway.
  *
  * @param last the time of that backup, or empty if there is none
- * @param isClustered whether other gateways may have a newer backup
- * @param command the command that makes a scheduled backup of this gateway
+ * @param isClustered whether this gateway is part of a gateway cluster, in which another gateway may have made a newer
+ *     backup
+ * @param command the shell command that an administrator can schedule to back up this gateway
  */
 public record BackupView(Optional<Instant> last, boolean isClustered, String command, Instant now) {
     /** The age at which a daily backup counts as missed. The alert RollcallBackupOld has the same threshold. */
     private static final Duration MAX_AGE = Duration.ofHours(36);
 
-    /** Returns the age of the last backup, which must exist. An hour or more is rounded down to whole hours. */
+    /**
+     * Returns the age of the last backup. Call this method only if a backup exists. An age of an hour or more is
+     * rounded down to whole hours.
+     */
     public Duration age() {
         Duration age = Duration.between(last.orElseThrow(), now);
         return age.truncatedTo(age.toHours() > 0 ? ChronoUnit.HOURS : ChronoUnit.SECONDS);

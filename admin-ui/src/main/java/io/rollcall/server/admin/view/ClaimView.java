@@ -9,8 +9,9 @@ import java.time.Instant;
  * @param term the reported term, or 0 if the report had none
  * @param matchesRegistry whether the report matches the leader and term that the gateway currently has recorded
  * @param refusal the error that the node received if the report was refused, or empty if the report was accepted
- * @param superseded whether the node reported itself without a term, and another node has since taken over. Such a
- *     node only stops reporting, so its last report is not a disagreement.
+ * @param superseded whether the node reported itself as the leader without a term, and another node has since become
+ *     the leader. A former leader in such a cluster simply stops reporting, so its last report does not mean that it
+ *     disputes the new leader.
  */
 public record ClaimView(
         int leaderId, long term, Instant at, boolean matchesRegistry, String refusal, boolean superseded) {}

@@ -4,7 +4,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * How far a node has progressed, and what stops it. The node's page, the checklists and the API all show this value.
+ * A diagnosis of how far a node has progressed in connecting to the gateway and joining its cluster, and of what
+ * prevents the next stage. The console's node page, its checklists and the API all show this value.
  *
  * @param stage the first stage that the node has not passed
  * @param problem the reason why the node cannot pass that stage, or empty if the gateway knows none
@@ -22,13 +23,21 @@ public record Diagnosis(Stage stage, Optional<Problem> problem) {
         WORKING
     }
 
-    /** @param refusal the refusal that revealed the problem, or empty if the problem follows from the node's state */
+    /**
+     * A problem that stops a node, with advice on how to fix it.
+     *
+     * @param refusal the refused request that revealed the problem, or empty if the gateway inferred the problem from
+     *     the node's state
+     */
     public record Problem(String summary, String remedy, Optional<RefusalView> refusal) {}
 
     /**
+     * The details of a node's request that the gateway refused.
+     *
      * @param reason an error reason, such as {@code TOKEN_EXPIRED}
      * @param address the caller's address, or empty if the caller may belong to another tenant
-     * @param verified false for a failed handshake, in which any client can claim to be the node
+     * @param verified whether the caller's identity was verified. It is false after a failed TLS handshake, because any
+     *     client can claim to be the node in a handshake.
      */
     public record RefusalView(String reason, Instant time, String address, boolean verified) {}
 

@@ -8,8 +8,9 @@ import java.util.regex.Pattern;
 /**
  * Identifies an event in the console, and orders events by time. Its text form is {@code alpha-1769860800000001}.
  *
- * <p>An ID depends only on the events of its own namespace (I1). The audit log's record numbers cannot serve as IDs,
- * because some of a tenant's events are numbered together with those of other tenants.
+ * <p>An ID must reveal nothing about other tenants, so it depends only on the events of its own namespace (I1). The
+ * audit log's record numbers cannot serve as IDs, because some of a tenant's events share one number sequence with the
+ * events of other tenants.
  *
  * @param namespace the event's namespace, or {@code NamespaceName#GATEWAY} if the event has none
  * @param number the event's time in microseconds since the Unix epoch, raised if necessary so that the numbers of a

@@ -6,7 +6,7 @@ import java.util.Set;
 public enum EventKind {
     /** A change to a namespace's nodes, leader or bootstrap state. */
     CHANGE,
-    /** An action that a user was permitted to perform in the console or through the API, or its failure. */
+    /** A user performed a permitted action in the console or through the API, or such an action failed. */
     ACTION,
     /** A machine enrolled, or the gateway removed its identity. */
     ENROLLMENT,

@@ -9,6 +9,9 @@ public enum EventOrigin {
     AUDIT_LOG,
     /** The event is in this gateway's audit log, and the other gateways of the gateway cluster do not list it. */
     LOCAL,
-    /** The event was derived from the state that the gateway cluster shares, which does not record the caller. */
+    /**
+     * This gateway derived the event from a change in the state that all gateways share. That state does not record who
+     * made the change, so the event has no caller.
+     */
     REPLICATED
 }

@@ -32,7 +32,8 @@ public record EventPeriod(Optional<Instant> from, Optional<Instant> to) {
     }
 
     /**
-     * Returns an event ID that is higher than the IDs of all events in the period, but not higher than any later ID.
+     * Returns the exclusive upper bound of this period, as an event ID. All events in the period have lower IDs, and
+     * all later events have the same ID or a higher one.
      */
     EventId end() {
         return new EventId(

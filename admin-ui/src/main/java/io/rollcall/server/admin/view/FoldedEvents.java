@@ -11,8 +11,9 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * A page of events in which an event and its repeats share one row. Repeats need not be adjacent, because a restart
- * loop alternates between several events. A row has the position of its newest event:
+ * A page of events in which an event and its repeats share one row. Repeats need not be adjacent, because a node that
+ * keeps restarting causes several events in turn. The rows are ordered by their newest events. For example, the four
+ * events on the left become the two rows on the right:
  *
  * <pre>
  *   04:03 node 2 failed
@@ -22,7 +23,8 @@ import java.util.regex.Pattern;
  * </pre>
  *
  * @param rows the rows, newest first
- * @param next the ID before which the next page starts, or empty if there are no older events
+ * @param next the cursor for the next page, which lists the events that are older than this ID; empty if there are no
+ *     older events
  * @param since see {@link EventPage#since}
  */
 public record FoldedEvents(List<Row> rows, Optional<EventId> next, Optional<Instant> since) {
@@ -53,10 +55,11 @@ public record FoldedEvents(List<Row> rows, Optional<EventId> next, Optional<Inst
     }
 
     /**
-     * Reads a bounded number of events, and folds them into at most as many rows as the query's limit.
+     * Reads a bounded number of events, and groups each event with its repeats into one row. The query's limit is the
+     * maximum number of rows.
      *
-     * @param source returns the events for a query. It must omit the fields that the user may not see, because the
-     *     grouping would reveal whether those fields differ.
+     * @param source returns the events for a query. It must omit the fields that the user may not see. Otherwise, the
+     *     user could tell from the grouping whether two events differ in a hidden field.
      */
     public static FoldedEvents of(EventQuery query, Function<EventQuery, EventPage> source) {
         EventPage page = source.apply(query.limitedTo(Math.min(query.limit() * EVENTS_PER_ROW, MAX_EVENTS)));

@@ -45,8 +45,9 @@ public record GatewayEvent(
         EventOrigin origin) {
 
     /**
-     * Returns a copy without the fields that require access to all namespaces: the record number, which may count
-     * the events of all tenants, and the IP address of a console user.
+     * Returns a copy for a user who may not view all namespaces. The copy omits the IP address of a console user. It
+     * also omits the number of the event's audit record, because that number may reveal how many events other tenants
+     * have.
      */
     public GatewayEvent redacted() {
         boolean isFromConsole = kind == EventKind.CONSOLE || kind == EventKind.ACTION || caller.startsWith("console/");

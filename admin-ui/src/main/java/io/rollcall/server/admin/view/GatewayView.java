@@ -9,8 +9,8 @@ import java.util.List;
  * The state of the gateway itself.
  *
  * @param address the address to which nodes connect, as {@code host:port}
- * @param issues the gateway-wide issues. If a namespace is not listed in the console, that namespace's issues are
- *     included in this list too.
+ * @param issues the gateway-wide issues, together with the issues of any namespace that is missing from the console's
+ *     list of namespaces
  */
 public record GatewayView(
         String version,

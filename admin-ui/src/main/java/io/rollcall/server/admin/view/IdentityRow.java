@@ -6,8 +6,9 @@ import io.rollcall.server.tenant.state.EnrolledIdentity;
  * An enrolled identity as the pages show it.
  *
  * @param isOutdated whether the identity's holder has not yet installed the current gateway addresses and CAs
- * @param isRenewalExact whether {@code renewedAt} is certainly the last renewal. Renewals are stored at most every ten
- *     minutes, so there may have been a later one before a restart or at another gateway.
+ * @param isRenewalExact whether the identity's {@code renewedAt} is certainly the time of its last renewal. That time
+ *     is written to the store at most every ten minutes. This gateway may therefore not know of a later renewal that
+ *     happened before it restarted, or at another gateway.
  */
 public record IdentityRow(
         EnrolledIdentity identity, EnrolledIdentity.State state, boolean isOutdated, boolean isRenewalExact) {

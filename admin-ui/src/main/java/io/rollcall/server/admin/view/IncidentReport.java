@@ -17,12 +17,12 @@ import java.util.Optional;
 public record IncidentReport(List<Period> periods, boolean hasOlder, Instant recordedSince) {
 
     /**
-     * An incident, or a time in which no gateway could record incidents.
+     * An incident, or a gap in which no gateway could record incidents.
      *
-     * @param namespace the incident's namespace, or empty for a gap in the recording, which applies to all namespaces
+     * @param namespace the incident's namespace, or empty for a gap, which applies to all namespaces
      * @param health down or degraded for an incident, and unknown for a gap
-     * @param end empty while the period lasts
-     * @param cause a machine-readable code, such as the cause of an issue
+     * @param end the time at which the period ended, or empty if it is still ongoing
+     * @param cause a machine-readable code for what caused the period, such as an issue's {@code cause}
      * @param muteReason the reason for the mute, if the cluster was muted when the period began
      */
     public record Period(

@@ -11,11 +11,15 @@ import java.util.List;
  */
 public record IssueRow(Issue issue, List<NamespaceSummary> namespaces) {
 
-    /** A link to the page on which the user can inspect or fix the issue. The label only names that page's content. */
+    /**
+     * A link to the page on which the user can inspect or fix the issue. The label says what that page shows, such as
+     * "View the events", and not how to fix the issue.
+     */
     public record Action(String label, String path) {}
 
     /**
-     * Returns an element ID that is the same after a refresh, so that the row stays open and keeps the keyboard focus.
+     * Returns the HTML element ID of this row. The ID stays the same when the page refreshes, so that an expanded row
+     * stays expanded and keeps the keyboard focus.
      */
     public String id() {
         String scope = namespaces.isEmpty()

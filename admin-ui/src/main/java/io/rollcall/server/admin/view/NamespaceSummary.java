@@ -18,12 +18,12 @@ import java.util.stream.Stream;
  * The state of a namespace.
  *
  * @param revision the namespace's revision, which counts its changes
- * @param epoch the current epoch, which increases each time the bootstrap starts over
+ * @param epoch the current epoch, which increases with each new cluster in the namespace
  * @param bootstrapPolicy {@code once} or {@code when-empty}
  * @param hasDisks whether a member of the current epoch has kept the cluster's state on disk
  * @param term the recorded Raft term, or 0 if there is none
- * @param cluster the health, and the states of the nodes
- * @param mute the mute that is in effect
+ * @param cluster the cluster's health and the states of its nodes
+ * @param mute the current mute (a period of planned work without health alerts), or empty if the cluster is not muted
  * @param issues all issues, most severe first
  */
 public record NamespaceSummary(
@@ -40,8 +40,8 @@ public record NamespaceSummary(
         Optional<Mute> mute,
         List<Issue> issues) {
     /**
-     * The causes of issues that stay visible during a mute. They concern the gateway or credentials, so planned work on
-     * the cluster does not explain them.
+     * The cause codes of the issues that are shown even while a cluster is muted for planned work. These issues concern
+     * the gateway or credentials, so work on the cluster does not explain them.
      */
     private static final Set<String> NEVER_MUTED = Stream.concat(
                     Stream.of(AlarmType.values()).map(type -> type.name().toLowerCase(Locale.ROOT)),

@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * An entry of a namespace's node list: a node that is registered, missing or enrolled, or an enrolled operator or
- * reader.
+ * An entry in a namespace's node list. It describes a node that is registered, is enrolled, or is missing from its
+ * cluster. It can also describe an enrolled operator or reader.
  *
- * @param health present if the node is in the registry, or is an absent member that its cluster still expects
- * @param certificateExpiry when the certificate of a node with an external CA expires, or empty unless that node is
- *     connected to this gateway
+ * @param health the node's health, if the node is in the registry or is an absent member that its cluster still expects
+ * @param certificateExpiry the expiry time of the node's certificate. It is present only if the certificate is from an
+ *     external CA and the node is connected to this gateway.
  */
 public record NodeRow(
         IdentityName identity,
@@ -23,7 +23,10 @@ public record NodeRow(
         Optional<IdentityRow> enrollment,
         Optional<Instant> certificateExpiry) {
 
-    /** Returns the name of the pod, or the unverified name that the machine reported when it enrolled. */
+    /**
+     * Returns the name of the machine that enrolled this identity. For a Kubernetes pod, this is the pod's name. Any
+     * other machine reports its own name, which the gateway does not verify.
+     */
     public Optional<String> name() {
         return enrollment.map(it -> it.identity().machineName());
     }
@@ -60,7 +63,10 @@ public record NodeRow(
         return enrollment.filter(condition).isPresent();
     }
 
-    /** Returns a text that changes when the identity is revoked or gets another key. */
+    /**
+     * Returns an opaque version string, by which a caller can detect that this identity has been revoked or has
+     * enrolled with another key.
+     */
     public String keyVersion() {
         return enrollment.map(it -> it.identity().key() + isRevoked()).orElse("");
     }

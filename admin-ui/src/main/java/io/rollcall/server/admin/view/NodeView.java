@@ -14,11 +14,12 @@ import java.util.Optional;
  * @param leader whether the node is the recorded leader
  * @param bootstrapNode whether the node was chosen to create the cluster in the current epoch
  * @param heartbeatAge the time since the node's last heartbeat
- * @param claim the node's last report of which node is the leader, or empty if the node has sent no report since
- *     the gateway started
- * @param likelyCause the problem with the node's credentials that explains why the node is not active, if any
- * @param isOffered whether service discovery (xDS and Prometheus http_sd) may list the node. That holds for a ready
- *     node, even while it is suspected.
+ * @param claim the node's last report of which node is the leader, or empty if the node has sent no report since the
+ *     gateway started
+ * @param likelyCause a problem with the node's credentials that probably explains why the node is suspected or failed,
+ *     if there is one
+ * @param isOffered whether service discovery (xDS and Prometheus http_sd) may list the node. This is true if the node
+ *     has reported that it is ready, even while it is suspected because of missed heartbeats.
  */
 public record NodeView(
         Node entry,

@@ -63,7 +63,10 @@ public final class AdminFacade {
                 : granted.resolve(backend.enrollment().state().teams());
     }
 
-    /** Creates facades. It accepts any roles, so it must be available only to the code that authenticates requests. */
+    /**
+     * Creates the facade for a given set of roles. The factory does not check that the caller holds those roles, so it
+     * must be available only to the code that authenticates requests.
+     */
     public interface Factory {
         AdminFacade forRoles(RoleBindings access);
 
@@ -72,12 +75,18 @@ public final class AdminFacade {
         }
     }
 
-    /** Returns the user's roles as they are stored, which do not list the namespaces of the user's teams. */
+    /**
+     * Returns the user's roles as they are stored. Unlike in {@link #access}, a role in a team is not expanded to the
+     * team's namespaces.
+     */
     public RoleBindings granted() {
         return granted;
     }
 
-    /** Returns the user's roles, with the namespaces that the user's teams had when this facade was created. */
+    /**
+     * Returns the user's effective roles. Each role in a team is expanded to the namespaces that the team owned when
+     * this facade was created.
+     */
     public RoleBindings access() {
         return access;
     }
@@ -90,7 +99,10 @@ public final class AdminFacade {
         return new AdminFacade(backend, granted);
     }
 
-    /** Returns somebody's stored roles for display. A role in a deleted team has no effect, and is omitted. */
+    /**
+     * Returns a copy of the given roles for display. The copy omits roles in deleted teams, because they have no
+     * effect.
+     */
     public RoleBindings withoutDeletedTeams(RoleBindings stored) {
         return stored.withoutDeleted(backend.enrollment().state().teams());
     }
@@ -184,7 +196,10 @@ public final class AdminFacade {
                 .toList();
     }
 
-    /** Returns the id that was generated when the store was created. Revisions are comparable only within one id. */
+    /**
+     * Returns the registry ID, which was generated when the store was created. Two revisions can be compared only if
+     * they belong to the same registry ID.
+     */
     public String registryId() {
         return backend.registry().id();
     }
@@ -234,10 +249,11 @@ public final class AdminFacade {
     }
 
     /**
-     * Returns the user's namespaces that have a node on the given machine. Only enrolled nodes have a machine name, so
-     * this method also compares the host that each node advertises, which finds nodes with an external CA.
+     * Returns those of the user's namespaces that have a node on the given machine. A node matches if it enrolled under
+     * that machine name, or if it advertises that host. The second test is needed for nodes whose certificates come
+     * from an external CA, because they never enroll.
      *
-     * @param machine a whole machine name, host name or IP address, in any case
+     * @param machine a complete machine name, host name or IP address; the comparison ignores case
      */
     public Set<String> namespacesOfMachine(String machine) {
         if (machine.isEmpty()) {

@@ -32,8 +32,9 @@ public final class AdmissionFacade {
     static final int MAX_BLOCKS = 1_000;
 
     /**
-     * The number of certificates that a namespace may block even if its memory budget is exhausted. A namespace whose
-     * CRL does not fit into the budget must still be able to lock out a certificate.
+     * The number of certificates that a namespace may block even if it has used up its memory budget. If the
+     * namespace's certificate revocation list (CRL) does not fit into that budget, its administrator must still be able
+     * to lock out a certificate by blocking it.
      */
     static final int GUARANTEED_BLOCKS = 100;
 

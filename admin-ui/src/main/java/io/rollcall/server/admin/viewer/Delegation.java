@@ -19,10 +19,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a user may create, configure or delete a namespace as an administrator of its team.
+ * The decision on whether a user may create, configure or delete a namespace because the user administers the
+ * namespace's team.
  *
- * @param team the team for which the user acts, or null if no role in a team permits the change
- * @param hint a sentence to append to the refusal, which explains why the role in the team is not enough; may be empty
+ * @param team the team for which the user acts, or null if none of the user's team roles permits the change
+ * @param hint a sentence that explains why the user's team role is not enough, to append to the error message if the
+ *     change is refused; may be empty
  */
 public record Delegation(@Nullable Team team, String hint) {
     public static final Delegation NONE = new Delegation(null, "");
@@ -30,9 +32,10 @@ public record Delegation(@Nullable Team team, String hint) {
     private static final String IDLE_TIME = "delete-when-idle";
 
     /**
-     * The only fields that a team's administrator may set. All others, including any new field, require an
-     * administrator of all namespaces. Quotas are excluded because they divide the gateway's capacity. External trust
-     * and Kubernetes rules are excluded because they make the gateway fetch URLs and accept other issuers.
+     * The only fields of a namespace that a team's administrator may set. All other fields, including any that are
+     * added in the future, require an administrator of all namespaces. Quotas are excluded because they divide the
+     * gateway's capacity among tenants. The settings for an external CA and for enrolling Kubernetes pods are excluded
+     * because they make the gateway fetch URLs and accept credentials from other issuers.
      */
     static final Set<String> TEAM_FIELDS = Set.of(
             Setting.HEARTBEAT_INTERVAL.name(),
@@ -76,9 +79,10 @@ public record Delegation(@Nullable Team team, String hint) {
     }
 
     /**
-     * Returns the names of the fields that a change to a namespace sets. The issuance rules count only where they
-     * differ from {@code previous}. The result is therefore valid only for that record, and the caller must not store
-     * the change if the record has changed since.
+     * Returns the names of the fields that a change to a namespace sets. A field of the issuance rules is included only
+     * if its new value differs from the one in {@code previous}. A permission check that uses this result is therefore
+     * valid only while the stored record still equals {@code previous}. The caller must not store the change if the
+     * record has changed since.
      */
     public static List<String> fields(
             NamespaceRecord previous, NamespaceSettings changes, @Nullable IssuanceRules issuing) {
@@ -91,9 +95,10 @@ public record Delegation(@Nullable Team team, String hint) {
     }
 
     /**
-     * Returns the names of the fields that applying a definition sets. A field counts even if it already has the given
-     * value. An administrator of all namespaces could change the field at the same time, and writing the old value
-     * would then undo that change.
+     * Returns the names of the fields that a namespace definition sets, so that the user's permission to set them can
+     * be checked. A field is included even if the namespace already has the given value. Otherwise, a team's
+     * administrator could write that value back just after an administrator of all namespaces has changed it, and so
+     * undo the change.
      */
     public static List<String> fields(NamespaceDefinition definition) {
         if (!(definition instanceof Managed managed)) {

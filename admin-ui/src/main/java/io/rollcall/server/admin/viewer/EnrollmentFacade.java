@@ -66,19 +66,21 @@ public final class EnrollmentFacade {
         this.access = access;
     }
 
-    /** Returns whether this gateway has a master key, without which it can issue nothing. */
+    /**
+     * Returns whether this gateway has a master key. Without one, it cannot issue credentials for managed namespaces.
+     */
     public boolean isEnabled() {
         return enrollment.issuing().isPresent();
     }
 
-    /** Returns the gateway-wide values, which apply where a namespace's record has none. */
+    /** Returns the gateway-wide default settings. Each applies to the namespaces that do not set their own value. */
     public Settings defaults() {
         return enrollment.editor().defaults();
     }
 
     /**
-     * Returns the settings that a new namespace would get by default if it were of the same kind as this one: managed,
-     * or with an external CA.
+     * Returns the default settings for a new namespace of the same kind as the given one. Managed namespaces and
+     * namespaces with an external CA have different defaults.
      */
     public Settings defaultsFor(NamespaceRecord namespace) {
         return namespace.issued() == null
@@ -111,9 +113,10 @@ public final class EnrollmentFacade {
 
     /**
      * Returns whether a namespace already has these settings, so that a request for them would change nothing. Returns
-     * false for a namespace that a configuration file defines. Blocks on the store.
+     * false for a namespace that a configuration file defines. This method blocks while it reads the store.
      *
-     * @param issuing computes the requested issuance rules from the current ones, or is null if the request has none
+     * @param issuing computes the requested rules for issuing credentials from the current rules, or is null if the
+     *     request does not set them
      */
     public boolean hasSettings(String name, NamespaceSettings own, @Nullable UnaryOperator<IssuanceRules> issuing) {
         try {
@@ -166,11 +169,12 @@ public final class EnrollmentFacade {
 
     /**
      * Checks that the user either has the administrator role in {@code scope}, or may make the change as an
-     * administrator of the namespace's team.
+     * administrator of the namespace's team. Returns the identity under which to write the change.
      *
-     * <p>For a team's administrator, the result adds a write condition that the team still exists. Without it, a
-     * gateway with an outdated cache could let a deleted team's administrator change the namespaces of a new team with
-     * the same name.
+     * <p>If the user acts as a team's administrator, the returned identity makes each write conditional on the team
+     * still existing. This gateway's cache may be outdated, and the team may have been deleted and replaced by a new
+     * team with the same name. Without the condition, the old team's administrator could change the new team's
+     * namespaces.
      */
     private Administrator authorize(Actor actor, String scope, Supplier<Delegation> delegation)
             throws ChangeRefusedException {
@@ -285,10 +289,12 @@ public final class EnrollmentFacade {
     }
 
     /**
-     * Returns the namespaces that have data but are not served, ordered by name. Never blocks.
+     * Returns the namespaces that have stored data but that the gateway does not serve, because they are unconfigured,
+     * damaged or being deleted. The list is ordered by name. This method never blocks.
      *
-     * <p>The list is empty unless the user may view all namespaces. A role in one of these namespaces is not enough. It
-     * may have been granted for a future namespace of that name, while the leftover data belongs to another tenant.
+     * <p>The list is empty unless the user may view all namespaces. A role in one of these namespaces is not enough,
+     * because a role refers to a namespace only by name. The role may be meant for a future namespace of that name,
+     * while the leftover data belongs to another tenant.
      */
     public List<NamespaceDeleter.Unserved> unserved() {
         return access.canViewAll() ? deleter.unserved() : List.of();
@@ -306,8 +312,9 @@ public final class EnrollmentFacade {
             throws IOException, ChangeRefusedException {
         Administrator by = authorize(actor, NamespaceName.GATEWAY, () -> delegation(namespace, List.of()));
         if (!access.allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY)) {
-            // A team's administrator must not delete a namespace whose record is damaged, because the deleter discards
-            // a damaged record without checking any write condition. Reading the record here throws if it is damaged.
+            // A team's administrator must not delete a namespace whose stored record is damaged. The deleter discards a
+            // damaged record unconditionally, so it would skip the write conditions that enforce this user's
+            // permission. requireManaged reads the record, and throws if it is damaged.
             ManagedNamespace seen = requireManaged(namespace);
             by = by.requiring(namespaces().records().condition(seen.ref()));
         }
@@ -320,8 +327,9 @@ public final class EnrollmentFacade {
     }
 
     /**
-     * Returns a warning if a team's namespace still expects members with disks, or may do so because its state is
-     * unknown. Returns empty if it expects none, or if the namespace has no team.
+     * Returns the warning to show before a team's namespace is deleted. There is a warning if the cluster still expects
+     * members that keep data on disk, or if its state is unknown and it may have such members. Returns empty otherwise,
+     * and for a namespace without a team.
      */
     public Optional<String> deletionWarning(String namespace) {
         if (record(namespace).map(NamespaceRecord::team).isEmpty()) {
@@ -358,11 +366,13 @@ public final class EnrollmentFacade {
     }
 
     /**
-     * Starts a CA rotation, which completes automatically. Requires an administrator of the namespace.
+     * Starts replacing a namespace's CA. The rotation then completes automatically. Requires an administrator of the
+     * namespace.
      *
-     * @param immediately whether the new CA signs without waiting until all nodes trust it. This also recovers a
-     *     namespace whose master key was lost or replaced, so it requires an administrator of all namespaces.
-     * @return the namespace with the schedule of the rotation
+     * @param immediately whether the new CA starts signing certificates at once, without waiting until all nodes trust
+     *     it. This option also recovers a namespace whose master key was lost or replaced, so it requires an
+     *     administrator of all namespaces.
+     * @return the updated namespace, which includes the schedule of the rotation
      * @throws ChangeRefusedException if a rotation is in progress, or the master key is missing or wrong
      */
     public ManagedNamespace rotateCa(Actor actor, String namespace, boolean immediately)
@@ -404,7 +414,10 @@ public final class EnrollmentFacade {
         return namespace(namespace).flatMap(managed -> IdleRule.explain(cluster, managed, enrollment.state(), now));
     }
 
-    /** Returns the join token for pods, which has no secret, or empty if the namespace has no Kubernetes rule. */
+    /**
+     * Returns the join token with which Kubernetes pods enroll in a namespace. Unlike other join tokens, it contains no
+     * secret. Returns empty if the namespace has no rule that lets pods enroll.
+     */
     public Optional<JoinToken> kubernetesJoinToken(String namespace) {
         return namespace(namespace)
                 .filter(managed -> managed.settings().kubernetes() != null)
@@ -412,7 +425,10 @@ public final class EnrollmentFacade {
                 .map(issuing -> issuing.endpoint().joinToken(namespace, Optional.empty()));
     }
 
-    /** Returns the audience that the tokens of a namespace's pods need, whether or not it has a Kubernetes rule yet. */
+    /**
+     * Returns the audience that a pod's service account token must have for the pod to enroll in this namespace. The
+     * result is available even before the namespace is configured to let pods enroll.
+     */
     public String kubernetesAudience(String namespace) {
         return KubernetesRule.audience(enrollment.trustDomain(), namespace);
     }
@@ -427,7 +443,8 @@ public final class EnrollmentFacade {
     /**
      * Creates a join token. Requires an administrator of the namespace.
      *
-     * @throws ChangeRefusedException if the token could enroll nobody, or the namespace has too many usable tokens
+     * @throws ChangeRefusedException if all IDs that the token permits are taken, reserved for pods or revoked, or if
+     *     the namespace has too many usable tokens
      */
     public CreatedToken createJoinToken(Actor actor, String namespace, JoinTokenOptions options)
             throws IOException, ChangeRefusedException {
@@ -441,7 +458,11 @@ public final class EnrollmentFacade {
                 created.stored());
     }
 
-    /** @param token the token with its secret, which cannot be retrieved again */
+    /**
+     * A newly created join token, and the record that the gateway has stored for it.
+     *
+     * @param token the token with its secret, which cannot be retrieved again
+     */
     public record CreatedToken(JoinToken token, JoinTokenRecord stored) {}
 
     /**
@@ -466,7 +487,10 @@ public final class EnrollmentFacade {
                 .toList();
     }
 
-    /** Returns the user's namespaces in which an enrolled machine has this name, ignoring case. May repeat a name. */
+    /**
+     * Returns the names of the user's namespaces in which a machine with this name has enrolled, ignoring case. A
+     * namespace may appear more than once.
+     */
     Stream<String> namespacesOfMachine(String machine) {
         return enrollment.state().identities().named(machine).stream()
                 .map(EnrolledIdentity::namespace)
@@ -480,12 +504,16 @@ public final class EnrollmentFacade {
     }
 
     /**
-     * Revokes an identity (E4): closes its connections within five seconds, removes it from the node list, and blocks
-     * its name until it is {@linkplain #forget forgotten}. Requires an administrator of the namespace.
+     * Revokes an identity (E4). Its connections are closed within five seconds, and it is removed from the node list.
+     * Its name cannot be enrolled again until the identity is deleted with {@linkplain #forget forget}. Requires an
+     * administrator of the namespace.
      *
-     * @return the id of the identity's join token, if that token was still usable. It is revoked too, because the
-     *     revoked node could use it to enroll under another id.
-     * @throws ChangeRefusedException if the identity has since been revoked, removed or given to another machine
+     * <p>If the join token with which the identity enrolled is still usable, that token is revoked too, because the
+     * revoked node could use it to enroll under another ID.
+     *
+     * @return the ID of the join token that was also revoked, if any
+     * @throws ChangeRefusedException if the identity has been revoked, removed or given to another machine since the
+     *     caller read {@code seen}
      */
     public Optional<String> revoke(Actor actor, EnrolledIdentity seen, String reason)
             throws IOException, ChangeRefusedException {
@@ -498,9 +526,9 @@ public final class EnrollmentFacade {
     }
 
     /**
-     * Removes a node that has lost its credentials from the registry, so that its peers stop discovering it before its
-     * lease expires. The removal is submitted even if the node is not listed yet, because a registration may be in
-     * progress.
+     * Removes a node from the registry after its identity has been revoked or deleted, so that its peers stop
+     * discovering it without waiting for its lease to expire. The removal is submitted even if the node is not listed
+     * yet, because a registration may be in progress.
      */
     private void removeIfListed(Actor actor, String namespace, int node) {
         try {
@@ -519,7 +547,8 @@ public final class EnrollmentFacade {
      * Deletes an enrolled or revoked identity, so that its name can be enrolled again. Its credentials stop working.
      * Requires an administrator of the namespace.
      *
-     * @throws ChangeRefusedException if the identity has since been revoked, removed or given to another machine
+     * @throws ChangeRefusedException if the identity has been revoked, removed or given to another machine since the
+     *     caller read {@code seen}
      */
     public void forget(Actor actor, EnrolledIdentity seen) throws IOException, ChangeRefusedException {
         String namespace = seen.namespace().name();

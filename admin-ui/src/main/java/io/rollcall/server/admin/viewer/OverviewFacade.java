@@ -75,9 +75,9 @@ public final class OverviewFacade {
     }
 
     /**
-     * Returns the gateway-wide history, without its measurements unless the user has access to all namespaces. The
-     * memory figures would reveal how many namespaces exist, and the latency would reveal when other tenants make
-     * calls.
+     * Returns the gateway-wide history for the charts. Its measurements are omitted unless the user has access to all
+     * namespaces, because the memory figures would reveal how many namespaces exist, and the latency would reveal when
+     * other tenants make calls.
      */
     public GatewayHistory gatewayHistory() {
         GatewayHistory history = lastHour.ofGateway();

@@ -60,7 +60,10 @@ public final class ReportsFacade {
         });
     }
 
-    /** Returns how far a node has progressed, and what stops it. The node does not have to be registered. */
+    /**
+     * Returns how far a node has progressed in connecting and joining its cluster, and what prevents the next stage.
+     * The node does not have to be registered.
+     */
     public Diagnosis diagnosis(String namespace, int id) {
         return find(namespace)
                 .flatMap(found -> nodeId(id).map(node -> backend.diagnoser().of(found.name(), found.state(), node)))
@@ -104,9 +107,9 @@ public final class ReportsFacade {
     }
 
     /**
-     * Returns the head of the audit log's latest checkpoint, in the form that {@code audit verify --head} accepts.
-     * Returns empty unless the user may view all namespaces. The checkpoints cover the records of all tenants, so their
-     * count would reveal when other tenants are active.
+     * Returns the sequence number and hash of the audit log's latest checkpoint record, in the form that
+     * {@code audit verify --head} accepts. Returns empty unless the user may view all namespaces. Checkpoints cover the
+     * records of all tenants, so the sequence number would reveal when other tenants are active.
      */
     public Optional<String> auditHead() {
         return access.canViewAll() ? Optional.of(backend.audit().head()) : Optional.empty();
@@ -137,9 +140,12 @@ public final class ReportsFacade {
     }
 
     /**
-     * Returns the state of the gateway cluster, or {@link GatewayClusterView#NONE} for a standalone gateway. Lists only
-     * the user's namespaces. The lag, the note and a gateway's problem concern other tenants too, so they require
-     * access to all namespaces.
+     * Returns the state of the gateway cluster, or {@link GatewayClusterView#NONE} for a standalone gateway. The result
+     * lists only the user's namespaces.
+     *
+     * <p>Three details concern other tenants too, so they are omitted unless the user has access to all namespaces:
+     * each gateway's replication lag, the reason why a gateway cannot own namespaces, and the warning about the shared
+     * store.
      */
     public GatewayClusterView gatewayCluster() {
         return backend.cluster().status().map(this::view).orElse(GatewayClusterView.NONE);
@@ -188,9 +194,9 @@ public final class ReportsFacade {
     }
 
     /**
-     * Returns the number of refusals per reason since the gateway started, most frequent first. The gateway's counters
-     * cover all namespaces. For a user without access to all of them, this method counts the recent events of the
-     * user's namespaces instead.
+     * Returns the number of refusals per reason, most frequent first. For a user with access to all namespaces, the
+     * numbers come from the gateway's counters, which cover all namespaces since the gateway started. For any other
+     * user, this method counts the refusals among the recent events of that user's namespaces.
      */
     public List<RefusalCount> refusals() {
         if (access.canViewAll()) {

@@ -34,12 +34,13 @@ import org.jspecify.annotations.Nullable;
  *   namespaces = {alpha: OPERATOR, beta: VIEWER}
  * </pre>
  *
- * <p>This user administers the namespaces of the team ml, operates alpha and can view beta. All other namespaces appear
- * not to exist.
+ * <p>This user is an administrator of the team ml (whose ID is p7…), an operator of the namespace alpha, and a viewer
+ * of beta. To this user, all other namespaces appear not to exist.
  *
- * <p>A role in a team grants nothing in a namespace until {@link AdminFacade} {@linkplain #resolve resolves} it, which
- * happens for each request. Never store resolved roles. They identify namespaces by name, so they would also apply to
- * another tenant who later reuses one of those names.
+ * <p>For each request, {@link AdminFacade} {@linkplain #resolve resolves} the roles: it copies each team role to the
+ * namespaces that the team currently owns. Until then, a team role grants nothing in a namespace. Never store resolved
+ * roles. They identify namespaces by name, so they would also grant access to a namespace that another tenant later
+ * creates under one of those names.
  *
  * @param everywhere the role in all current and future namespaces and for the gateway itself, or null if there is none
  * @param teams the roles in teams, keyed by the team's ID, so that a new team of the same name inherits none
@@ -123,7 +124,10 @@ public record RoleBindings(
         return new RoleBindings(highest, mergedTeams, merged);
     }
 
-    /** Returns the roles that the other instance does not include. */
+    /**
+     * Returns a copy without the roles that {@code other} already grants, either as the same role or through a higher
+     * or broader one.
+     */
     public RoleBindings minus(RoleBindings other) {
         return new RoleBindings(
                 everywhere == null || includes(other.everywhere, everywhere) ? null : everywhere,
@@ -167,7 +171,10 @@ public record RoleBindings(
         return Optional.ofNullable(teams.get(teamId)).map(TeamRole::role);
     }
 
-    /** Like {@link #allows}, but for a team itself. Roles in the team's individual namespaces do not count. */
+    /**
+     * Returns whether the user has the {@code required} role, or a higher one, in a team. Like {@link #allows}, this
+     * method also accepts a role in all namespaces. Roles in the team's individual namespaces do not count.
+     */
     public boolean allowsInTeam(Role required, String teamId) {
         return includes(everywhere, required) || includes(roleInTeam(teamId).orElse(null), required);
     }
@@ -190,7 +197,7 @@ public record RoleBindings(
         return canView(namespace) ? NamespaceName.parse(namespace) : Optional.empty();
     }
 
-    /** Returns the message for a user whom {@link #allows} refuses. */
+    /** Returns the error message that tells a user which role is missing, after {@link #allows} has returned false. */
     public static String missingRoleMessage(Role required, String namespace) {
         String where = namespace.equals(NamespaceName.GATEWAY) ? "all namespaces" : namespace;
         return "Nothing was changed: this action requires the " + required.label() + " role in " + where + ".";
@@ -210,7 +217,10 @@ public record RoleBindings(
         return everywhere == Role.ADMINISTRATOR;
     }
 
-    /** Returns the user and the tenants whose limits apply to requests from a user or API token with these roles. */
+    /**
+     * Describes a user or API token with these roles as a {@code Requester}. The result names the user and the tenants
+     * against whose resource limits the user's requests count.
+     */
     public Requester caller(String name, Tenants tenants) {
         String user = CallerNames.principal(name);
         if (canManageAccounts()) {

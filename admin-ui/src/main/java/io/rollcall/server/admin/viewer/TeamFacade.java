@@ -27,7 +27,11 @@ public final class TeamFacade {
     private final Backend backend;
     private final RoleBindings access;
 
-    /** @param connections the number of connections to this gateway */
+    /**
+     * The health of one namespace, and how much it uses of its quotas for nodes and connections.
+     *
+     * @param connections the number of the namespace's connections to this gateway
+     */
     public record Usage(
             String namespace, String health, int nodes, int maxNodes, int connections, int maxConnections) {}
 
@@ -50,7 +54,9 @@ public final class TeamFacade {
         return isVisible(team) ? teams().namespacesOf(team.id()) : List.of();
     }
 
-    /** Returns the usage of each namespace of the team that is served. */
+    /**
+     * Returns the quota usage of each of the team's namespaces. Namespaces that the gateway does not serve are omitted.
+     */
     public List<Usage> usage(Team team) {
         return namespaces(team).stream()
                 .flatMap(name -> backend.registry().find(new NamespaceName(name)).stream())
@@ -72,7 +78,7 @@ public final class TeamFacade {
     /**
      * Returns the latest deletions of the team's namespaces, newest first.
      *
-     * @param namespace the only name to list, or empty for all names
+     * @param namespace the name of the namespace whose deletions to list, or empty to list those of all namespaces
      */
     public List<NamespaceDeletion.Entry> deletions(Team team, String namespace) {
         return backend.deleter()

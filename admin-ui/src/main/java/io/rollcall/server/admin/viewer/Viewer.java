@@ -67,7 +67,11 @@ public record Viewer(
                 viewer.displayName());
     }
 
-    /** See {@link AdminFacade#access}. Use these roles for checks, and never store them. */
+    /**
+     * Returns the user's roles, with each team role expanded to the team's current namespaces (see
+     * {@link AdminFacade#access}). Use the result for permission checks. Never store it, because another tenant may
+     * later reuse one of the namespace names.
+     */
     public RoleBindings access() {
         return facade.access();
     }

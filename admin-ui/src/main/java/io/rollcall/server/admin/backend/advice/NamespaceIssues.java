@@ -60,7 +60,10 @@ public final class NamespaceIssues {
         this.views = diagnoser.views();
     }
 
-    /** A cached result is recomputed when one of these values changes. */
+    /**
+     * The values, apart from the cluster's health, on which a namespace's issues depend. Cached issues are recomputed
+     * when one of these values changes.
+     */
     private record Inputs(
             BootstrapPolicy policy,
             Optional<StoreHealth.Failure> storeFailure,
@@ -100,8 +103,8 @@ public final class NamespaceIssues {
     }
 
     /**
-     * Returns the issues from {@link ClusterIssues}, and the nodes that this gateway refuses. A refused node sends no
-     * heartbeats, but it is reported only as refused, and not a second time for its missing heartbeats.
+     * Returns the issues from {@link ClusterIssues}, plus issues about the nodes whose requests this gateway refuses.
+     * Such a node's heartbeats are missing too, but they are not reported as a second issue.
      */
     private List<Issue> ofCluster(NamespaceName name, ClusterHealth cluster, Instant now) {
         var rules = new ClusterIssues(
@@ -158,7 +161,10 @@ public final class NamespaceIssues {
                         ""));
     }
 
-    /** Converts an alarm. The summary starts with {@code prefix}, such as {@code "gateway: "}, which may be empty. */
+    /**
+     * Converts an alarm to an issue. The issue's summary starts with {@code prefix}, which is either empty or a text
+     * such as {@code "gateway: "}.
+     */
     public static Issue of(Alarm alarm, String prefix) {
         AlarmType type = alarm.subject().type();
         boolean isWarning =

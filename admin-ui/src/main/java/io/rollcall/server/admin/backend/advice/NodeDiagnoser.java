@@ -42,9 +42,9 @@ import java.util.OptionalInt;
 public record NodeDiagnoser(
         NodeViews views, LastRefusals refusals, EnrollmentState enrollment, CertificateBlocklist blocklist) {
     /**
-     * The time at which a node was last seen is first set when its lease starts, slightly after the recorded time of
-     * its registration. It proves that a heartbeat has arrived only if it follows the registration by more than this
-     * margin.
+     * The margin by which a node's last-seen time must follow its registration time to prove that a heartbeat has
+     * arrived. A margin is needed because the last-seen time is also set without a heartbeat, when the lease starts
+     * slightly after the registration.
      */
     private static final Duration REGISTRATION_MARGIN = Duration.ofMillis(250);
 
@@ -59,8 +59,9 @@ public record NodeDiagnoser(
     }
 
     /**
-     * Diagnoses a node. The possible causes are tried from the most to the least reliable. Any client can claim to be
-     * this node and be refused, and that refusal must not hide a cause that the gateway knows for certain.
+     * Diagnoses a node. The sources of evidence are examined from the most to the least reliable. For example, any
+     * client can claim to be this node and be refused. Such a refusal says little about the real node, so it must not
+     * hide a cause that the gateway knows for certain.
      */
     public Diagnosis of(NamespaceName namespace, NamespaceState state, NodeId id) {
         NodeCaller caller = new NodeCaller(namespace, id);
@@ -103,8 +104,9 @@ public record NodeDiagnoser(
     }
 
     /**
-     * Returns a refusal of the node that still applies, because the node has not recovered from it at any gateway. If
-     * there are several, returns the one whose caller is most certainly this node.
+     * Returns a recent refusal of one of the node's requests, unless the node has since recovered, at this gateway or
+     * at another. If there are several such refusals, returns the one with the strongest evidence that the request
+     * really came from this node.
      */
     Optional<LastRefusal> unresolved(NamespaceName namespace, NodeId id, Optional<Node> node) {
         NodeCaller caller = new NodeCaller(namespace, id);

@@ -12,12 +12,14 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The advice that the console displays for each refusal reason. An action that Rollcall can perform comes with its
- * command, in which {@link #forCaller} replaces the words NAMESPACE and NODE.
+ * The advice that the console displays for each reason why the gateway refuses a request. If a command can fix the
+ * problem, the advice includes that command. It contains the placeholders NAMESPACE and NODE, which {@link #forCaller}
+ * fills in.
  */
 public final class RefusalAdvice {
     /**
-     * The advice to run {@code rollcall doctor}. DIR stays a placeholder, because the gateway does not know the path.
+     * The advice to run {@code rollcall doctor}. The user must replace DIR, because the gateway does not know the
+     * node's credentials directory.
      */
     public static final String DOCTOR = "run 'rollcall doctor --credentials DIR' on the node";
 
@@ -52,7 +54,8 @@ public final class RefusalAdvice {
     }
 
     /**
-     * Completes the commands in a remedy with what is known about the refused caller.
+     * Replaces the placeholders NAMESPACE and NODE in a remedy with the refused caller's namespace and node ID, if they
+     * are known.
      *
      * @param namespace the caller's namespace, or an empty string if it is unknown
      */

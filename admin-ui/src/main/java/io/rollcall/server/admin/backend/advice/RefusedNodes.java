@@ -44,10 +44,11 @@ final class RefusedNodes {
     private final Map<Integer, Finding> byNode = new TreeMap<>();
 
     /**
-     * Why one node is refused.
+     * The reason why the gateway refuses one node.
      *
-     * @param summary the issue's summary, with {@code %s} in place of the nodes
-     * @param source the caller's address if it used another key than the one enrolled for this node ID, or else empty
+     * @param summary the summary of the issue to report, with {@code %s} as a placeholder for the affected nodes
+     * @param source the refused caller's address, if the caller's key is not the one enrolled for this node ID;
+     *     otherwise empty
      */
     private record Finding(int node, String summary, Instant since, String source) {}
 
@@ -70,7 +71,8 @@ final class RefusedNodes {
         Optional<Instant> absentSince = cluster.node(id.value()).map(NodeHealth::since);
         diagnoser
                 .unresolved(namespace, id, listed)
-                // Skip unverified refusals, because anyone can claim a node's ID.
+                // Skip a refusal if the caller has only claimed this node's ID, because anyone can create a certificate
+                // with that ID.
                 .filter(refusal -> refusal.evidence() != LastRefusal.Evidence.CLAIMED)
                 .filter(refusal -> absentSince.isPresent() || !INTENDED.contains(refusal.cause()))
                 .map(refusal -> new Finding(
@@ -118,8 +120,8 @@ final class RefusedNodes {
     }
 
     /**
-     * Combines the findings that have the same summary. The remedy comes from the diagnosis of the first node, so that
-     * it agrees with that node's page.
+     * Creates one issue from findings that all have the same summary. The issue's remedy is taken from the diagnosis of
+     * the first finding's node, so that it matches the remedy on that node's own page.
      */
     private Issue issue(Severity severity, List<Finding> findings) {
         List<Integer> ids = findings.stream().map(Finding::node).toList();

@@ -27,12 +27,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the console's queries for events from the audit log, and adds the {@link ReplicatedEvents}.
- * Thread-safe.
+ * Answers the console's queries for events. The results combine the records of the audit log with the
+ * {@link ReplicatedEvents}. Thread-safe.
  *
  * <p>The cost of a query does not depend on the size of the log, or on the records of namespaces that the user may not
- * see (I1). An index finds the newest records by namespace, category and time. The other filters are applied to a limited
- * number of records in each category, so a flood of refusals cannot hide changes.
+ * see (I1). An index finds the newest records by namespace, time and category, such as changes or refusals. Filters
+ * that the index does not support, such as a text search, examine only a limited number of records. That limit applies
+ * separately to each category, so a flood of refusals cannot keep a search from finding changes.
  *
  * @param deletedUntil returns when an earlier namespace of the same name was deleted, so that its events can be hidden
  */
@@ -59,8 +60,9 @@ public record AuditEvents(
         }
         if (logged.hasOlder() && !logged.events().isEmpty()) {
             // The audit log has more matching events than fit on this page. Drop the replicated events that are older
-            // than the oldest audit record that was read. If one of them ended this page, the next page would continue
-            // from there, and would skip the unread audit records in between.
+            // than the oldest audit record that was read. The next page starts after this page's last event. If that
+            // were one of these older replicated events, the unread audit records that are newer than it would appear
+            // on neither page.
             EventId last = logged.events().get(logged.events().size() - 1).id();
             merged.removeIf(event -> event.id().compareTo(last) < 0);
         }
@@ -110,10 +112,11 @@ public record AuditEvents(
     }
 
     /**
-     * Adds the newest matching events to {@code found}, at most one more than the query's limit.
+     * Searches the audit log, and adds the newest matching events to {@code found}. Adds at most
+     * {@code query.limit() + 1} events.
      *
-     * @return the number of the last examined record if the scan stopped at its limit of records or bytes, or empty
-     *     otherwise
+     * @return the record number of the last record that was examined, if the search stopped early because it had
+     *     examined too many records or bytes; otherwise empty
      */
     private OptionalLong scan(
             EventQuery query, Scopes scopes, Set<Category> categories, int maxRecords, List<GatewayEvent> found)

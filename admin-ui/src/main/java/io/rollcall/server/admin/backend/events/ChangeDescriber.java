@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChangeDescriber {
     /**
-     * A method name that is used in place of RegisterNode when the session already existed, for example because the
-     * node only changed its metadata.
+     * A made-up gRPC method name for a RegisterNode call that did not start a new session, for example because the node
+     * only changed its metadata.
      */
     static final String UPDATE = "repeated RegisterNode";
 
@@ -75,8 +75,8 @@ final class ChangeDescriber {
     }
 
     /**
-     * Adds the statement that a node has requested its supervised cluster's CA. The registry changes in the audit
-     * record do not reveal that request.
+     * Adds the statement that a node has requested the CA that {@code rollcall run} created for its cluster. The
+     * statement must be added separately, because it cannot be derived from the registry changes in the audit record.
      */
     ChangeDescriber withCaRequestOf(@Nullable Object node) {
         return with(Clause.ofNode(node, "requested the cluster's CA"));
@@ -111,8 +111,8 @@ final class ChangeDescriber {
      * Returns a single sentence that summarizes all changes, such as "node 3 registered and became the leader". Nodes
      * that had the same change are listed together.
      *
-     * @param focus a node that the sentence always names. If many nodes had the same change, the sentence gives only
-     *     the number of the others.
+     * @param focus a node that the sentence always names. If too many nodes had the same change to list them all, the
+     *     sentence names this node and gives only the number of the others.
      */
     String summary(OptionalInt focus) {
         Map<String, List<Integer>> nodesByPredicate = new LinkedHashMap<>();

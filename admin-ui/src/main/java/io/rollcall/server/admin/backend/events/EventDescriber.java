@@ -51,7 +51,8 @@ final class EventDescriber {
     }
 
     /**
-     * Returns the fields of a record. For a damaged record the map is empty, which is displayed as damage to the log.
+     * Returns the fields of an audit record. If the record is damaged, returns an empty map, and the console then shows
+     * an event that reports the damage.
      */
     static Map<String, Object> parse(ListedRecord record) {
         try {
@@ -61,7 +62,11 @@ final class EventDescriber {
         }
     }
 
-    /** @param focus the node whose events are listed, if any */
+    /**
+     * Converts an audit record to an event.
+     *
+     * @param focus if the user is viewing the events of a single node, that node's ID
+     */
     static GatewayEvent of(ListedRecord record, boolean isInCluster, MachineNames names, OptionalInt focus) {
         EventDescriber describer = new EventDescriber(record, isInCluster);
         String time = describer.text("time");

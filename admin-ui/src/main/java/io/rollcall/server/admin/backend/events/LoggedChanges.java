@@ -23,10 +23,13 @@ import java.util.TreeMap;
 final class LoggedChanges {
     private final Set<String> changes = new HashSet<>();
 
-    /** Reads enough records to cover a history of the given length. */
+    /**
+     * Loads the namespace's latest changes from the audit log. Reads enough records to cover a replicated history of
+     * {@code historyLength} changes.
+     */
     LoggedChanges(Audit audit, NamespaceName namespace, int historyLength) throws IOException {
-        // Each change has at most one audit record. Read more records than that, because the log also holds summary
-        // records, and records of changes that failed to commit.
+        // Each change has at most one audit record, but historyLength records are not enough. The log also holds
+        // summary records, and records of changes that failed to commit.
         int limit = 2 * historyLength + 100;
         for (ListedRecord record : audit.reader()
                 .listedBefore(0, Long.MAX_VALUE, "", List.of(namespace.value()), Set.of(Category.CHANGE), limit)) {

@@ -18,9 +18,11 @@ import java.util.regex.Pattern;
  */
 public record MachineNames(BiFunction<String, IdentityName, Optional<EnrolledIdentity>> identities) {
     /**
-     * Matches "node 3", "nodes 1, 2 and 3" and "node/3 of", but neither a range nor the argument of a command. It also
-     * matches any text in double quotes, so that {@code addTo} can skip it. Such text was written by a node, and must
-     * be shown unchanged (H2).
+     * Matches the mentions of nodes to which machine names are added: "node 3", "nodes 1, 2 and 3" and "node/3 of". It
+     * does not match a range of IDs, or an ID that is the argument of a command.
+     *
+     * <p>The pattern also matches any text in double quotes, so that {@code addTo} can skip it. Such text was written
+     * by a node, and must be shown unchanged (H2).
      */
     private static final Pattern NODES =
             Pattern.compile("\"[^\"]*+\"|\\b[Nn]ode( \\d++(?!-)|s (\\d++, ){0,9}\\d++ and \\d++|/\\d++(?= of ))");

@@ -17,16 +17,18 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The {@linkplain ReplicatedEvent replicated events} of one namespace. An event refers to a {@link LogEntry} only for
- * as long as the history for resuming watches retains that entry too, so the entries need no extra memory. Thread-safe;
- * readers take no lock.
+ * The {@linkplain ReplicatedEvent replicated events} of one namespace. Thread-safe; readers take no lock.
+ *
+ * <p>The event for a registry change refers to that change's {@link LogEntry}. The gateway retains recent entries
+ * anyway, so that watches can resume. This class keeps an event only as long as its entry is retained for that purpose,
+ * so the entries need no extra memory.
  */
 final class NamespaceTimeline {
     private static final int MAX_TAKEOVERS = 100;
 
-    // The number in an event's ID is its time in microseconds. The audit log numbers the records within a millisecond
-    // upward from microsecond 0. Takeovers and replicated changes start at these later microseconds, so that their IDs
-    // do not collide with those of audit records.
+    // The number in an event's ID is its time in microseconds, but only the millisecond is real. The audit log uses the
+    // last three digits to count its records within that millisecond, starting at 0. Takeovers and replicated changes
+    // start counting at these higher offsets, so that their IDs do not collide with those of audit records.
     private static final int TAKEOVER_MICROS = 400;
     private static final int CHANGE_MICROS = 500;
 
@@ -50,10 +52,11 @@ final class NamespaceTimeline {
     }
 
     /**
-     * Adds the entries of one commit.
+     * Adds an event for each log entry of one commit.
      *
-     * @param isLogged returns true for an entry that is in this gateway's audit log, and so is not listed again
-     * @param estimate the time to show if the entries contain none
+     * @param isLogged tests whether an entry is already in this gateway's audit log. Such an entry gets no event here,
+     *     because the console would list it twice.
+     * @param estimate the time to show if none of the entries contains a timestamp
      */
     synchronized void add(
             NamespaceState after, List<LogEntry> entries, Predicate<LogEntry> isLogged, Instant estimate) {
@@ -65,9 +68,9 @@ final class NamespaceTimeline {
         if (entries.isEmpty()) {
             return;
         }
-        // A log entry has no timestamp, so use the time of the node status or leader change that it contains. An entry
-        // that only updates a node's details repeats the time of an earlier change, so ignore any time that is not
-        // later than the previous event's.
+        // A log entry has no timestamp of its own, but the node status or leader change in it has one, so use that. If
+        // an entry only updates a node's details, that timestamp still dates from an earlier status change. Therefore,
+        // ignore any timestamp that is not later than the previous event's.
         Instant before = latestTime;
         Instant time = times(entries).filter(before::isBefore).findFirst().orElse(estimate);
         for (LogEntry entry : entries) {

@@ -20,7 +20,11 @@ sealed interface ReplicatedEvent {
 
     GatewayEvent describe(MachineNames names);
 
-    /** @param isTimeKnown false if the entry has no time, so that the time in the ID is an estimate */
+    /**
+     * A change to the registry that another gateway committed.
+     *
+     * @param isTimeKnown false if the entry has no timestamp, in which case the time in the event's ID is an estimate
+     */
     record RegistryChange(EventId id, LogEntry entry, String method, boolean isTimeKnown) implements ReplicatedEvent {
         @Override
         public GatewayEvent describe(MachineNames names) {
@@ -37,8 +41,9 @@ sealed interface ReplicatedEvent {
         }
 
         /**
-         * Describes the change. If the node has explained why it is not ready, the explanation is quoted for the same
-         * gRPC methods as in the audit log of the namespace's owner. Every gateway therefore shows the same sentence.
+         * Describes the change. If the node has explained why it is not ready, the description may quote that
+         * explanation. The gateway that owns the namespace logs the explanation only for certain gRPC methods. This
+         * method quotes it for the same ones, so that every gateway shows the same sentence.
          */
         private ChangeDescriber describer() {
             ChangeDescriber describer = new ChangeDescriber(method, List.of(ChangeFields.of(entry)));

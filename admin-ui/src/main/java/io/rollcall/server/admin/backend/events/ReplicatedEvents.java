@@ -137,8 +137,8 @@ public final class ReplicatedEvents implements RegistryListener {
     }
 
     /**
-     * Returns the newest matching events, at most one more than the query's limit. The events of namespaces that the
-     * user may not see are not examined, so they affect neither the result nor the time (I1).
+     * Returns the newest matching events, at most {@code query.limit() + 1} of them. The events of namespaces that the
+     * user may not see are not examined, so they affect neither the result nor how long the query takes (I1).
      */
     List<GatewayEvent> find(EventQuery query, MachineNames names) {
         if (!query.reason().isEmpty()

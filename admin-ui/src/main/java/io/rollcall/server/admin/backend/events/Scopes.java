@@ -18,13 +18,15 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The part of the audit log that one query may read. A scope is a namespace's name, or the gateway itself.
+ * The part of the audit log that one query may read. Each audit record has a <em>scope</em>, which is either a
+ * namespace's name or the gateway itself.
  *
  * <p>A namespace can be deleted, and its name reused by another tenant. The new tenant must not see the earlier events,
  * nor be able to infer them from the duration or the paging of a query (I1).
  *
- * @param byStart the scopes, keyed by the number of the last record that must be hidden from the user. The key is 0
- *     unless the namespace's name has been reused.
+ * @param byStart the scopes that the query may read, grouped by a record number. The user may see only the records
+ *     after that number. It marks the deletion of the earlier namespace if the name has been reused, and is 0
+ *     otherwise.
  */
 record Scopes(AuditReader reader, Map<Long, List<String>> byStart) {
 
@@ -55,7 +57,10 @@ record Scopes(AuditReader reader, Map<Long, List<String>> byStart) {
                                 .orElse(0L))));
     }
 
-    /** Returns the highest record number in this millisecond. Record numbers are times in microseconds. */
+    /**
+     * Returns the highest number that an audit record from the millisecond of {@code time} can have. Record numbers are
+     * times in microseconds.
+     */
     private static long lastNumberAt(Instant time) {
         return time.toEpochMilli() * 1_000 + 999;
     }
@@ -74,7 +79,7 @@ record Scopes(AuditReader reader, Map<Long, List<String>> byStart) {
         return found.stream().sorted(ListedRecord.NEWEST_FIRST).limit(limit).toList();
     }
 
-    /** Returns the number of the oldest record, or 0 if there is none. */
+    /** Returns the record number of the oldest audit record that the query may read, or 0 if there is none. */
     long oldest() throws IOException {
         List<Long> numbers = new ArrayList<>();
         for (Map.Entry<Long, List<String>> group : byStart.entrySet()) {
