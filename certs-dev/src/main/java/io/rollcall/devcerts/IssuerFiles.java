@@ -33,9 +33,9 @@ record IssuerFiles(OutputDirectory output, Clock clock) {
     }
 
     /**
-     * Returns the CA with the given name. Creates the CA if it is missing, and renews it if it expires soon. Renewal
-     * reuses the CA's key, so issued certificates verify against both the old and the new CA certificate. Issued
-     * certificates therefore keep working while the new trust bundle is being distributed.
+     * Returns the CA with the given name. Creates the CA if it is missing, and renews its certificate if that expires
+     * soon. Renewal reuses the CA's key, so the certificates that the CA issues verify against both the old and the new
+     * CA certificate. They therefore keep working while the new CA certificate is being distributed.
      */
     CertificateAuthority renewCa(String name) {
         CredentialFiles files = new CredentialFiles(output, DIRECTORY + "/" + name + "/");

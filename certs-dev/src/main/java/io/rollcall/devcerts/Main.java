@@ -53,7 +53,8 @@ public final class Main implements Callable<Integer> {
 
     /** Runs the command and exits the JVM, even if the command throws. */
     public static void main(String... args) {
-        // Unlike picocli's default writer, a writer that wraps System.out directly reports that stream's errors.
+        // Wrap System.out directly, so that checkError() detects a failed write to standard output. Picocli's default
+        // writer would hide that failure.
         PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
         System.exit(run(commandLine(Clock.systemUTC()).setOut(out), args));
     }

@@ -81,7 +81,7 @@ record NamespaceFiles(
         String file = directory + "/token.jwt";
         if (!isReusable(output.read(file), credential.certificate())) {
             // Write the token without a trailing newline. If a client copied the newline into the authorization header,
-            // the call would fail. Python's grpcio would also reveal the token in its error message.
+            // the call would fail, and Python's grpcio would print the whole token in its error message.
             output.writePrivate(file, token(spiffeId, credential.certificate()));
         }
     }

@@ -25,8 +25,8 @@ final class OutputDirectoryLock {
     private OutputDirectoryLock() {}
 
     /**
-     * Synchronized, because the file lock makes other processes wait, but a second thread in the same JVM would get an
-     * exception instead of waiting.
+     * Runs {@code work} while holding the output directory's file lock. The method is synchronized because a file lock
+     * makes only other processes wait. A second thread in the same JVM that requested the lock would get an exception.
      */
     static synchronized <T> T withLock(Path root, Supplier<T> work) {
         try (FileChannel channel = open(root)) {

@@ -21,8 +21,8 @@ record Build(String name, Path home) {
     static final String BASELINE = "baseline";
 
     /**
-     * Locates the built gateway in the given checkout. It is started from the release that {@code scripts/bench} has
-     * installed.
+     * Returns the build of the given checkout. Its programs run from {@code target/bench-release}, where
+     * {@code scripts/bench} has installed the checkout's release.
      *
      * @throws IOException if the checkout has not been built
      */
@@ -30,7 +30,10 @@ record Build(String name, Path home) {
         return new Build(name, checkout.resolve("target/bench-release").toRealPath());
     }
 
-    /** Returns the command line of one of the two programs. */
+    /**
+     * Returns the command line that runs {@code program}, which is {@code rollcall} or {@code rollcall-gateway}, from
+     * this build.
+     */
     List<String> command(String program, String... arguments) {
         return Lists.asList(home.resolve("bin").resolve(program).toString(), arguments);
     }

@@ -34,7 +34,10 @@ final class Bystander implements Closeable {
                 Nodes.registration(1).setIncarnation(++incarnation).build());
     }
 
-    /** Returns the namespace's revision, which increases if the node is suspected or expires. */
+    /**
+     * Returns the namespace's revision. The gateway increments it if this node becomes suspected or its lease expires,
+     * so a benchmark can use it to detect both.
+     */
     long revision() {
         return stub.getLeader(GetLeaderRequest.getDefaultInstance()).getRevision();
     }
@@ -45,8 +48,9 @@ final class Bystander implements Closeable {
     }
 
     /**
-     * Sends heartbeats at a fixed rate of 100 per second, and catches up after a late reply. Returns their sorted
-     * latencies in milliseconds, each measured from the time at which the heartbeat was due.
+     * Sends 100 heartbeats per second for as long as the condition holds. After a late reply, the overdue heartbeats
+     * are sent without a pause. Returns the sorted latencies in milliseconds, each measured from the time at which the
+     * heartbeat was due.
      */
     List<Double> sendHeartbeatsWhile(BooleanSupplier condition) {
         HeartbeatRequest request = HeartbeatRequest.newBuilder()

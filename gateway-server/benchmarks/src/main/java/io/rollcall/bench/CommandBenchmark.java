@@ -3,8 +3,8 @@ package io.rollcall.bench;
 import java.util.List;
 
 /**
- * Measures the wall time of two {@code rollcall} commands of an installed release. The first run of each is not
- * counted.
+ * Measures the wall time of the commands {@code rollcall node list} and {@code rollcall namespace list} in an installed
+ * release. The first run of each command is not counted.
  */
 record CommandBenchmark(Testbed testbed) {
 

@@ -23,9 +23,9 @@ final class Comparison {
     private static final int ROUNDS = 6;
 
     /**
-     * The number of warm-up passes, each of which puts load on every server in turn. The load generator's own JVM also
-     * needs to warm up, which would penalize the first server, so there are many short passes. With only two long
-     * passes, the first server appeared to need up to a third more CPU time.
+     * The number of warm-up passes, each of which puts load on every server in turn. There are many short passes
+     * because the load generator's own JVM also needs to warm up, which would put the first server of a long pass at a
+     * disadvantage. With only two long passes, the first server appeared to need up to a third more CPU time.
      */
     private static final int WARM_UP_PASSES = 12;
 
@@ -71,8 +71,8 @@ final class Comparison {
     }
 
     /**
-     * Returns the collector of one server's results. Callers may also use it for values that they measure only once,
-     * outside the rounds.
+     * Returns the object that records the measured values of the given server. Callers may also use it for values that
+     * they measure only once, and not in every round.
      */
     Samples samplesOf(String server) {
         return (metric, value) -> metrics.computeIfAbsent(metric, name -> LinkedListMultimap.create())

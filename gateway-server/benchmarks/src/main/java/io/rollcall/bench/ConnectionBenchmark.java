@@ -89,7 +89,7 @@ record ConnectionBenchmark(Testbed testbed) {
             IntStream.range(0, fleet.size()).forEach(disconnected::add);
         }
 
-        /** Reconnects one node after another. The result completes when the time is up. */
+        /** Reconnects one node after another. Returns a future that completes when the measurement time has elapsed. */
         CompletableFuture<Void> next() {
             if (System.nanoTime() - end > 0) {
                 return CompletableFuture.completedFuture(null);

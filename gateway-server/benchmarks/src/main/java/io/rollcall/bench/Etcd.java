@@ -104,7 +104,10 @@ final class Etcd implements WatchClient {
                 port);
     }
 
-    /** Returns the command-line options for a gateway that uses etcd as its store, and finds its namespaces there. */
+    /**
+     * Returns the command-line options for a gateway that uses etcd as its store. The gateway reads its namespaces from
+     * etcd, so its configuration file lists none.
+     */
     static List<String> gatewayClusterOptions(Path certs, int port) throws IOException {
         EtcdAddress address = address(certs, port);
         return List.of(
@@ -142,7 +145,10 @@ final class Etcd implements WatchClient {
         return Futures.transformAsync(granted, lease -> put(channel, registration, lease.getID()), directExecutor());
     }
 
-    /** Registers the nodes, and returns the requests that renew their leases. */
+    /**
+     * Registers the nodes in etcd. Returns one LeaseKeepAlive request for each node, which the load generator sends to
+     * renew that node's lease.
+     */
     static Load.Requests registerAll(Nodes nodes) throws IOException, InterruptedException {
         List<ListenableFuture<Long>> leases = new ArrayList<>();
         nodes.register((channel, node) -> {
@@ -161,7 +167,10 @@ final class Etcd implements WatchClient {
         return LeaseKeepAliveResponse.parseFrom(reply).getTTL() > 0;
     }
 
-    /** Stores a registration under a key that contains the node's ID. The result completes with the given lease. */
+    /**
+     * Stores a registration in etcd, under a key that contains the node's ID and is attached to the given lease.
+     * Returns a future that completes with the lease's ID.
+     */
     private static ListenableFuture<Long> put(ManagedChannel channel, RegisterNodeRequest registration, long lease) {
         PutRequest request = PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(KEYS + registration.getNodeId()))

@@ -59,8 +59,9 @@ record FailoverBenchmark(Build build, Path certs, Path scratch) {
             PrefilledStore.copyToEtcd(filled, Etcd.address(certs, port));
             List<String> options = new ArrayList<>(Etcd.gatewayClusterOptions(certs, port));
             options.addAll(Nodes.LONG_TIMEOUTS);
-            // With this TTL, a gateway hands namespaces over to a new gateway only after six minutes. The first gateway
-            // therefore still owns all of them when the benchmark kills it.
+            // With this lease TTL, a running gateway waits six minutes before it hands some of its namespaces over to a
+            // gateway that has just started. The first gateway therefore still owns all namespaces when the benchmark
+            // kills it.
             options.add("--cluster-lease-ttl=1m");
             ServerProcess owner = closer.register(
                     ServerProcess.gateway(build, certs, Files.createTempDirectory(scratch, "takeovers"), options));
@@ -87,8 +88,9 @@ record FailoverBenchmark(Build build, Path certs, Path scratch) {
     }
 
     /**
-     * Runs a single gateway once, so that it stores the benchmark's namespaces. No node connects during this
-     * benchmark, so all namespaces can use the same trust bundle and signing keys.
+     * Starts and stops a standalone gateway, which copies the benchmark's namespaces from its configuration into the
+     * store in {@code dataDir}. No node connects during this benchmark, so all namespaces can use the same trust bundle
+     * and signing keys.
      */
     private void importNamespaces(Path dataDir, String settings) throws IOException {
         StringBuilder text = new StringBuilder(settings + "namespaces:\n");

@@ -68,9 +68,13 @@ final class Fleet implements Closeable {
         nodes.channels().get(node).enterIdle();
     }
 
-    /** Sends the node's heartbeats every five seconds, once its registration is complete. Returns that registration. */
+    /**
+     * Starts to send the node's heartbeats, one every five seconds, when the future {@code registration} completes.
+     * Returns the same future.
+     */
     ListenableFuture<?> keepAliveAfter(ListenableFuture<?> registration, int node) {
-        // Spread the nodes' heartbeats evenly over the interval. A burst would cost the server less per heartbeat.
+        // Spread the nodes' heartbeats evenly over the interval. If they arrived in one burst, the server would need
+        // less CPU time per heartbeat, and the result would be too favorable.
         Runnable first = () -> sendHeartbeat(node, openStream(node));
         registration.addListener(
                 () -> timer.schedule(first, node * INTERVAL_MILLIS / size(), TimeUnit.MILLISECONDS), timer);

@@ -24,24 +24,31 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures how a flood of requests ({@link Flooder}) or of TLS handshakes ({@link HandshakeBurst}) affects another
- * tenant: its heartbeats, a connection that it opens during the flood, and the console's port.
+ * Measures how a flood of requests ({@link Flooder}) or of TLS handshakes ({@link HandshakeBurst}) affects the
+ * gateway's other users. During the flood, the benchmark measures the latency of another tenant's heartbeats, of that
+ * tenant's new connections, and of requests to the console's port.
  */
 record FloodBenchmark(Testbed testbed) {
     private static final List<String> TIMEOUTS = List.of("--node-timeout", "6s", "--heartbeat-interval", "1s");
 
-    /** The time between two requests to the console's port, and between two new connections. */
+    /**
+     * The pause between two latency measurements during a flood. It applies both to the requests to the console's port
+     * and to the new connections.
+     */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /**
-     * The number of nodes in the flooding tenant's namespace. It equals the default quota, so that the node lists that
-     * the flood requests are as large as possible.
+     * The number of nodes in the flooding tenant's namespace. It equals the default quota, so that the gateway's
+     * replies to the flood contain the largest possible node lists.
      */
     private static final int NODES = 10_000;
 
     private static final double MEBIBYTE = 1 << 20;
 
-    /** A program that prints an empty line when its flood starts, and the number of replies when it is over. */
+    /**
+     * One kind of flood, and the program that generates it. The program prints an empty line when the flood starts.
+     * When the flood is over, it prints the number of replies that it has received.
+     */
     private record Flood(String name, Class<?> program, String argument) {
         boolean sendsRequests() {
             return program == Flooder.class;
@@ -87,7 +94,8 @@ record FloodBenchmark(Testbed testbed) {
         Path dataDir = flood.sendsRequests()
                 ? testbed.createStore(NODES)
                 : Files.createTempDirectory(testbed.scratch(), "floods");
-        // The prefilled nodes send no heartbeats, and must not expire.
+        // A flood of requests runs against a store that is prefilled with nodes. Those nodes send no heartbeats, so
+        // they need long timeouts to keep their leases.
         List<String> timeouts = flood.sendsRequests() ? Nodes.LONG_TIMEOUTS : TIMEOUTS;
         ServerProcess gateway = closer.register(ServerProcess.gateway(build, testbed.certs(), dataDir, timeouts));
         ServerTrust trust =

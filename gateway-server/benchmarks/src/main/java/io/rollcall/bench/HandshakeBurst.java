@@ -26,7 +26,8 @@ import javax.net.ssl.SSLException;
 /**
  * A program that opens many connections to a gateway at the same time, from the loopback address {@value #SOURCE}. It
  * prepares all ClientHello messages in advance, so that they arrive as fast as they would from many machines. It prints
- * an empty line when the burst starts, and the number of connections that the gateway answered when it is over.
+ * an empty line when the burst starts. When the burst is over, it prints the number of connections that the gateway has
+ * answered.
  */
 final class HandshakeBurst {
     private static final String SOURCE = "127.0.0.2";
@@ -38,7 +39,10 @@ final class HandshakeBurst {
     enum Kind {
         /** Complete handshakes with a node's certificate. */
         AUTHENTICATED(3_000),
-        /** Copies of one ClientHello. Each client disconnects when the gateway has answered. */
+        /**
+         * Incomplete handshakes, in which all clients send the same ClientHello. Each client disconnects when the
+         * gateway has answered.
+         */
         UNAUTHENTICATED(16_000);
 
         final int connections;
@@ -68,8 +72,9 @@ final class HandshakeBurst {
         }
         int answered = 0;
         int waiting = clients.size();
-        // Read the replies as they arrive. An overloaded gateway answers the newest connections first, so if this loop
-        // read them in order, those clients would appear to have stalled.
+        // Read the replies in the order in which they arrive. An overloaded gateway answers the newest connections
+        // first. If this loop went through the connections from oldest to newest, it would block on an old one and
+        // leave the new handshakes unfinished, so the gateway would consider those clients stalled.
         while (waiting > 0 && selector.select(TIMEOUT_MILLIS) > 0) {
             for (SelectionKey ready : selector.selectedKeys()) {
                 ready.cancel(); // The next selection removes the key.

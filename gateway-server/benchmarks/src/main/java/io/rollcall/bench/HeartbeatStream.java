@@ -34,7 +34,10 @@ final class HeartbeatStream {
         call.start(new Replies(), new Metadata());
     }
 
-    /** Sends a heartbeat. The result fails if the stream closes first, or if the reply is not an acknowledgment. */
+    /**
+     * Sends a heartbeat, and returns a future that completes with its acknowledgment. The future fails if the stream
+     * closes before the reply arrives, or if the reply is not an acknowledgment.
+     */
     CompletableFuture<Void> send() {
         CompletableFuture<Void> reply = new CompletableFuture<>();
         unanswered.add(reply);

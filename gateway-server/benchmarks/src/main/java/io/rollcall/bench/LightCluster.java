@@ -32,7 +32,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /** The {@link LightMember}s of one namespace, which share an event loop. Must be used by one thread. */
 final class LightCluster implements Closeable {
     /**
-     * The longest time that the Java client waits for a handshake with a restarted gateway. Netty's default is 10 s.
+     * The TLS handshake timeout of the members. It equals the longest time that the real Java client waits for a
+     * handshake with a restarted gateway. Netty's default is only 10 s.
      */
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofMinutes(2);
 
@@ -51,7 +52,12 @@ final class LightCluster implements Closeable {
     private final AtomicLong maxLagNanos = new AtomicLong();
     private int live;
 
-    /** @param freezes whether the members that fail keep their connections open */
+    /**
+     * Creates the members without starting them.
+     *
+     * @param freezes how {@code failHalf} makes members fail. If true, they go silent but keep their connections open.
+     *     If false, they close their connections, as in a crash.
+     */
     LightCluster(Path certs, String namespace, int size, List<Integer> ports, boolean freezes) throws IOException {
         this.namespace = namespace;
         this.freezes = freezes;
@@ -93,7 +99,10 @@ final class LightCluster implements Closeable {
                 context.connect(remote, source, promise);
             }
 
-            /** Sets the handshake timeout during the first write, because the TLS handler reads it right afterward. */
+            /**
+             * Sets the TLS handshake timeout while the connection's first message is written. Netty's TLS handler reads
+             * the timeout right after this write, so setting it later would have no effect.
+             */
             @Override
             public void write(ChannelHandlerContext context, Object data, ChannelPromise promise) {
                 context.write(data, promise);
@@ -134,9 +143,14 @@ final class LightCluster implements Closeable {
     }
 
     /**
-     * Returns whether the cluster has settled. That is the case if the gateway lists the members that have not failed,
-     * and no others, as active. Each of them must also have received the latest revision, and an acknowledgment of a
-     * heartbeat after {@code time}, which is a value of {@link System#nanoTime}.
+     * Returns whether the cluster has settled. That requires all of the following:
+     *
+     * <ul>
+     * <li>The gateway lists exactly the members that have not failed as active.
+     * <li>Each of those members has received the latest revision.
+     * <li>Each of them has had a heartbeat acknowledged after {@code time}, which is a value of
+     *     {@link System#nanoTime}.
+     * </ul>
      */
     boolean hasSettledSince(long time) throws IOException, InterruptedException {
         if (!live().stream().allMatch(member -> member.isAliveSince(time))) {
@@ -153,7 +167,7 @@ final class LightCluster implements Closeable {
         return live().stream().allMatch(member -> member.hasSeen(revision));
     }
 
-    /** Measures how long a task now waits for the members' event loop. */
+    /** Submits a task to the members' event loop, and records how long the task waits before it runs. */
     void sampleLag() {
         long start = System.nanoTime();
         loop.execute(() -> maxLagNanos.accumulateAndGet(System.nanoTime() - start, Math::max));
@@ -167,7 +181,10 @@ final class LightCluster implements Closeable {
         return maxLagNanos.getAndSet(0) / 1e9;
     }
 
-    /** Returns the resyncs and refusals since the previous call. */
+    /**
+     * Returns how often the members' watches had to resync and their calls were refused, since the previous call of
+     * this method. Refusals are counted by reason.
+     */
     Multiset<String> takeEvents() {
         Multiset<String> taken = HashMultiset.create(events);
         taken.forEachEntry(events::remove);

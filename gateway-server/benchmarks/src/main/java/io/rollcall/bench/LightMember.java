@@ -101,7 +101,10 @@ final class LightMember {
                 .build();
     }
 
-    /** Returns whether the member is ready, and has had a heartbeat acknowledged after a {@link System#nanoTime}. */
+    /**
+     * Returns whether the member is ready, and has had a heartbeat acknowledged after {@code time}, which is a value of
+     * {@link System#nanoTime}.
+     */
     boolean isAliveSince(long time) {
         return isReady && acknowledgedAt - time > 0;
     }

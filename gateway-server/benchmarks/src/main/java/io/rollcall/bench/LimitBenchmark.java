@@ -35,7 +35,10 @@ final class LimitBenchmark {
      */
     private static final Duration PROBE_INTERVAL = Duration.ofMillis(250);
 
-    /** The small cluster has stopped working if a heartbeat or an update takes a whole heartbeat interval. */
+    /**
+     * The time limit for a heartbeat or an update in the small cluster, which represents another tenant. The limit is
+     * one heartbeat interval. If a request takes longer, the benchmark considers that cluster to have stopped working.
+     */
     private static final Duration MAX_PROBE_TIME = Duration.ofSeconds(5);
 
     private final Testbed testbed;
@@ -124,7 +127,10 @@ final class LimitBenchmark {
         await("the last heartbeats", MAX_PHASE_TIME, () -> large.hasSettledSince(end) && small.hasSettledSince(end));
     }
 
-    /** Returns the time until the condition held, in milliseconds. Polls less often as that time grows. */
+    /**
+     * Waits until the condition holds, and returns the elapsed time in milliseconds. The longer the wait lasts, the
+     * less often the condition is checked.
+     */
     private static double await(String subject, Duration limit, Condition condition)
             throws IOException, InterruptedException {
         long start = System.nanoTime();
@@ -150,7 +156,10 @@ final class LimitBenchmark {
         return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toMillis() / 1e3;
     }
 
-    /** The measurements from the creation of this object until the large cluster has settled. */
+    /**
+     * One phase of the benchmark, with its measurements. The phase begins when this object is created, and ends when
+     * the large cluster has settled.
+     */
     private final class Phase {
         private final String name;
         private final long start = System.nanoTime();

@@ -64,7 +64,10 @@ record ListBenchmark(Testbed testbed) {
         return () -> Load.closedLoop(target.nodes().channels().subList(0, CONNECTIONS), method, requests, IN_FLIGHT);
     }
 
-    /** Registers the nodes, and starts their changes and heartbeats. Returns the heartbeats. */
+    /**
+     * Registers the nodes, and starts the background traffic: heartbeats from all nodes, and one change of a node per
+     * second. Returns the load that sends the heartbeats.
+     */
     private Load startBackgroundTraffic(Nodes nodes) throws IOException, InterruptedException {
         nodes.register();
         ScheduledExecutorService changes = Executors.newSingleThreadScheduledExecutor();

@@ -79,7 +79,11 @@ final class Load implements Closeable {
         return load;
     }
 
-    /** Warms up the servers, and compares their CPU time per reply under the load that the suppliers start. */
+    /**
+     * Warms up the servers, and then compares their CPU time per reply.
+     *
+     * @param loads for each server, a function that starts the load under which that server is measured
+     */
     static Comparison compare(Map<Target, Supplier<Load>> loads, Duration warmUp) throws Exception {
         Comparison.warmUp(loads.keySet(), warmUp, (target, time) -> {
             try (Load load = Objects.requireNonNull(loads.get(target)).get()) {
@@ -186,8 +190,8 @@ final class Load implements Closeable {
         }
 
         void start() {
-            // Copy initialMessages before starting the call, because onReady() may immediately decrement that field on
-            // another thread.
+            // Copy initialMessages to a local variable before starting the call. Once the call has started, onReady()
+            // may decrement the field on another thread.
             int inFlight = initialMessages;
             call.start(this, new Metadata());
             call.request(inFlight);

@@ -8,7 +8,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Measures a gateway with 1,000 namespaces: first empty, and then with five nodes each that send heartbeats and watch. */
+/**
+ * Measures a gateway with 1,000 namespaces, first while they are empty, and then with five nodes in each namespace.
+ * Every node sends heartbeats and watches its namespace.
+ */
 record NamespaceBenchmark(Testbed testbed) {
     private static final int NAMESPACES = 1_000;
     private static final int NODES_EACH = 5;

@@ -134,10 +134,10 @@ final class Nodes implements Closeable {
     }
 
     /**
-     * Returns an encoded request that repeats the registration made by {@link #register()}, but also requests the list
-     * of all other nodes in the reply.
+     * Returns an encoded request that repeats the registration made by {@link #register()}. Unlike that registration,
+     * this one asks the gateway to list all other nodes in its reply.
      *
-     * @param connection the zero-based index of the connection
+     * @param connection the zero-based index of the node's connection
      */
     static byte[] repeatedRegistration(int connection) {
         return registration(connection + 1).build().toByteArray();

@@ -51,8 +51,9 @@ final class PrefilledStore {
     private static final int BATCH = 1_000;
 
     /**
-     * The lease timing of the stored nodes, which must match {@link Nodes#LONG_TIMEOUTS}. If it differed from the
-     * gateway's configuration, the gateway would rewrite every node.
+     * The heartbeat interval and node timeout that are stored with each node. They must match
+     * {@link Nodes#LONG_TIMEOUTS}, with which the gateway is started. Otherwise, the gateway would rewrite every node
+     * with its configured values.
      */
     private static final LeaseTiming TIMING = LeaseTiming.of(Duration.ofHours(1), Duration.ofDays(1));
 

@@ -53,7 +53,10 @@ record ScaleBenchmark(Testbed testbed) {
         }
     }
 
-    /** Returns the machine's counter tcpPassiveOpens (RFC 4022), which is an upper bound on the TLS handshakes. */
+    /**
+     * Returns the number of TCP connections that this machine has accepted (the counter tcpPassiveOpens of RFC 4022).
+     * Each TLS handshake needs a new connection, so this is an upper bound on the number of handshakes.
+     */
     private static double acceptedConnections() throws IOException {
         String counters = Files.readString(Path.of("/proc/net/snmp"));
         return Double.parseDouble(

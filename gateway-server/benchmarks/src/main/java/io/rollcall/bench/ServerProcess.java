@@ -39,7 +39,7 @@ final class ServerProcess implements Closeable {
     private final List<Integer> ports;
     private final Duration startupTime;
 
-    /** Waits until a server is ready, and returns its port, followed by its other ports. */
+    /** Waits until a server is ready, and returns the ports on which it listens, starting with the port for nodes. */
     private interface Readiness {
         List<Integer> await(Process process) throws IOException;
     }
@@ -144,7 +144,7 @@ final class ServerProcess implements Closeable {
 
     /**
      * Returns the server's CPU time in microseconds, with a resolution of 10 ms. It includes the JIT compiler, the
-     * garbage collector, and the programs that the launcher has run.
+     * garbage collector, and child processes that have exited, such as the commands in the gateway's start script.
      */
     long cpuMicros() throws IOException {
         String stat = Files.readString(proc().resolve("stat"));
@@ -155,7 +155,8 @@ final class ServerProcess implements Closeable {
 
     /**
      * Like {@link #cpuMicros}, but first waits until the server has finished the work that it does in the background,
-     * such as processing its audit log. That work would otherwise go uncounted, and slow down the next server.
+     * such as processing its audit log. Without the wait, that work would go uncounted, and would slow down the server
+     * that the benchmark measures next.
      */
     long cpuMicrosWhenIdle() throws IOException, InterruptedException {
         long deadline = System.nanoTime() + MAX_BACKGROUND_TIME.toNanos();

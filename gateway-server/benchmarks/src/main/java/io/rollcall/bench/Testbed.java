@@ -10,7 +10,8 @@ import java.util.Optional;
 /**
  * The environment of one benchmark.
  *
- * @param builds the gateway of this checkout, followed by the baseline if there is one
+ * @param builds the gateway builds to measure: the build of this checkout, optionally followed by a build of another
+ *     checkout for comparison (the baseline)
  * @param closer stops the servers and clients when the benchmark ends
  */
 record Testbed(List<Build> builds, Path certs, Path scratch, Closer closer) {
@@ -39,7 +40,9 @@ record Testbed(List<Build> builds, Path certs, Path scratch, Closer closer) {
                 : Optional.empty();
     }
 
-    /** Opens channels to the server for nodes of the default namespace. */
+    /**
+     * Connects {@code count} simulated nodes of the default namespace to the server, each through its own gRPC channel.
+     */
     Target connect(String name, ServerProcess server, int count) throws IOException {
         return connect(name, closer.register(server), Nodes.NAMESPACE, count);
     }

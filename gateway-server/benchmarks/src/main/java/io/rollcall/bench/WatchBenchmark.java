@@ -15,10 +15,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Measures how a server delivers changes to many watchers. Each watcher has its own connection. The gateway is compared
- * with three other servers: a build from another checkout (the baseline), a minimal gRPC server ({@link CeilingServer})
- * that sends equally large messages, and etcd. A server may send several changes in one message, so all figures count
- * changes.
+ * Measures how a server delivers changes to many watchers. Each watcher has its own connection.
+ *
+ * <p>The gateway is compared with three other servers: a gateway built from another checkout (the baseline), etcd, and
+ * a minimal gRPC server ({@link CeilingServer}) whose messages have the same size as the gateway's. A server may send
+ * several changes in one message, so the results count delivered changes instead of messages.
  */
 record WatchBenchmark(Testbed testbed) {
     private static final int PUBLISHERS = 64; // They share the watchers' connections.
@@ -28,10 +29,10 @@ record WatchBenchmark(Testbed testbed) {
             new Workload(1_000, 10, Duration.ofSeconds(70), Duration.ofMillis(1_500), Duration.ofSeconds(8), 3);
 
     /**
-     * The load and the duration of one comparison.
+     * The load and the duration of one comparison between servers.
      *
-     * @param rampUp the unmeasured start of each round, which must be longer than the time between two batches of
-     *     changes
+     * @param rampUp the time for which each round publishes changes before it starts to measure. A server may deliver
+     *     changes in batches, and this time must be longer than the interval between two batches.
      */
     private record Workload(
             int watchers, int changesPerSecond, Duration warmUp, Duration rampUp, Duration roundTime, int rounds) {}
@@ -50,12 +51,14 @@ record WatchBenchmark(Testbed testbed) {
     }
 
     /**
-     * Measures 1,000 watchers, without the {@link CeilingServer}. That server sends one message per change, so a
-     * gateway that sends changes in batches can be faster.
+     * Measures the delivery of changes to 1,000 watchers. The {@link CeilingServer} is left out, because it does not
+     * show the best possible result here: it sends one message per change, so a gateway that sends changes in batches
+     * can be faster.
      */
     void measureManyWatchers() throws Exception {
         Map<Target, Watchers> servers = watchGateways(testbed.startGateways(MANY.watchers(), Nodes.UNRESTRICTED), MANY);
-        // At this low rate, a JVM warms up slowly, so all gateways warm up at the same time. etcd needs no warm-up.
+        // This workload publishes only a few changes per second, so a gateway's JVM takes long to warm up. To save
+        // time, warm up all gateways concurrently. etcd needs no warm-up.
         ScheduledExecutorService publisher = Executors.newSingleThreadScheduledExecutor();
         try {
             servers.values().forEach(watchers -> watchers.publishOn(publisher));

@@ -5,7 +5,10 @@ import io.grpc.ManagedChannel;
 
 /** Publishes and watches changes on one kind of server. */
 interface WatchClient {
-    /** Registers the node with the given "rack" metadata value. The result completes with the acknowledgment. */
+    /**
+     * Publishes a change by registering the node with the given value for its metadata key "rack". The returned future
+     * completes when the server has acknowledged the registration.
+     */
     ListenableFuture<?> publish(ManagedChannel channel, int node, String rack);
 
     /** Starts watching for changes made from now on. */

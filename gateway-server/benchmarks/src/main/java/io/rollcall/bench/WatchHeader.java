@@ -15,7 +15,8 @@ import java.io.UncheckedIOException;
 
 /**
  * Parses only the header fields of a watch message, and skips the nodes and changes that it lists. The benchmark
- * simulates thousands of members on one machine, which could not parse the whole message for each of them.
+ * simulates thousands of watching members on one machine. That machine would not have enough CPU time to parse every
+ * member's copy of the whole message.
  */
 final class WatchHeader implements Marshaller<WatchNodesResponse> {
     static final MethodDescriptor<WatchNodesRequest, WatchNodesResponse> METHOD =

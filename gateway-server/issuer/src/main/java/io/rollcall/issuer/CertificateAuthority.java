@@ -21,9 +21,9 @@ public record CertificateAuthority(Credential credential, Clock clock) {
     public static final Duration LIFETIME = Duration.ofDays(30);
 
     /**
-     * How far before its creation the validity of a long-lived CA certificate begins. If the clock was ahead when the
-     * CA was created and is corrected later, the CA would otherwise not be valid yet, and nothing would renew it. One
-     * day covers any error that a wrong time zone can cause.
+     * How far a long-lived CA certificate is backdated. The machine's clock may be ahead when the CA is created.
+     * Without backdating, the CA would not be valid yet once the clock is corrected, and nothing would replace it
+     * automatically. One day covers any error that a wrong time zone can cause.
      */
     public static final Duration CA_BACKDATE = Duration.ofDays(1);
 
@@ -48,7 +48,10 @@ public record CertificateAuthority(Credential credential, Clock clock) {
         return new Credential(keys.getPrivate(), certify(spec, keys.getPublic()));
     }
 
-    /** Issues a certificate for a public key whose private key stays with its holder. */
+    /**
+     * Issues a certificate for the given public key. Unlike {@code certificate}, this method does not need or return
+     * the private key.
+     */
     public X509Certificate certify(CertificateSpec spec, PublicKey key) {
         Instant maxExpiry = authority().getNotAfter().toInstant();
         return sign(X509Builder.of(credential), spec, key, now(clock), maxExpiry);

@@ -37,8 +37,9 @@ final class AdsSession {
     private final int clientHash;
     private final Map<ResourceType, ResourceSubscription> subscriptions = new EnumMap<>(ResourceType.class);
     /**
-     * The namespace revision for which all responses have been sent to the client, or {@link #NONE}. The session stores
-     * only the revision number, to avoid keeping large resources in memory.
+     * The revision of the namespace with which the client is up to date, because all responses for that revision have
+     * been sent. It is {@link #NONE} if there is no such revision. The session stores only the revision number, to
+     * avoid keeping large resources in memory.
      */
     private long sentRevision = NONE;
 

@@ -47,8 +47,8 @@ final class AdsStream extends Watcher implements StreamObserver<DiscoveryRequest
 
     private int freeRequests = FREE_REQUESTS;
     /**
-     * Whether the next responses answer a client request. False if the gateway is pushing an update because the
-     * namespace's nodes changed. Only responses to requests count against the read rate limit.
+     * Whether the responses that are about to be sent were caused by a client request. False if the gateway is pushing
+     * an update because the namespace's nodes changed. Only responses to requests count against the read rate limit.
      */
     private boolean isRequested;
     /** The memory in bytes that this stream's {@link AdsSession} uses. */
@@ -67,7 +67,8 @@ final class AdsStream extends Watcher implements StreamObserver<DiscoveryRequest
     /**
      * Opens a stream for the current gRPC call.
      *
-     * @throws RefusedException if the gateway is behind, or if {@link Watcher#start} refuses the stream
+     * @throws RefusedException if this gateway has acknowledged a write that it has not yet published to watchers, so
+     *     that the stream could start without that write; or if {@link Watcher#start} refuses the stream
      */
     static AdsStream open(XdsContext context, XdsNamespace namespace, StreamObserver<EncodedReply> responseObserver) {
         ServerCallStreamObserver<EncodedReply> reply = (ServerCallStreamObserver<EncodedReply>) responseObserver;
@@ -122,8 +123,8 @@ final class AdsStream extends Watcher implements StreamObserver<DiscoveryRequest
             return processNext();
         } finally {
             if (isStopped()) {
-                // The client may have disconnected while its response was being built. Run the cleanup again to release
-                // anything that was reserved for that response.
+                // The client may have disconnected while its response was being built. The stream's cleanup then ran
+                // before the response's bytes were reserved in the response budget, so run it again to release them.
                 namespace.closed(this);
             }
         }

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * The encoded endpoints of one service, split into shards (subsets) that each fit within the size limit. Each client
- * receives one shard, and clients are spread evenly across the shards.
+ * The encoded endpoints of one service, split into shards (subsets) that are each small enough for one gRPC message.
+ * Each client receives one shard, and clients are spread evenly across the shards.
  *
  * <p>A service of up to about 80,000 nodes has a single shard, which all clients receive. For larger services, the
- * number of shards is doubled until every shard fits. After each doubling, a client's shard still contains about half
- * of its previous nodes.
+ * number of shards is doubled until every shard fits. A doubling splits each shard in two, so a client keeps about half
+ * of the endpoints that it had, instead of getting entirely different ones.
  *
  * <p>A node's ID determines its shard. A tenant could choose IDs that all fall into the same shard, so that splitting
  * never makes the shard small enough. Splitting therefore stops at {@link #MAX_SHARDS}.

@@ -10,8 +10,9 @@ import java.util.function.Supplier;
 final class EncodingTime {
     private final Ticker ticker;
     /**
-     * The sum of the end times of finished encodings, minus the sum of the start times of all encodings. {@link #nanos}
-     * uses the current time as the end time of each encoding that is still in progress.
+     * The total encoding time is the sum of all end times minus the sum of all start times. This field holds that
+     * difference, except for the end times of the encodings that are still in progress. {@link #nanos} adds the current
+     * time once for each of those.
      */
     private long sum;
 

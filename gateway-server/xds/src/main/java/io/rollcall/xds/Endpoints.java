@@ -77,8 +77,9 @@ record Endpoints(List<Endpoint> endpoints, SortedMap<NodeId, String> excludedNod
     }
 
     /**
-     * Assigns an address to {@code node}. If the address is already assigned, its current holder keeps it, unless the
-     * holder is suspected and {@code node} is active. The node that loses is added to {@code excludedNodes}.
+     * Assigns an address to {@code node}. If another node already has the same address, only one of the two can be an
+     * endpoint. The other node keeps the address, unless it is suspected and {@code node} is active. Whichever node
+     * does not get the address is added to {@code excludedNodes}.
      */
     private static void assignAddress(
             Map<Address, Node> nodesByAddress, Address address, Node node, SortedMap<NodeId, String> excludedNodes) {

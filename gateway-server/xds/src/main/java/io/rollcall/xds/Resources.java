@@ -49,9 +49,9 @@ final class Resources {
     static final String ABSENT = "absent";
 
     static {
-        // Encode a dummy service to load the protobuf classes now. Class loading takes longer than most encodings, so
-        // it would inflate the measured duration of the first real encoding. The measured duration determines how often
-        // clients are updated.
+        // Encode a dummy service to load the protobuf classes now. The gateway measures how long encoding takes, and
+        // updates clients less often if it is slow. Class loading takes longer than most encodings, so it would
+        // otherwise make the first real encoding look slow, and delay the next update.
         EncodedEndpoints.of(
                 ALL,
                 new Endpoints(List.of(new Endpoints.Endpoint(NodeId.of(1), "127.0.0.1", 1, "", true)), new TreeMap<>()),

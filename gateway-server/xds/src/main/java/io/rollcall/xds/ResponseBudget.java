@@ -14,15 +14,16 @@ import java.util.function.LongSupplier;
 
 /**
  * Limits how many bytes of responses a namespace has in flight (sent but not yet flushed). When a large update goes to
- * many clients, their streams have to take turns. Sending all responses concurrently would exceed the namespace's quota
- * of buffered bytes, and most streams would be refused.
+ * many clients, this budget makes their streams take turns. The namespace also has a separate quota of buffered bytes,
+ * and a stream that exceeds that quota is refused instead of delayed. Sending the update to all clients at once would
+ * exceed the quota, and most streams would be refused.
  *
  * <p>For example, with 5,000 nodes and 1,000 clients, each response is 190 KB. About 170 responses are in flight at a
  * time. Whenever a response is flushed, waiting streams can proceed.
  *
  * <p>If no response is flushed for {@link #STALL_TIMEOUT}, the clients with responses in flight are assumed to have
  * stopped reading. These stalled responses stop counting against this budget, so that the waiting streams can continue.
- * The stalled responses still count against the namespace's quota of buffered bytes, which is enforced separately.
+ * They still count against the quota of buffered bytes.
  *
  * <p>This class is thread-safe. Streams are woken without holding this object's lock.
  */

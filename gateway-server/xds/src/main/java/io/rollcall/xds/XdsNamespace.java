@@ -45,8 +45,8 @@ final class XdsNamespace {
     }
 
     /**
-     * Wakes the namespace's xDS streams, but not its other watchers. Those may be collecting changes into a batch, and
-     * would send it early if they were woken.
+     * Wakes the namespace's xDS streams, so that they check for responses to send. The namespace's other watch streams
+     * are not woken, because they may be collecting changes into a batch, and would then send that batch too early.
      */
     void wakeStreams() {
         streams.forEach(AdsStream::wake);

@@ -23,15 +23,18 @@ final class Dependencies {
     /** Wraps the store of accounts, sessions and tenant records. */
     UnaryOperator<RecordStore> recordDecorator = UnaryOperator.identity();
 
-    /** These listeners are notified of each commit after all others, but before callers receive their replies. */
+    /**
+     * Additional listeners for the registry's commits. They are notified of each commit after the gateway's own
+     * listeners, but before the clients that requested the changes receive their replies.
+     */
     List<RegistryListener> extraListeners = List.of();
 
     /** The number of seconds without progress after which a thread is considered hung. */
     int watchdogLimit = Watchdog.DEFAULT_LIMIT;
 
     /**
-     * The console's time sources. They are separate, so that a test can expire a console session without expiring
-     * leases.
+     * The console's time sources. They are separate from the gateway's other clocks, so that a test can expire a
+     * console session without expiring leases.
      */
     AdminConsole.Timing consoleTiming = AdminConsole.Timing.defaults();
 }

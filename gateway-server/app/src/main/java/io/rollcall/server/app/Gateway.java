@@ -154,8 +154,8 @@ public final class Gateway implements AutoCloseable {
     }
 
     /**
-     * Starts to reload the configuration file when it changes, and all files on SIGHUP. A SIGHUP that arrived during
-     * startup causes a reload now.
+     * Turns on reloading. From now on, the gateway reloads the configuration file whenever it changes, and reloads all
+     * of its files on SIGHUP. If a SIGHUP arrived during startup, the gateway reloads now.
      */
     public void watchConfig(ConfigSource source, HangUpSignal hangUp) {
         reloader.watchConfig(source, hangUp);
@@ -181,7 +181,10 @@ public final class Gateway implements AutoCloseable {
         return api.enrollPort.address();
     }
 
-    /** Returns the file with the first administrator's one-time password, or empty once that has been changed. */
+    /**
+     * Returns the file that contains the first administrator's one-time password, or empty once that password has been
+     * changed.
+     */
     public Optional<Path> consolePasswordFile() {
         return admin.console().passwordFile();
     }

@@ -29,7 +29,10 @@ final class ReloadOrder {
     private final OwnCertificates ownCertificates;
     private final FileWatch certificateFiles;
 
-    /** Must be created before any port reads the server certificate, so that no change to its files is missed. */
+    /**
+     * Records the current state of the server certificate's files, so that later changes can be detected. This
+     * constructor must run before any port reads those files, or a change in between would be missed.
+     */
     ReloadOrder(BasePart base, OwnCertificates ownCertificates) {
         this.base = base;
         this.ownCertificates = ownCertificates;

@@ -36,9 +36,11 @@ public record AccessPart(
         Authenticator authenticator,
         NodeCredentialMonitor nodeCredentials) {
     /**
-     * How often to check whether this gateway is behind, which means that another gateway has a change that this one
-     * lacks. The change may be a revocation, which must close the revoked caller's streams within 5 s (I2). The gateway
-     * needs most of those 5 s to find out that it is behind, so this check must add little delay.
+     * How often to check whether this gateway is behind, which means that it lacks a change that another gateway has.
+     *
+     * <p>The missing change may be a revocation, and a revoked caller's streams must be closed within 5 s (I2). A
+     * gateway that is behind therefore closes the streams that it can no longer safely serve. It needs most of those 5
+     * s to find out that it is behind, so this interval must be short.
      */
     private static final Duration BEHIND_CHECK_INTERVAL = Duration.ofMillis(200);
 

@@ -1,4 +1,7 @@
-/** Who may call the gateway, and how much: TLS, tokens, permissions and limits. */
+/**
+ * Decides who may call the gateway, and limits the resources that callers use. Covers TLS, tokens, permissions and
+ * quotas.
+ */
 @NullMarked
 package io.rollcall.server.access;
 

@@ -130,8 +130,9 @@ public final class ApiPart {
         // Components close in the reverse order of their registration. The watch feed thus closes before the node port,
         // and can notify the watchers while their connections are still open.
         lifecycle.register(nodes.feed());
-        // The sweeper starts after the node port, so that startup time does not count against the leases. It stops
-        // before the port closes, so that it does not suspect the nodes that the shutdown disconnects.
+        // Start the lease sweeper after the node port has opened, so that startup time does not count against the
+        // nodes' leases. At shutdown, the sweeper then stops before the port closes, so it does not mark the
+        // disconnected nodes as suspected.
         List<EventLoops> eventLoops = new ArrayList<>(forwarding.eventLoops());
         eventLoops.add(nodePort.eventLoops());
         lifecycle

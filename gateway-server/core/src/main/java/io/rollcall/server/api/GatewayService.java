@@ -88,7 +88,10 @@ public final class GatewayService implements BindableService {
         return renewer;
     }
 
-    /** Returns the number of the namespace's heartbeats that were acknowledged since the previous call. */
+    /**
+     * Returns how many of the namespace's heartbeats were acknowledged since this method was last called for that
+     * namespace.
+     */
     public long takeHeartbeatCount(NamespaceName namespace) {
         return heartbeats.takeHeartbeatCount(namespace);
     }

@@ -35,8 +35,8 @@ import java.util.List;
 /** The order in which calls pass through the gRPC interceptors, on the node port and on the peer port. */
 public final class Interceptors {
     /**
-     * The calls that an interceptor applies to. The interceptors of a port run first, before the request is parsed.
-     * Those of a service run afterwards.
+     * The set of calls that an interceptor applies to: either all calls on a port, or the calls to one service. A
+     * port's interceptors run first, before the request is parsed. A service's interceptors run afterward.
      */
     enum Scope {
         /** Every call on the node port. */
@@ -57,7 +57,12 @@ public final class Interceptors {
 
     private final List<Step> outermostFirst = new ArrayList<>();
 
-    /** @param refusals converts, throttles and audits the refusals on the node port */
+    /**
+     * Assembles the interceptors of both ports.
+     *
+     * @param refusals the interceptor that handles refused calls on the node port. It converts each refusal to a gRPC
+     *     error, throttles these errors, and audits them.
+     */
     Interceptors(
             RefusalInterceptor refusals,
             AccessPart access,
@@ -95,7 +100,7 @@ public final class Interceptors {
         return of(PEER_PORT);
     }
 
-    /** Returns the service for forwarded console actions with its interceptors in front of it. */
+    /** Adds the interceptors to the service that executes the console actions that other gateways forward. */
     public ServerServiceDefinition applyToActions(ServerServiceDefinition service) {
         return apply(FORWARDED_ACTIONS, service);
     }

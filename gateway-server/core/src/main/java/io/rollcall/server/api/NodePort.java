@@ -125,7 +125,8 @@ public final class NodePort implements AutoCloseable {
     }
 
     /**
-     * Returns the key by which a connection's refused calls are throttled. Unauthenticated connections share one key.
+     * Returns the group in which a connection's refused calls are counted for throttling. The group is the connection's
+     * namespace. All unauthenticated connections form one further group.
      */
     private static Object tenant(Attributes connection) {
         NamespaceName namespace = ConnectionIdentifier.identityOf(connection).namespace();
@@ -140,7 +141,7 @@ public final class NodePort implements AutoCloseable {
         return interceptors;
     }
 
-    /** Returns the rate and memory limits, which the other APIs share. */
+    /** Returns the interceptor that enforces the rate and memory limits of calls on this port. */
     public AdmissionInterceptor admission() {
         return admission;
     }
@@ -159,7 +160,10 @@ public final class NodePort implements AutoCloseable {
                 Refusal.SHUTTING_DOWN.because("the gateway is shutting down; connect to another gateway"));
     }
 
-    /** Stops the event loops, in case the endpoint was never started. */
+    /**
+     * Stops the event loops. Closing the {@code GrpcEndpoint} stops them too, but startup may have failed before the
+     * endpoint was started.
+     */
     @Override
     public void close() {
         sockets.close();

@@ -37,7 +37,7 @@ public record BasePart(
         Tenants tenants,
         Clock clock,
         Ticker ticker) {
-    /** Starts the shared threads, and the alarm for open files. */
+    /** Starts the gateway's shared threads, and the monitoring that raises an alarm when file descriptors run out. */
     public static BasePart start(
             GatewayConfig config,
             Lifecycle lifecycle,

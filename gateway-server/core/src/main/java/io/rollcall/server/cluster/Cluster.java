@@ -75,8 +75,9 @@ public interface Cluster extends Reloadable, AutoCloseable {
     }
 
     /**
-     * Checks the address that a restart with a changed configuration would advertise to other gateways (I3). May block
-     * on DNS lookups.
+     * Checks a changed configuration before it is accepted (I3). After a restart with that configuration, the other
+     * gateways must still be able to reach this gateway at the address that it would advertise. May block on DNS
+     * lookups.
      *
      * @throws IllegalArgumentException if other gateways could not reach this gateway at that address
      */
@@ -100,8 +101,8 @@ public interface Cluster extends Reloadable, AutoCloseable {
     Storage storage();
 
     /**
-     * Lets this gateway start to become the owner of namespaces. Waits up to 10 seconds until this or another gateway
-     * owns at least some of them.
+     * Joins the gateway cluster, after which this gateway can become the owner of namespaces. Waits up to 10 seconds
+     * until this gateway or another one owns some namespaces.
      *
      * @throws IllegalArgumentException if this gateway's address conflicts with the address of a running gateway
      */
@@ -127,7 +128,8 @@ public interface Cluster extends Reloadable, AutoCloseable {
     default void acknowledgeDeletions(Set<String> ids) {}
 
     /**
-     * Returns whether this gateway has lost contact with etcd or with its peers, so that nodes must use another one.
+     * Returns whether this gateway has lost contact with etcd or with the other gateways. Nodes must then connect to
+     * another gateway.
      */
     default boolean isIsolated() {
         return false;
@@ -167,7 +169,10 @@ public interface Cluster extends Reloadable, AutoCloseable {
         return false;
     }
 
-    /** Hands this gateway's namespaces over to its peers, in at most two seconds. Calls are still served afterwards. */
+    /**
+     * Hands this gateway's namespaces over to the other gateways at shutdown, blocking for at most two seconds.
+     * Afterwards, this gateway still serves requests from nodes, and forwards their writes to the new owners.
+     */
     default void leave() {}
 
     @Override

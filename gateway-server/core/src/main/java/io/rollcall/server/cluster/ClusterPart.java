@@ -10,9 +10,9 @@ import io.rollcall.server.store.records.RecordStore;
 /**
  * The gateway cluster that this gateway has joined, with the components that the rest of the gateway needs from it.
  *
- * @param forwarding reaches the owners of the namespaces that this gateway does not own
+ * @param forwarding forwards a call to the owner of its namespace, if that is another gateway
  * @param records the store of accounts, sessions and the tenants' records
- * @param reports receives the outcome of reloading a file
+ * @param reports receives the outcome whenever a configuration or credential file is reloaded
  */
 public record ClusterPart(Cluster cluster, Forwarding forwarding, RecordStore records, ReloadReports reports) {
     /** See {@link Cluster#join} and {@link Cluster#forwarding}. */

@@ -72,10 +72,10 @@ import org.jspecify.annotations.Nullable;
 /** Gateways that share their state through etcd, and divide the namespaces among themselves. */
 final class EtcdCluster implements Cluster {
     /**
-     * The upper limit on the default of {@code cluster-grace}. A gateway that has lost its connection to etcd still
-     * reports that it is ready during that grace period. A load balancer moves the gateway's nodes to another gateway
-     * only after the period has ended. The nodes must have moved well within 30 s, the default node timeout of a
-     * managed namespace.
+     * The maximum default value of {@code cluster-grace}. That setting is the extra time for which a gateway keeps
+     * reporting that it is ready after it has lost its connection to etcd. A load balancer does not move the gateway's
+     * nodes to another gateway until this time has passed. The time must be short, because the nodes must have moved
+     * well within 30 s, the default node timeout of a managed namespace.
      */
     private static final Duration MAX_DEFAULT_GRACE = Duration.ofSeconds(5);
 
@@ -119,12 +119,12 @@ final class EtcdCluster implements Cluster {
                 config.get(Setting.CLUSTER_GRACE)
                         .orElse(Comparators.min(config.get(Setting.HEARTBEAT_INTERVAL), MAX_DEFAULT_GRACE)));
         EtcdStore.TimeSource time = EtcdStore.TimeSource.real(ticker);
-        // The ownership loop and the maintenance each have a dedicated thread, because they can block on etcd.
+        // OwnershipLoop and EtcdMaintenance each get their own thread, because both can block while they call etcd.
         SharedTimer ownershipTimer = new SharedTimer("gateway-claims");
         SharedTimer maintenanceTimer = new SharedTimer("gateway-etcd");
         ExecutorService background = Executors.newCachedThreadPool(SharedExecutors.daemon("gateway-claim-check"));
 
-        // The stores, and the objects that follow the other gateways' keys
+        // The stores, and the objects that track the keys that other gateways write to etcd
         GatewayIdLock idLock = new GatewayIdLock(etcd, keys, self, DataDirectory.fingerprint(dataDir), time);
         GatewayLease lease = new GatewayLease(etcd, idLock, rules.ttl(), rules.maxAckWindow(), ticker);
         membership = new Membership(keys, self, ticker);
@@ -137,8 +137,9 @@ final class EtcdCluster implements Cluster {
         EtcdRecordStore recordStore = new EtcdRecordStore(etcd, keys, store.freshness(), store.rollbackDetector());
         resources.register(recordStore::close);
         storage = new Storage(audit, auditSink, store, recordStore);
-        // The restore command may have run on a machine without an audit log. Each gateway therefore records the
-        // restore in its own log when it first starts with the restored registry.
+        // If the registry was restored from a backup, the restore must appear in the audit log. The restore command may
+        // have run on a machine without an audit log, so each gateway records the restore in its own log when it first
+        // starts with the restored registry.
         Optional<RestoreRecord> restore =
                 RestoreRecord.find(recordStore).filter(found -> found.registry().equals(store.registryId()));
         if (restore.isPresent() && !seen.registry().equals(store.registryId())) {
@@ -173,8 +174,8 @@ final class EtcdCluster implements Cluster {
         statistics = new ClusterStatistics(slots, takeovers, etcd);
         configure(config);
 
-        // Resources are closed in reverse order. The store is registered last, so that a shutdown first releases this
-        // gateway's namespaces to the other gateways.
+        // Resources are closed in reverse order. Register the store last, so that it is closed first at shutdown,
+        // because closing it releases this gateway's namespaces to the other gateways.
         replicaTasks = resources.register(new ReplicaTasks(store, alarms));
         List.of(background, maintenanceTimer, ownershipTimer)
                 .forEach(threads -> resources.register(threads::shutdownNow));

@@ -9,7 +9,7 @@ import io.rollcall.server.store.records.RecordStore;
 /**
  * The places where a gateway keeps its data. The {@link Cluster} that has opened them also closes them.
  *
- * @param auditSink receives each change of the registry before it is committed
+ * @param auditSink writes each change of the registry to the audit log before the change is committed
  */
 public record Storage(Audit audit, AuditSink auditSink, RegistryStore registry, RecordStore records) {
     /** Returns whether the registry survives a restart. */

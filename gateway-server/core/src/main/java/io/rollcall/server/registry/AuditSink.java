@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Writes registry changes to the audit log. A change is logged before or with its commit, so that no change can take
- * effect without an audit record. If the record was written first and the commit fails, the failure is logged too. Only
- * the registry writer calls these methods.
+ * Writes registry changes to the audit log. A change is logged either before its commit or as part of that commit, so
+ * that no change can take effect without an audit record. If a change was logged beforehand and its commit then fails,
+ * the failure is logged too. Only the registry's writer thread calls these methods.
  */
 public interface AuditSink {
 
@@ -21,9 +21,10 @@ public interface AuditSink {
     void recordIntent(List<CommandOutcome> outcomes) throws IOException;
 
     /**
-     * Logs that the most recent commit has failed, after {@link #recordIntent} has logged its changes. If the audit
-     * records were to be saved by that same commit, they were never stored, so this method writes nothing. Does not
-     * throw.
+     * Logs that the changes last passed to {@link #recordIntent} could not be committed. Does not throw.
+     *
+     * <p>If the store saves audit records as part of the commit itself, the failed commit has left no record that needs
+     * correcting. This method then writes nothing.
      */
     void retract();
 

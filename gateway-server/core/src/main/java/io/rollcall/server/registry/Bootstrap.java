@@ -8,21 +8,24 @@ import org.jspecify.annotations.Nullable;
  * The bootstrap state of a cluster. In each epoch, one node receives the bootstrap grant, which is the permission to
  * create the cluster. {@link BootstrapDecision} decides which node that is.
  *
- * <p>The state is open (no node has the grant), granted, or confirmed. The <em>holder</em> is the node that has the
- * grant. A <em>joining</em> holder is one that uses the ready step and has not reported ready yet. The transitions are:
+ * <p>The state is <em>open</em> (no node has the grant), <em>granted</em> (one node, the <em>holder</em>, has it), or
+ * <em>confirmed</em> (the cluster is known to exist). It changes as follows:
  *
- * <pre>
- *   open      → granted:    the first leader-eligible node registers and receives the grant
- *   granted   → confirmed:  a joining holder reports ready; any other holder is confirmed by a leader report, or by
- *                           the registration of a second node
- *   granted   → open:       a joining holder's session ends, which starts the next epoch
- *   granted   → granted:    another holder's session has ended, and a new session receives the grant in the next epoch
- *   open      → confirmed:  a node registers as a member of a cluster that already exists
- *   granted   → confirmed:  likewise, which voids the grant
- *   confirmed → open:       under when-empty, a node waits and the cluster is gone, which starts the next epoch
- *   any       → open:       an operator resets the bootstrap state, which starts the next epoch
- *   any       → confirmed:  a member forms the cluster again from its data, in a later epoch
- * </pre>
+ * <ul>
+ * <li>An open state becomes granted when the first leader-eligible node registers.
+ * <li>If the holder uses the ready step, its ready report confirms the grant. If its session ends before that report,
+ *     the next epoch starts in the open state.
+ * <li>If the holder does not use the ready step, a leader report or the registration of a second node confirms the
+ *     grant. If the holder's session ends before that, the next leader-eligible node that registers receives a new
+ *     grant in the next epoch.
+ * <li>An open or granted state becomes confirmed when a node registers as a member of a cluster that already exists.
+ *     This voids any grant.
+ * <li>Under the policy when-empty, a confirmed epoch ends when its cluster is gone and a node is waiting to join. The
+ *     next epoch starts in the open state.
+ * <li>In any state, an operator's reset starts the next epoch in the open state.
+ * <li>In any state, a member can form the cluster again from its data. This starts a later epoch in the confirmed
+ *     state.
+ * </ul>
  *
  * @param epoch the number of this bootstrap attempt, starting at 1
  * @param bootstrapNode the session that holds this epoch's grant. Null if there has been no grant yet, or if the

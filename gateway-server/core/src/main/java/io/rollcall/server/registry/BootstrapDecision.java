@@ -12,10 +12,11 @@ import java.util.Optional;
  */
 record BootstrapDecision(Outcome outcome, Bootstrap after) {
     /**
-     * A registry that does not know a cluster yet takes over the epoch that a registering member presents in
-     * {@code member_of_epoch}. This constant is the highest epoch that it accepts in that way. JSON numbers are exact
-     * only up to 2^53, and the limit leaves room for the epochs that follow. A namespace's own epoch may grow beyond
-     * the limit, and its members can then still register.
+     * The highest epoch that the registry accepts from a member of a cluster that the registry does not know yet. Such
+     * a member presents its epoch in {@code member_of_epoch}, and the registry adopts that number as the current epoch.
+     *
+     * <p>Epochs appear in JSON, whose numbers are exact only up to 2^53, so this limit leaves room for the epochs that
+     * follow. If a namespace's epoch later grows beyond the limit, its members can still register.
      */
     private static final long MAX_ADOPTED_EPOCH = 1L << 52;
 
@@ -46,8 +47,9 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
     }
 
     /**
-     * Refuses a named run in a namespace whose epochs end only by a reset. Each run needs its own epoch, so the nodes
-     * of the next run would wait forever.
+     * Refuses a node that names a run, if only an operator's reset can end an epoch in this namespace. That is the case
+     * if the cluster has disks, or if the policy is {@code once}. Each run needs its own epoch, so the nodes of the
+     * next run would wait forever.
      */
     private static void requireRepeatable(BootstrapPolicy policy, Bootstrap current) {
         if (current.hasDisks()) {
@@ -112,8 +114,8 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
         boolean replacesHolder =
                 holder.filter(node -> node.id().equals(session.node())).isPresent();
         boolean isHolderJoining = state.joiningBootstrapNode().isPresent();
-        // This registration may replace the session that holds the grant. If that session has not reported ready yet,
-        // its bootstrap has failed, and the next epoch begins (B3).
+        // The registering node may have the same ID as the holder of the grant, and then replaces the holder's session.
+        // If that session has not reported ready yet, its bootstrap has failed, and the next epoch begins (B3).
         Bootstrap remaining = replacesHolder && isHolderJoining ? current.next() : current;
         requireNotEnded(request.memberOfEpoch(), remaining);
         if (!request.role().isLeaderEligible()) {

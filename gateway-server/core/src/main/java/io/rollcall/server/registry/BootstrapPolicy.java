@@ -7,7 +7,10 @@ import java.util.Locale;
 public enum BootstrapPolicy {
     /** Only an operator's reset ends a confirmed epoch. For clusters that keep their state on disk. */
     ONCE,
-    /** A confirmed epoch ends when a node waits to join and no member is running. For in-memory clusters. */
+    /**
+     * A confirmed epoch ends when no member is running anymore and a new node is waiting to join. This policy is for
+     * clusters that keep their state in memory.
+     */
     WHEN_EMPTY;
 
     private final String wireName = name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -20,7 +23,7 @@ public enum BootstrapPolicy {
                 .orElseThrow(() -> new IllegalArgumentException("unknown bootstrap policy: " + wireName));
     }
 
-    /** Returns the name in the configuration and in the protocol. */
+    /** Returns the policy's name as it appears in the configuration and in the protocol, such as {@code when-empty}. */
     public String wireName() {
         return wireName;
     }

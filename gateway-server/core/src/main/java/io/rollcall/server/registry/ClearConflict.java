@@ -3,10 +3,10 @@ package io.rollcall.server.registry;
 import io.rollcall.server.registry.leader.LeaderRegister;
 
 /**
- * Clears a leader conflict in a cluster without terms, after one of the two nodes has stopped reporting itself as the
- * leader (L5).
+ * Clears a leader conflict in a cluster whose protocol has no terms (L5). In such a conflict, two nodes each report
+ * themselves as the leader. The gateway submits this command after one of them has stopped doing so.
  *
- * @param expected the leader state that the caller saw when it found that the conflict was over. If the leader state
+ * @param expected the leader state that the gateway saw when it found that the conflict was over. If the leader state
  *     has changed since then, the command does nothing.
  */
 public record ClearConflict(LeaderRegister expected) implements Command<Boolean> {

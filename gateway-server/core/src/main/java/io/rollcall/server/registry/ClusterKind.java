@@ -7,10 +7,14 @@ package io.rollcall.server.registry;
  */
 public enum ClusterKind {
     /**
-     * Servers under {@code rollcall run} that need a majority, such as etcd. Without a majority, they become unready.
+     * A cluster of servers under {@code rollcall run} that works only while a majority of its members is running, such
+     * as etcd. When the majority is lost, the remaining members become unready.
      */
     SUPERVISED,
-    /** Servers under {@code rollcall run} that restart from the member with the most recent data, such as Galera. */
+    /**
+     * A cluster of servers under {@code rollcall run} that, after all members have stopped, restarts from the member
+     * with the most recent data. Galera is an example.
+     */
     SELF_RECOVERING,
     /**
      * Programs that embed a consensus library, such as Ratis, and keep its state on disk. Their nodes still report that

@@ -64,8 +64,9 @@ public interface Command<R> {
     }
 
     /**
-     * Returns the method that the audit log records for this command, which by default is the name of the class.
-     * Readers of the log depend on it, so a renamed command must override this method.
+     * Returns the name under which this command appears as the method in audit records. By default, it is the name of
+     * the class. Tools that read the audit log depend on this name, so if you rename a command's class, override this
+     * method to return the old name.
      */
     default String name() {
         return getClass().getSimpleName();

@@ -29,7 +29,7 @@ public record CommandOutcome(
         entries = List.copyOf(entries);
     }
 
-    /** Returns a copy of this outcome that lists only the changes in {@code subset}. */
+    /** Returns a copy of this outcome whose log entries are replaced with {@code subset}. */
     CommandOutcome with(List<LogEntry> subset) {
         return new CommandOutcome(namespace, identity, name, parameters, subset, rejection, isAggregated);
     }

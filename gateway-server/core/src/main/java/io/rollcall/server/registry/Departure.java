@@ -11,13 +11,14 @@ import org.jspecify.annotations.Nullable;
  * record is stored in the node's latest {@link SessionEnd}. It therefore remains after the node has left the node list,
  * and after a restart of the gateway.
  *
- * @param since the wall-clock time at which the node stopped serving. In a restart loop, this is the time of the first
- *     crash.
+ * @param since the wall-clock time at which the node stopped serving. If the node keeps crashing and restarting, this
+ *     is the time of the first crash.
  * @param endedAt the wall-clock time at which the session ended
  * @param hasDisk whether the node was a member of a cluster that keeps its state on disk
- * @param failure the node's own text if the kind is {@code FAILED}, and otherwise empty
- * @param crashes the number of crashes since the node last ran stably. Only a crash after the node had become ready
- *     counts.
+ * @param failure the message with which the node reported its failure, or an empty string unless the kind is
+ *     {@code FAILED}
+ * @param crashes the number of crashes in a row. The count starts over when a session lasts for
+ *     {@link #MIN_STABLE_RUN}. A crash counts only if the node had become ready.
  */
 public record Departure(
         Kind kind,
@@ -36,7 +37,10 @@ public record Departure(
      */
     private static final Duration MIN_STABLE_RUN = Duration.ofMinutes(10);
 
-    /** After this many crashes in a row, a node keeps its cluster degraded even while it is ready. */
+    /**
+     * A node that has crashed this many times in a row is in a restart loop. Its cluster is then reported as degraded,
+     * even while the node is ready between crashes.
+     */
     private static final int CRASHES_PER_RESTART_LOOP = 5;
 
     private static final int OVERHEAD_BYTES = 200;
@@ -102,9 +106,9 @@ public record Departure(
     }
 
     /**
-     * Returns the record for a session that is followed by another session of the same node. Either the node has
-     * registered again, or the gateway ends the session to make it do so. Returns null if the end of the session does
-     * not affect the cluster's health.
+     * Returns the departure record for a session that ends although its node is expected to continue in a new session.
+     * Either the node has already registered again, or the gateway is ending the session to make the node register
+     * again. Returns null if the end of the session does not affect the cluster's health.
      */
     static @Nullable Departure ofInterruption(NamespaceState state, Node node, SessionEnd.Reason reason, Instant now) {
         // A running client replaces its own session only when the epoch has changed (B5). A replacement within the same
@@ -126,8 +130,9 @@ public record Departure(
     }
 
     /**
-     * Returns the record for a member whose session ends now because another node is recovering the cluster in
-     * {@code newEpoch} (S4).
+     * Returns the departure record for a member whose session the gateway ends because of a recovery (S4). In a
+     * recovery, another node forms the cluster again from its own data, in {@code newEpoch}. The record makes the new
+     * cluster expect this member to return.
      */
     static Departure ofRecovery(NamespaceState state, Node node, long newEpoch, Instant now) {
         Instant since = isServing(node) ? now : node.statusSince();
@@ -176,7 +181,10 @@ public record Departure(
         return Optional.of(node.joinedAt().plus(Comparators.min(period.multipliedBy(2), MIN_STABLE_RUN)));
     }
 
-    /** Returns the record of a stopped member whose cluster forms again in a new epoch (S4). */
+    /**
+     * Returns a copy of this record for a recovery, in which the cluster forms again from one member's data (S4). The
+     * copy marks this node as a stopped member that the cluster expects to return in {@code newEpoch}.
+     */
     Departure recoveringIn(long newEpoch) {
         return new Departure(Kind.STOPPED, newEpoch, since, endedAt, true, address, software, "", 0);
     }

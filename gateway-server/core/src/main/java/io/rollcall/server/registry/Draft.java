@@ -125,11 +125,11 @@ public final class Draft {
     }
 
     /**
-     * Records that the cluster expects a member to return in {@code epoch}, the new epoch that a recovery is opening
-     * (H1).
+     * Records that a member is expected to rejoin its cluster after a recovery (H1). The recovery forms the cluster
+     * again in a new epoch, whose number is {@code epoch}.
      *
-     * <p>If the member still has a session, that session is ended now. Left alone, the session would end later as part
-     * of an outdated epoch, and the member would then not be recorded as missing.
+     * <p>If the member still has a session, this method ends it. Otherwise the session would end later, when its epoch
+     * is already over, and the member would not be recorded as missing from the new cluster.
      */
     void expectIn(long epoch, NodeId member, Instant now) {
         Node node = state.live(member).orElse(null);
@@ -179,9 +179,10 @@ public final class Draft {
      * Ends the sessions of the leader-eligible legacy clients, because the epoch is about to change. Other clients
      * notice the higher epoch and register again (B5), but a legacy client does so only after its session has ended.
      *
-     * <p>Call this method before the command's other changes. A large command is split into several commits, and a
-     * split can occur before any node change. If these removals came between the node change that ends the epoch and
-     * the change of the epoch itself, those two changes could land in different commits.
+     * <p>Call this method before the command's other changes. A command may change a node and then, as a consequence,
+     * change the epoch, and those two changes must be committed together. However, a large command is split into
+     * several commits, and any node change can start a new commit. Removing legacy clients between the two changes
+     * could therefore separate them.
      */
     void removeLegacyNodes(Instant now) {
         List<Node> legacyNodes = state.liveNodes()

@@ -13,9 +13,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The reason why a joining node must keep waiting instead of starting a new cluster in the next epoch (B3, B4).
  *
- * @param waitingFor completes the sentence "The node is waiting for"
- * @param leaseHolder the node whose lease must end first, or null unless the kind is {@code LEASE}
- * @param toProbe the members to probe, ordered by node id. Empty unless the kind is {@code PROBE}
+ * @param waitingFor a description for messages, worded to follow the phrase "The node is waiting for"
+ * @param leaseHolder the node whose lease must end before the next epoch can start. Null unless the kind is
+ *     {@code LEASE}
+ * @param toProbe the expired members that the waiting node must try to connect to, in order to check that they have
+ *     stopped. Ordered by node id, and empty unless the kind is {@code PROBE}
  */
 public record EpochWait(
         Kind kind, String waitingFor, @Nullable Node leaseHolder, List<ExpiredMember> toProbe) {
@@ -27,9 +29,9 @@ public record EpochWait(
         /** The bootstrap node or a member still holds a lease, so the current cluster may be running. */
         LEASE,
         /**
-         * No member holds a lease, but members may be running without the gateway. The waiting node must stay connected
-         * for a node timeout, so that they have time to return. It must then try to connect to each expired member, and
-         * reach none.
+         * No member holds a lease, but members may still be running and merely be cut off from the gateway. To give
+         * them time to return, the waiting node must stay connected to the gateway for one node timeout. It must then
+         * try to connect to each expired member, and may start the next epoch only if none of them is reachable.
          */
         PROBE,
         /** A waiting node cannot end the epoch, however long it waits. An operator can reset the cluster. */
@@ -78,9 +80,10 @@ public record EpochWait(
     private static boolean haveAllMembersRetired(NamespaceState state) {
         Bootstrap bootstrap = state.bootstrap();
         Session creator = bootstrap.bootstrapNode();
-        // The registry may not know the members yet, if it has just learned of the cluster from a returning node (B7),
-        // or if a recovery has just begun (S4). An empty list of members proves nothing in those cases, so first
-        // require that the node that created the cluster is known to have been a member.
+        // Finding no remaining member does not prove that all have retired, because the registry may not know the
+        // members yet. That happens if it has just learned of the cluster from a returning node (B7), or if a recovery
+        // has just begun (S4). To exclude those cases, require that the node that created the cluster has registered as
+        // a member at some point.
         if (!state.isClusterGone() || creator == null || !state.hasEverBeenMember(creator.node())) {
             return false;
         }
@@ -112,8 +115,9 @@ public record EpochWait(
         if (toProbe.size() > MAX_PROBED) {
             return Optional.of(forReset("one of " + toProbe.size() + " expired members, which are too many to probe"));
         }
-        // The text says "the process that last served as node 3" instead of "node 3". A node that has restarted at
-        // another address may be waiting for its own previous process, and would otherwise appear to wait for itself.
+        // The message says "the process that last served as node 3" instead of just "node 3". If node 3 has restarted
+        // at another address, it may be waiting for its own previous process. The shorter message would then say that
+        // node 3 is waiting for node 3.
         String member = toProbe.isEmpty()
                 ? "a member"
                 : "the process that last served as node "

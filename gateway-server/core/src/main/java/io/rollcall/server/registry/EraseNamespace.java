@@ -9,10 +9,12 @@ import java.util.Map;
  * The reply is the revision of the empty state.
  *
  * <p>The revision is not reset, but increases. Other gateways and clients that remember a revision therefore see an
- * ordinary commit instead of a rollback. The commit has no log entries, so no watch can resume across it.
+ * ordinary commit instead of a rollback. The commit has no log entries, so a watch cannot resume from a revision before
+ * the erasure.
  *
- * @param expectedRevision the revision at which the deletion was known to be unfinished. A later revision may belong
- *     to a new namespace of the same name.
+ * @param expectedRevision the revision that the namespace must still have, or else the command is refused. If the
+ *     revision has changed, another gateway may have completed the deletion, and the data may belong to a new namespace
+ *     of the same name.
  * @param isDamaged whether the stored data could not be read, so that its revision is unknown
  */
 record EraseNamespace(long expectedRevision, boolean isDamaged, Instant now) implements Command<Long> {

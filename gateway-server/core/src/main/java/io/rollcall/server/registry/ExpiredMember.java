@@ -37,7 +37,10 @@ public record ExpiredMember(Session session, long epoch, String host, int port) 
                 .filter(member -> state.live(id).filter(member::isReplacedBy).isEmpty());
     }
 
-    /** Returns the session and the address of the node that won the current term, whether it is live or has expired. */
+    /**
+     * Returns the session and the address of the node that was elected leader in the current term, so that clients can
+     * probe it. Despite the result's type, the node's lease need not have expired.
+     */
     public static Optional<ExpiredMember> ofElected(NamespaceState state) {
         return Optional.ofNullable(state.leader().elected())
                 .flatMap(id -> state.live(id).map(ExpiredMember::of).or(() -> find(state, id)));

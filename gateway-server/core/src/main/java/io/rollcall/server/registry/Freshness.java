@@ -46,8 +46,8 @@ public interface Freshness {
     }
 
     /**
-     * Runs a task periodically, for code that must react to changes of the freshness. Does nothing at a standalone
-     * gateway, whose state is always current.
+     * Runs a task periodically, so that the task can notice when this gateway's copy of the state becomes stale or
+     * current again. Does nothing at a standalone gateway, whose state is always current.
      */
     default void poll(SharedExecutors threads, Runnable task, Duration interval) {
         if (this != ALWAYS_CURRENT) {

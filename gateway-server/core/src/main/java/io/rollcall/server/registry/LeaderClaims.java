@@ -46,9 +46,11 @@ public final class LeaderClaims implements RegistryListener {
         }
 
         /**
-         * Returns whether this report is merely outdated, and should not be shown as a disagreement (L5). In a cluster
-         * without terms, a leader that steps down simply stops reporting itself, and never reports its successor. Its
-         * last report then still names itself, although the node is no longer the leader and is not part of a conflict.
+         * Returns whether this report comes from a former leader and is merely outdated, so that it should not be shown
+         * as a disagreement (L5).
+         *
+         * <p>In a cluster without terms, a leader that steps down simply stops sending reports, and never reports its
+         * successor. Its last report therefore still names it as the leader, although it no longer claims to lead.
          */
         public boolean isSupersededIn(NamespaceState state) {
             LeaderRegister register = state.leader();
@@ -103,7 +105,7 @@ public final class LeaderClaims implements RegistryListener {
         }
     }
 
-    /** Discards the report of a node that has stepped down. */
+    /** Discards a node's last leader report, because the node has stepped down as the leader. */
     public void forget(NamespaceName namespace, NodeId node) {
         of(namespace).remove(node);
     }

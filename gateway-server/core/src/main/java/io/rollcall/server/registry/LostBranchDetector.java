@@ -11,9 +11,10 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Raises an alarm when a client presents a revision that is not in this registry's history, which suggests that the
- * store was restored to an earlier state. A client could also make up such a revision. To limit the harm, the alarm
- * applies only to the client's namespace and names the client. An alarm that is already active is not raised again.
- * Thread-safe.
+ * store was restored to an earlier state. Thread-safe.
+ *
+ * <p>A client could also cause a false alarm by making up a revision. To limit the harm, the alarm applies only to that
+ * client's namespace, identifies the client, and is not raised again while it is active.
  */
 public final class LostBranchDetector {
     /** How long the alarm stays active after a client last presented an unknown revision. */

@@ -117,7 +117,10 @@ public final class NamespaceRegistry {
                 .retryAfter(RETRY_WHEN_NOT_OWNER);
     }
 
-    /** Returns a consistent snapshot of the committed state. A client's read must use the {@link #barrier} instead. */
+    /**
+     * Returns a consistent snapshot of the committed state. To answer a client's read, get the state from the
+     * {@link #barrier} instead, because this snapshot may be older than what the client has already seen.
+     */
     public NamespaceState state() {
         return state;
     }
@@ -130,7 +133,9 @@ public final class NamespaceRegistry {
         return barrier;
     }
 
-    /** Returns whether no other gateway can have a newer state. */
+    /**
+     * Returns whether this gateway's state of the namespace is certain to be at least as new as any other gateway's.
+     */
     boolean hasLatestState() {
         Ownership currentOwnership = ownership;
         return currentOwnership != null && currentOwnership.hasLatestState();

@@ -21,7 +21,7 @@ public final class NamespaceRuntime {
      * @param create must neither block nor use this object
      */
     public <T> T get(Class<T> type, Supplier<T> create) {
-        // Unlike computeIfAbsent, get never locks, and every heartbeat takes this path.
+        // Try Map.get first, because it never locks, whereas computeIfAbsent may. This method runs for every heartbeat.
         Object state = states.get(type);
         return type.cast(state != null ? state : states.computeIfAbsent(type, absent -> create.get()));
     }

@@ -38,11 +38,17 @@ public record NamespaceState(
         EndedSessions endedSessions,
         Totals totals,
         Branches branches) {
-    /** Sums over all nodes, which each change updates so that no query has to visit every node. */
+    /**
+     * Counts and sizes that are summed over all nodes. They are updated with every change, so that a query does not
+     * have to visit every node.
+     */
     public record Totals(int suspected, int failed, long detailBytes, long detailMemory) {
         private static final Totals ZERO = new Totals(0, 0, 0, 0);
 
-        /** Returns the totals after a node has changed. Null means that the node did not, or does not, exist. */
+        /**
+         * Returns the totals after one node has changed. {@code before} is null if the node was added, and
+         * {@code after} is null if it was removed.
+         */
         private Totals afterChange(@Nullable Node before, @Nullable Node after) {
             return new Totals(
                     suspected + countIf(after, NodeStatus.SUSPECTED) - countIf(before, NodeStatus.SUSPECTED),
@@ -126,7 +132,7 @@ public record NamespaceState(
         return live(session.node()).filter(node -> node.session().equals(session));
     }
 
-    /** Returns the node if the incarnation number of a request names its live session. */
+    /** Returns the node if it is live and its current session has the given incarnation number. */
     public Optional<Node> live(NodeId id, long incarnationNumber) {
         return live(id).filter(node -> node.session().incarnation().matches(incarnationNumber));
     }
@@ -186,9 +192,11 @@ public record NamespaceState(
     }
 
     /**
-     * Returns whether a live node may receive traffic. The node must have reported ready, unless it does not use the
-     * ready step. A leader-eligible node must also wait until the bootstrap node is ready (B3). It stops being ready
-     * when its epoch ends, because it may still be serving the previous cluster (B7).
+     * Returns whether a live node may receive traffic. If the node uses the ready step, it must have reported ready.
+     *
+     * <p>A leader-eligible node must meet two more conditions. The bootstrap node must no longer be joining (B3). The
+     * node must also have registered in the current epoch, because a node from an earlier epoch may still be serving
+     * the previous cluster (B7).
      */
     public boolean isReady(Node node) {
         return node.role() == NodeRole.INELIGIBLE
@@ -218,9 +226,12 @@ public record NamespaceState(
     }
 
     /**
-     * Returns whether any session of this node ID has ever been a member, in any epoch. Only such an ID may recover a
-     * confirmed cluster (S4). The result stays true after a reset, a revocation or a removal, because an operator may
-     * have done any of those by mistake. Sessions of legacy clients do not count.
+     * Returns whether any session of this node ID has ever been a member, in any epoch. Sessions of legacy clients do
+     * not count.
+     *
+     * <p>Only a current or former member may recover a confirmed cluster, that is, form it again from its own data
+     * (S4). The result stays true after an operator has reset the cluster, or has revoked or removed the node, so that
+     * a recovery is still possible if that action was a mistake.
      */
     boolean hasEverBeenMember(NodeId id) {
         return live(id).filter(node -> node.role().isMember() && !node.isLegacy())

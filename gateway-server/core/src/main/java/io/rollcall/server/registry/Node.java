@@ -43,7 +43,10 @@ public record Node(
         return status.isLive();
     }
 
-    /** Returns whether the node sent no incarnation. Such a client does not notice when the epoch changes. */
+    /**
+     * Returns whether the node is a legacy client, which sends no incarnation when it registers. A legacy client does
+     * not notice when the epoch changes.
+     */
     public boolean isLegacy() {
         return session.incarnation().implicit();
     }
@@ -57,8 +60,9 @@ public record Node(
     }
 
     /**
-     * Returns whether this entry differs from the earlier one only in its heartbeat interval or node timeout. The
-     * gateway makes such a change by itself, so it is no sign of activity by the node.
+     * Returns whether this entry differs from {@code earlier} only in its heartbeat interval or node timeout. The
+     * gateway changes those values without a request from the node, so such a change does not show that the node has
+     * registered again.
      */
     public boolean differsOnlyInTiming(Node earlier) {
         return equals(earlier.with(timing).at(revision));

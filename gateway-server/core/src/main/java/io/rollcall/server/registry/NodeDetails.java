@@ -74,8 +74,9 @@ public record NodeDetails(
     }
 
     /**
-     * Returns whether the details are equal apart from the source address. A retry may arrive through another NAT
-     * address or load balancer, and that difference alone must not cause a write.
+     * Returns whether {@code other} has the same details as this object, ignoring the source address. A retried
+     * registration may arrive through another NAT address or load balancer, and that difference alone must not cause a
+     * write to the store.
      */
     boolean isRepeatedBy(NodeDetails other) {
         return equals(
@@ -131,14 +132,18 @@ public record NodeDetails(
     }
 
     /**
-     * Returns the public key in the node's request for its cluster's CA, or empty if the node has no such request. A
-     * new supervised node publishes this request in its metadata, to obtain the CA from the existing members (S5).
+     * Returns the public key with which this node requests its supervised cluster's CA, or empty if it is not
+     * requesting the CA. A new node under {@code rollcall run} does not have that CA yet. It publishes a public key in
+     * its metadata to ask the existing members for the CA (S5).
      */
     Optional<String> caRequest() {
         return Optional.ofNullable(metadata.get(SupervisorStatus.CA_REQUEST_KEY));
     }
 
-    /** Returns whether the supervisor or one of the node's adapters uses a metadata key for its own coordination. */
+    /**
+     * Returns whether a metadata key belongs to Rollcall's own software rather than to the application. The supervisor
+     * and the adapters use such keys to coordinate the nodes.
+     */
     public boolean isInternal(String key) {
         String prefix = key.substring(0, Math.max(0, key.indexOf('.')));
         return key.startsWith(SupervisorStatus.PREFIX)
@@ -168,8 +173,9 @@ public record NodeDetails(
 
     /** Returns the approximate size in memory, which is the text plus the overhead of each string. */
     public int estimatedBytes() {
-        // Charge the client version at its maximum length. If the actual length counted, an upgrade to a longer version
-        // string would need more memory, and would be refused in a namespace that has used up its budget.
+        // Count the client version string at its maximum length, not its actual length. Otherwise, a client that was
+        // upgraded to a longer version string would need more memory than before, and its registration would be refused
+        // if the namespace had used up its memory budget.
         int version = clientVersion == null ? 0 : STRING_OVERHEAD_BYTES + MAX_VERSION_LENGTH;
         int runBytes = run == null ? 0 : STRING_OVERHEAD_BYTES + run.length();
         return bytes() + version + runBytes + STRING_OVERHEAD_BYTES * (1 + capabilities.size() + 2 * metadata.size());

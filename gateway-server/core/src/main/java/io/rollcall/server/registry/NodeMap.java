@@ -75,8 +75,9 @@ public final class NodeMap {
         private volatile @Nullable Object derived;
 
         /**
-         * @param derived the cached value (see {@link #derived(Function)}) carried over from the leaf that is being
-         *     replaced
+         * Creates a leaf from the given nodes.
+         *
+         * @param derived the cached value of the leaf that this one replaces, or null. See {@link #derived(Function)}
          */
         private Leaf(Node[] nodes, @Nullable Object derived) {
             this.nodes = nodes;

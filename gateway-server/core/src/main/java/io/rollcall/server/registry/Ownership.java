@@ -62,8 +62,9 @@ public interface Ownership {
     boolean covers(long nanos);
 
     /**
-     * Checks with the store that this gateway is still the owner. This is required before reporting a session as ended,
-     * because a new owner may have newer state.
+     * Checks with the store that this gateway is still the owner. The gateway must do this before it tells a node that
+     * its session has ended. If another gateway has taken over, this gateway's state may be outdated, and the session
+     * may in fact be live.
      *
      * @return a future that completes if this gateway is the owner, and otherwise fails with a
      *     {@link io.rollcall.server.base.error.RefusedException}

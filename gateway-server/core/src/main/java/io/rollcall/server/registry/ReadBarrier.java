@@ -14,14 +14,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * Keeps the reads of one namespace from returning a state that is older than what a client has already seen, while this
- * gateway's copy lags behind a shared store (R1). A read waits until the copy has reached two revisions:
+ * Delays clients' reads of one namespace while this gateway's copy of the state lags behind a shared store. This
+ * prevents a client from reading a state that is older than what it has already seen (R1). A read waits until the copy
+ * has reached both of these revisions:
  *
  * <ul>
- * <li>The revision of every write that this gateway has answered. See {@link #beforeAnswering}.
- * <li>The revision that the caller claims to have seen. The caller may have invented that revision, or a restore may
- *     have lost it. It therefore delays only the caller's own read, and only until the gateway has
- *     {@linkplain #verifyPositions checked} whether the store has it.
+ * <li>The revision of the latest write to which this gateway has sent a reply. See {@link #beforeAnswering}.
+ * <li>The revision that the client claims to have seen. That revision may not exist, because the client may have
+ *     invented it or a restore may have lost it. It therefore delays only that client's own read. The read stops
+ *     waiting for it if a {@linkplain #verifyPositions check} finds that the store does not have it.
  * </ul>
  *
  * <p>Thread-safe. The returned futures may complete on the registry's writer thread, or on a timer thread.
@@ -32,19 +33,24 @@ public final class ReadBarrier {
     private final NamespaceRegistry namespace;
     private final Timeout timeout;
     /**
-     * The reads that are waiting for a revision. They are sorted by revision, so that the writer thread, which all
-     * tenants share, never has to visit the reads that must keep waiting (I4).
+     * The reads that are waiting for a revision, sorted by that revision. After a commit, the writer thread can
+     * therefore complete the first reads and skip all that must keep waiting. This matters because all tenants share
+     * that thread (I4).
      */
     private final Set<Waiter> waiters = new ConcurrentSkipListSet<>(
             Comparator.comparingLong(Waiter::revision).thenComparingLong(Waiter::number));
 
     private final AtomicLong waiterCount = new AtomicLong();
     /**
-     * The highest revision for which this gateway has relayed the owner's reply to a forwarded write. The write itself
-     * may not have arrived from the store yet, so reads must wait for this revision.
+     * The revision of the latest write that this gateway has forwarded to the namespace's owner and then confirmed to
+     * the client. This gateway may not have received that write from the store yet, so reads must wait for this
+     * revision.
      */
     private final AtomicLong answeredRevision = new AtomicLong();
-    /** The latest revision that the registry listeners, and therefore new watches, have received. */
+    /**
+     * The latest revision that has been passed to the registry listeners. A watch that starts now includes this
+     * revision.
+     */
     private volatile long appliedRevision;
 
     /** Limits how long a call waits for this gateway to catch up. */
@@ -64,7 +70,11 @@ public final class ReadBarrier {
         long read() throws IOException;
     }
 
-    /** @param isUnverified whether the revision came from a client, and therefore may not exist */
+    /**
+     * A read that is waiting for this gateway to reach a revision.
+     *
+     * @param isUnverified whether the revision came from a client, and therefore may not exist
+     */
     private record Waiter(long revision, long number, boolean isUnverified, CompletableFuture<NamespaceState> state) {}
 
     ReadBarrier(NamespaceRegistry namespace, long revision, Timeout timeout) {
@@ -94,9 +104,10 @@ public final class ReadBarrier {
     }
 
     /**
-     * Returns the state for a read that cannot wait.
+     * Returns the state immediately, for a caller that cannot wait for this gateway to catch up.
      *
-     * @throws RefusedException if the state lacks a write that this gateway has answered
+     * @throws RefusedException if this gateway has confirmed a write to a client, but its own state does not include
+     *     that write yet
      */
     public NamespaceState readNow() {
         long answered = answeredRevision.get();

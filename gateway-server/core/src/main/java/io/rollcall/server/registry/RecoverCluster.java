@@ -11,16 +11,18 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Starts a new epoch for a node that forms the cluster again from its own data (S4). The epoch is confirmed from the
- * start, so no empty node can receive a bootstrap grant in it.
+ * Recovers a cluster: starts a new epoch for a node that forms the cluster again from its own data (S4). The epoch is
+ * confirmed from the start, so that a node without data cannot receive a bootstrap grant in it.
  *
  * <p>If the current epoch has a confirmed cluster, a recovery stops all servers of that cluster. Only a node ID that
  * has been a member may therefore request it. If the epoch is unconfirmed, there is no cluster to protect, and any ID
  * is accepted. An operator can then recover a stopped cluster that the gateway does not know yet.
  *
- * @param attempt identifies the request, so that a retry opens no further epoch
- * @param memberOfEpoch the epoch of the node's data, or 0. It exceeds the current epoch if the registry was restored
- * @param endedEpoch the epoch that the caller means to end
+ * @param attempt a random number that identifies the request, so that a retry does not start another epoch
+ * @param memberOfEpoch the epoch of the cluster that the node's data comes from, or 0. It can exceed the current epoch
+ *     if the registry was restored from a backup
+ * @param endedEpoch the epoch that the caller intends to end. If a confirmed cluster has a different epoch, the request
+ *     is refused
  * @param now the wall-clock time, for display
  */
 public record RecoverCluster(NodeId id, long attempt, long memberOfEpoch, long endedEpoch, Instant now)
@@ -61,8 +63,9 @@ public record RecoverCluster(NodeId id, long attempt, long memberOfEpoch, long e
             throw Refusal.EPOCH_MISMATCH.because(
                     "epoch " + current.epoch() + " has a cluster that this data is not known to belong to");
         }
-        // Keep this check last. Its error message advises a recovery on another volume or a reset, and either would
-        // harm a cluster that is running or has already been recovered. The checks above rule out those two cases.
+        // Keep this check last. Its error message advises the operator to recover on another volume, or to reset the
+        // cluster. Following that advice would harm a cluster that is still running or has already been recovered, so
+        // the checks above must refuse those two cases first.
         if (current.confirmed() && !isKnownTo(before)) {
             throw Refusal.NEVER_A_MEMBER.because("the gateway has no record that node " + id
                     + " has been a member, so this node may not end the cluster of epoch " + current.epoch() + ". "
@@ -71,9 +74,11 @@ public record RecoverCluster(NodeId id, long attempt, long memberOfEpoch, long e
         long epoch = Math.max(current.epoch(), memberOfEpoch) + 1;
         draft.removeLegacyNodes(now);
         // Record the other members as missing, so that the cluster expects them until they rejoin or are replaced or
-        // retired (H1). The epoch must change last. With many members, this command is split into several commits, and
-        // the later ones may fail. A retry that already found the new epoch would mistake the partial recovery for a
-        // complete one.
+        // retired (H1).
+        //
+        // Change the epoch last. With many members, this command is split into several commits, and the later ones may
+        // fail. If an early commit had already changed the epoch, a retry would conclude that the recovery was
+        // complete, and the remaining members would never be recorded.
         endedMembers(draft.state()).forEach(member -> draft.expectIn(epoch, member, now));
         draft.set(new Bootstrap(epoch, bootstrapNode, true, true, null), now);
         return draft.state();
@@ -96,8 +101,8 @@ public record RecoverCluster(NodeId id, long attempt, long memberOfEpoch, long e
     }
 
     /**
-     * Returns whether the recovered cluster should expect a member. It does not expect retired members, or those of
-     * older clusters.
+     * Returns whether the recovered cluster should expect the given member to rejoin. Retired members are not expected.
+     * Neither are members of clusters older than the one that is being recovered.
      */
     private boolean isStillMember(NodeId member, NamespaceState state) {
         return state.live(member).filter(node -> node.role().isMember()).isPresent()

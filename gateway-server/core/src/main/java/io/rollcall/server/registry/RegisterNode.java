@@ -79,9 +79,9 @@ public record RegisterNode(
     }
 
     /**
-     * Adds facts that the audit log cannot derive from the registry's changes. These are whether the session already
-     * existed, and two values from the node's metadata: its explanation of why it is not ready, and its request for the
-     * cluster's CA.
+     * Returns the command's parameters for the audit log, with three additions that the logged changes do not show. One
+     * is whether the session already existed. The other two come from the node's metadata: its explanation of why it is
+     * not ready, and its request for the supervised cluster's CA.
      */
     @Override
     public Map<String, Object> parametersIn(NamespaceState before) {
@@ -153,10 +153,11 @@ public record RegisterNode(
         draft.register(node, now);
         draft.set(decision.after().withMember(hasDisk && memberOfEpoch != 0 && role.isLeaderEligible()), now);
         if (decision.outcome() == Outcome.ADOPT) {
-            // The registry has just learned of an existing cluster, which voids any unconfirmed grant. The node that
-            // holds that grant may already have created a second cluster. It cannot tell from the epoch, whose number
-            // may stay the same, so end its session to notify it. This change comes last, so that it is never committed
-            // without the new bootstrap state.
+            // The registering node is a member of an existing cluster that the registry did not know, which voids any
+            // unconfirmed grant. The holder of that grant may already have created a second cluster. The epoch number
+            // may stay the same, so the holder would not notice that its grant is void. End the holder's session to
+            // notify it. Do this last, so that the end of the session is never committed without the new bootstrap
+            // state.
             Optional.ofNullable(before.bootstrapNode())
                     .flatMap(draft.state()::live)
                     .filter(holder -> !holder.id().equals(id))

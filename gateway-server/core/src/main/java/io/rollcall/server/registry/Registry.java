@@ -44,8 +44,8 @@ public final class Registry implements AutoCloseable {
      */
     private final Map<NamespaceName, NamespaceRegistry> known = new ConcurrentHashMap<>();
     /**
-     * The namespaces for which {@link #serve} was called. One of them is not actually served while it is damaged or is
-     * being deleted. Guarded by {@code this}.
+     * The namespaces for which {@link #serve} was called. A namespace stays in this set while it is damaged or is being
+     * deleted, although it is not served during that time. Guarded by {@code this}.
      */
     private final Set<NamespaceName> requested = new HashSet<>();
 
@@ -59,8 +59,8 @@ public final class Registry implements AutoCloseable {
     private final Map<NamespaceName, String> damaged = new ConcurrentHashMap<>();
 
     /**
-     * The namespaces that have a damaged record outside the registry, such as a revocation, each with a description of
-     * the problem. Guarded by {@code this}.
+     * The namespaces for which a stored record other than the registry data cannot be read, for example the record of a
+     * revoked certificate. Each value describes the problem. Guarded by {@code this}.
      */
     private final Map<NamespaceName, String> withDamagedRecords = new ConcurrentHashMap<>();
 
@@ -282,7 +282,9 @@ public final class Registry implements AutoCloseable {
 
     private void publishIfNewer(NamespaceRegistry namespace, NamespaceState state, List<LogEntry> entries) {
         if (state.revision() > namespace.state().revision()) {
-            // Without the lock, the listeners could miss this state if the namespace is just starting to be served.
+            // Hold the lock, because another thread may be starting to serve this namespace. That thread could
+            // otherwise pass the previous state to the listeners as their initial state, and they would miss this
+            // update.
             try {
                 synchronized (this) {
                     namespace.publish(state);
@@ -320,8 +322,9 @@ public final class Registry implements AutoCloseable {
     }
 
     /**
-     * Stops serving a namespace because one of its records outside the registry, such as a revocation, is damaged. The
-     * name can be served again after the namespace has been deleted.
+     * Stops serving a namespace because one of its stored records other than the registry data cannot be read, for
+     * example the record of a revoked certificate. After the namespace has been deleted, a new namespace of the same
+     * name can be served.
      */
     public synchronized void markRecordsDamaged(NamespaceName name, String problem) {
         withDamagedRecords.put(name, problem);
@@ -378,31 +381,38 @@ public final class Registry implements AutoCloseable {
 
     /**
      * Makes the writer refuse the commands of revoked callers (E4). The writer checks the caller immediately before it
-     * decides a command. A concurrent registration is therefore either refused, or is committed before the revocation
-     * removes the node.
+     * executes a command. If a node registers while it is being revoked, the registration is therefore either refused,
+     * or is committed before the revocation removes the node.
      *
-     * <p>A node that has just enrolled at another gateway can also be refused, because the record of its enrollment may
-     * not have arrived here yet. A gateway that forwards a call to this one therefore retries the call after this
-     * refusal.
+     * <p>The check can also refuse a legitimate node that has just enrolled at another gateway, because the record of
+     * its enrollment may not have reached this gateway yet. If a call that was forwarded to this gateway is refused by
+     * this check, the forwarding gateway therefore retries it.
      *
-     * @param isRevoked must neither block nor throw
+     * @param isRevoked tests whether a caller is revoked; must neither block nor throw
      */
     public void refuseCallers(Predicate<CallIdentity> isRevoked) {
         writer.refuseCallers(isRevoked);
     }
 
     /**
-     * Makes the writer refuse registrations in a throwaway namespace that is about to be deleted as idle (E7). This
-     * lets the deletion make a reliable last check: a command that is submitted after {@code isClosing} has become true
-     * sees every accepted registration, and no further registration can follow it.
+     * Makes the writer refuse registrations in a throwaway namespace that is about to be deleted because it is idle
+     * (E7).
      *
-     * @param isClosing must neither block nor throw
+     * <p>Before the gateway deletes such a namespace, it submits a command that checks one last time that the namespace
+     * is idle. If {@code isClosing} is already true at that point, the check is reliable: it sees every accepted
+     * registration, and no registration can be accepted after it.
+     *
+     * @param isClosing tests whether a namespace is about to be deleted; must neither block nor throw
      */
     public void refuseRegistrations(Predicate<NamespaceName> isClosing) {
         writer.refuseRegistrations(isClosing);
     }
 
-    /** @param lookup returns the machine that has a node ID in a namespace; must neither block nor throw */
+    /**
+     * Sets the function that tells the registry on which machine a node runs.
+     *
+     * @param lookup returns the machine for a namespace and a node ID; must neither block nor throw
+     */
     public void describeMachines(BiFunction<NamespaceName, Integer, Machine> lookup) {
         machines = lookup;
     }
@@ -489,7 +499,7 @@ public final class Registry implements AutoCloseable {
         return Refusal.NOT_PERMITTED.because("the namespace is not served by this gateway");
     }
 
-    /** Returns whether the state in memory is up to date with the store. */
+    /** Returns the object that reports whether this gateway's copy of the state is up to date with the store. */
     public Freshness freshness() {
         return store.freshness();
     }

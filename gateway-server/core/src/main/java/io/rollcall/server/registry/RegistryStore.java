@@ -38,12 +38,17 @@ public interface RegistryStore extends AutoCloseable {
     /**
      * Returns the number of the {@linkplain Branches branch} (a line of history, like a PostgreSQL timeline) that
      * future commits in the slot will belong to. The number is never 0. A new branch is created each time this gateway
-     * becomes the slot's owner. The branch is stored in the same commit as its first revision, so clients never see a
-     * branch that a crash could lose.
+     * becomes the slot's owner.
+     *
+     * <p>The branch number is stored in the same commit as the branch's first revision. Clients therefore learn the
+     * number only after it is durable.
      */
     long branch(int slot);
 
-    /** Returns the freshness of the state that the {@link Follower} has received. May be called from any thread. */
+    /**
+     * Returns the object that reports whether the state that this store has passed to the {@link Follower} is up to
+     * date. May be called from any thread.
+     */
     default Freshness freshness() {
         return Freshness.ALWAYS_CURRENT;
     }
@@ -155,7 +160,10 @@ public interface RegistryStore extends AutoCloseable {
          */
         void damaged(NamespaceName namespace, String problem);
 
-        /** Runs a task, which must not block, once everything that was reported earlier is visible to readers. */
+        /**
+         * Runs a task once all changes that the store has passed to this follower so far are visible to readers. The
+         * task must not block.
+         */
         void whenApplied(Runnable task);
     }
 
@@ -178,7 +186,10 @@ public interface RegistryStore extends AutoCloseable {
             return entries.isEmpty();
         }
 
-        /** Returns one key for each node that the entries change. The value is true if a session of the node ended. */
+        /**
+         * Returns a map with one key for each node that the log entries change. The value is true if one of the entries
+         * ended a session of that node.
+         */
         public Map<NodeId, Boolean> changedNodes() {
             Map<NodeId, Boolean> changed = new LinkedHashMap<>();
             for (LogEntry entry : entries) {

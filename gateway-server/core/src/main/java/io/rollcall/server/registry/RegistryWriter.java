@@ -45,7 +45,8 @@ final class RegistryWriter implements AutoCloseable {
 
     /**
      * The maximum number of commands that the writer takes from one tenant in each iteration of its loop, so that a
-     * busy tenant cannot starve the others. A team's waiting namespaces divide this number equally.
+     * busy tenant cannot starve the others. If the tenant is a team, this number is divided equally among the team's
+     * namespaces that have queued commands.
      */
     private static final int COMMANDS_PER_TURN = 64;
 
@@ -139,8 +140,9 @@ final class RegistryWriter implements AutoCloseable {
     }
 
     /**
-     * Runs a task after all tasks that were passed to {@link #schedule}. If none is pending, which is usual after this
-     * gateway's own commits, the task runs on the calling thread to avoid waking the writer thread.
+     * Runs a task after all tasks that were passed to {@link #schedule} have completed. If no scheduled task is
+     * pending, the given task runs immediately on the calling thread, which avoids waking the writer thread. That is
+     * the usual case after this gateway's own commits.
      */
     void afterScheduledTasks(Runnable task) {
         if (storeEvents.isEmpty()) {
@@ -186,9 +188,9 @@ final class RegistryWriter implements AutoCloseable {
             woken.forEach(entry -> entry.ifPresent(namespace -> waiting.add(tenants.of(namespace.name()), namespace)));
             write(nextTurn());
         }
-        // After a failed write, check whether the store works again. An idle writer checks in every iteration of its
-        // loop. That is not enough for a standby, whose writer is never idle while other gateways keep committing, so a
-        // busy writer also checks once per second.
+        // After a failed write, check whether the store works again. The writer checks whenever it is idle. However, a
+        // standby's writer is never idle while it keeps receiving other gateways' commits, so a busy writer also checks
+        // once per second.
         if (inDoubt == null && !health.isWritable() && (first == null || health.isProbeDue())) {
             ThreadHeartbeat.whileWaiting(this::probe);
         }

@@ -10,15 +10,16 @@ import java.util.Optional;
  * Removes a node, at the request of the node itself or of an operator.
  *
  * @param incarnationNumber the incarnation (session id) of the session to end, or 0 if the request had none
- * @param failure the node's own text if the kind is {@code FAILURE}, and otherwise empty
+ * @param failure the node's description of its failure if the kind is {@code FAILURE}, and otherwise empty
  * @param now the wall-clock time, for display
  */
 public record RemoveNode(NodeId id, long incarnationNumber, Kind kind, String failure, Instant now)
         implements Command<RemoveNode.Removal> {
 
     /**
-     * Why the node is removed. The kinds that an operator requests also apply to a failed node, and accept incarnation
-     * 0 to match any session of the node.
+     * Why the node is removed. Operators request {@code EVICTION} and {@code REVOCATION}. Unlike the other kinds, these
+     * two can also remove a node that has already failed, and they treat incarnation 0 as matching any session of the
+     * node.
      */
     public enum Kind {
         /** The node stops, and may return. */

@@ -27,7 +27,7 @@ public record RemoveStoppedNode(NodeId id) implements Command<NamespaceState> {
         return draft.state();
     }
 
-    /** Returns the message that refuses the removal of a node. */
+    /** Returns the error message for an attempt to remove a node that still holds a lease. */
     public static String stillRunning(String node) {
         return node + " holds a lease, so it may still be running. Stop it or revoke it first."
                 + " If it has crashed, wait until it is listed as failed.";

@@ -13,9 +13,10 @@ import java.util.Map;
  * the bootstrap (B3). A repeated report changes nothing.
  *
  * @param epoch the epoch of the cluster that the node has created or joined
- * @param bootstrapped whether the node created that cluster and has not received an acknowledgment yet
+ * @param bootstrapped whether the node created that cluster itself, and has never received an acknowledgment of its
+ *     ready report. If so, the command checks that the node's bootstrap grant is still valid
  * @param hasDisk whether the node keeps its cluster's state on disk
- * @param isUnready whether the node reports instead that it temporarily cannot serve, while it remains a member (B9)
+ * @param isUnready whether the node is reporting that it belongs to the cluster, but temporarily cannot serve (B9)
  * @param now the wall-clock time, for display
  */
 public record ReportReady(
@@ -34,9 +35,11 @@ public record ReportReady(
     }
 
     /**
-     * If the node reports that it is unready, adds its explanation to the audit record. The request has no field for
-     * the explanation, so it is taken from the node's metadata. A node may also add the explanation to its metadata
-     * later, by registering again. The audit record of that registration then contains it.
+     * Returns the parameters for this command's audit record. If the node reports that it is unready, they include the
+     * node's explanation. The request has no field for the explanation, so it is taken from the node's metadata.
+     *
+     * <p>A node may also add the explanation to its metadata later, by registering again. The explanation then appears
+     * in the audit record of that registration.
      */
     @Override
     public Map<String, Object> parametersIn(NamespaceState before) {
@@ -56,9 +59,9 @@ public record ReportReady(
                 .orElseThrow(() -> Refusal.SESSION_ENDED.because(
                         "incarnation: this session is not registered; register again, and then repeat the report"));
         // If the registry has lost its data, a node may report an epoch that the registry does not know yet. The
-        // registry takes over such an epoch only from a returning member, and never from a node that is not
-        // leader-eligible (B8). That node is told to retry, because the refusal EPOCH_ENDED would make it discard the
-        // state of a cluster that is still valid.
+        // registry restores that epoch when one of the cluster's members registers again. A node that is not
+        // leader-eligible cannot restore it (B8), so tell such a node to retry later. Refusing it with EPOCH_ENDED
+        // would make it discard the state of a cluster that is still valid.
         boolean mayBecomeCurrent = epoch == bootstrap.epoch() || (epoch > bootstrap.epoch() && !bootstrap.confirmed());
         if (!node.role().isLeaderEligible() && epoch > node.epoch() && mayBecomeCurrent) {
             throw Refusal.BOOTSTRAP_PENDING.because("epoch: the session has not registered in epoch " + epoch

@@ -9,13 +9,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Opens the next epoch at the request of a joining node, unless an {@link EpochWait} prevents that (B4). The waiting
- * nodes then register again, and the first one receives the grant.
+ * Starts the next epoch at the request of a joining node that has found no cluster to join. An {@link EpochWait}
+ * prevents this while the current cluster may still exist (B4). Once the new epoch has begun, the waiting nodes
+ * register again, and the first one receives the bootstrap grant.
  *
- * @param connected how long the node has been connected to the gateway without interruption. It must be connected for a
- *     whole node timeout, so that members that were cut off by the same outage have had time to return
- * @param probeId the {@link EpochWait#probeId} of the members that the node could not reach, or 0 if the node has not
- *     tried to reach them yet
+ * @param connected how long the node has been connected to the gateway without interruption. If members may still be
+ *     running without a lease, the node must be connected for a whole node timeout. Members that a network outage cut
+ *     off from the gateway then have had time to reconnect
+ * @param probeId 0 if the node has not yet probed (tried to connect to) the members whose leases have expired. After
+ *     the node has failed to reach any of them, it sends the {@link EpochWait#probeId} that identifies those members
  * @param now the wall-clock time, for display
  */
 public record RequestEpoch(
@@ -23,8 +25,11 @@ public record RequestEpoch(
         implements Command<RequestEpoch.Result> {
 
     /**
+     * The result of a node's request to start the next epoch.
+     *
      * @param remaining what the node must still wait for, or empty if the next epoch has begun
-     * @param untilProbe how much longer the node must stay connected before it may probe the expired members, or zero
+     * @param untilProbe how much longer the node must stay connected to the gateway before it may probe (try to connect
+     *     to) the members whose leases have expired. Zero if the node is not waiting for that time to pass
      */
     public record Result(NamespaceState state, Optional<EpochWait> remaining, Duration untilProbe) {}
 

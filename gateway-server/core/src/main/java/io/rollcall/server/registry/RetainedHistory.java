@@ -30,8 +30,9 @@ public final class RetainedHistory {
     }
 
     /**
-     * Returns the latest entries that fit into the limit, for use while the store is being loaded. The teams are not
-     * known at that time, so each namespace counts as a tenant.
+     * Returns the latest log entries that fit into the namespace's memory limit. This method is used while the store is
+     * being loaded. It is not known yet which namespaces belong to a team, so the limit is computed as if each
+     * namespace were a separate tenant.
      */
     public static List<LogEntry> trim(List<LogEntry> history, int namespaces, NamespaceState state) {
         long left = maxBytes(namespaces, 1, state);

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  * Records how a session ended, so that the session cannot be revived (T2). To save memory, only a node's latest record
  * keeps all components. Its older records keep just the incarnation and the reason.
  *
- * @param expiredMember the member that may still be running under this node ID although its session has ended, or null.
- *     It can be from this session or an earlier one.
+ * @param expiredMember a member with this node ID whose session has ended, but whose process may still be running, or
+ *     null. That member's session is either the one that this record describes, or an earlier one.
  * @param departure how the end of the session affects the cluster's health, or null if it has no effect
  * @param hasBeenMember whether this session or any earlier one of the same node ID was a member, in any epoch (S4)
  */
@@ -41,9 +41,14 @@ public record SessionEnd(
         /** An operator took away the node's access. */
         REVOKED,
         /**
-         * The gateway ended the session because the node's cluster is no longer the current one. This happens to a
-         * legacy client when its epoch ends, to a member during a recovery, and to a bootstrap node whose grant became
-         * void because an existing cluster returned.
+         * The gateway ended the session because the node's cluster is no longer the current one. This happens in three
+         * cases:
+         *
+         * <ul>
+         *   <li>The node is a legacy client, and its epoch has ended.
+         *   <li>The node is a member, and another node is recovering the cluster in a new epoch.
+         *   <li>The node held the bootstrap grant, but lost it because a member of an existing cluster returned.
+         * </ul>
          */
         RESET;
 

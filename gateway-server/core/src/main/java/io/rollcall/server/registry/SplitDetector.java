@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Detects two nodes that both keep reporting themselves as the leader without a term (L5). Without terms, only the
- * order of the reports distinguishes a split from a change of leader:
+ * Detects a split in a cluster that has no terms, by finding two nodes that both keep reporting themselves as the
+ * leader (L5). Without terms, only the order of the reports distinguishes a split from a change of leader. In these
+ * examples, each digit is a report in which node 1 or node 2 names itself as the leader:
  *
  * <pre>
  *   1 1 2 2 2     node 2 has taken over
@@ -27,7 +28,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * conflict clears and is detected again within two heartbeat intervals. Thread-safe.
  */
 public final class SplitDetector implements RegistryListener {
-    /** A node that has not reported itself as the leader for this many heartbeat intervals counts as having stopped. */
+    /**
+     * A node that has not reported itself as the leader for this many heartbeat intervals is assumed to no longer claim
+     * the leadership.
+     */
     private static final int MAX_MISSED_REPORTS = 3;
 
     private final Ticker ticker;
@@ -36,7 +40,10 @@ public final class SplitDetector implements RegistryListener {
 
     private record Key(NamespaceName namespace, NodeId node) {}
 
-    /** The monotonic times of the first and the latest report in an uninterrupted series. */
+    /**
+     * A series of reports in which one session has named itself as the leader without interruption. {@code first} and
+     * {@code latest} are the monotonic times of the first and the latest report.
+     */
     private record Reports(Session session, long first, long latest, Duration interval) {}
 
     public SplitDetector(Ticker ticker) {
@@ -44,13 +51,13 @@ public final class SplitDetector implements RegistryListener {
     }
 
     /**
-     * Records a leader report, and returns whether two nodes are both still reporting themselves as the leader. The two
-     * nodes are the one that this report names, and the one that the registry has recorded. They count as rivals if the
-     * recorded leader has reported itself both before and after the last time that the named node did so.
+     * Records a leader report, and returns whether two nodes both keep reporting themselves as the leader. Call the
+     * node that this report names A, and the registry's current leader B. The result is true if B has reported itself
+     * both before and after the last time that A reported itself.
      *
-     * <p>The check also applies when a follower sends the report. Without it, followers on both sides of a split could
-     * keep changing the recorded leader, each time just before their own leader reports itself. Neither leader's report
-     * would then ever contradict the registry.
+     * <p>This check also applies to reports from followers. Otherwise a split could go undetected: the followers on
+     * each side could change the registry's leader just before their own leader reports itself. Each leader's report
+     * would then always agree with the registry.
      */
     public boolean record(
             NamespaceRegistry namespace, NodeId reporter, long incarnationNumber, NodeId leader, long term) {
@@ -80,7 +87,9 @@ public final class SplitDetector implements RegistryListener {
                 && claimant.get().latest() - rival.get().latest() < 0;
     }
 
-    /** Ends the series of reports of a node that has stepped down. */
+    /**
+     * Discards the record of a node's leader reports. Call this method when the node has stepped down as the leader.
+     */
     public void forget(NamespaceName namespace, NodeId node) {
         reports.remove(new Key(namespace, node));
     }
@@ -104,7 +113,10 @@ public final class SplitDetector implements RegistryListener {
         inConflict.remove(namespace);
     }
 
-    /** Returns the namespaces that have a conflict, including all those that this gateway owns. */
+    /**
+     * Returns the namespaces in which two nodes claim to be the leader. The result is complete for the namespaces that
+     * this gateway owns, and may also include others.
+     */
     public Set<NamespaceName> inConflict() {
         return Set.copyOf(inConflict);
     }

@@ -57,7 +57,10 @@ public final class StoreHealth {
         return Optional.ofNullable(failure);
     }
 
-    /** Returns whether the last failed attempt was long enough ago for a busy writer to check the store again. */
+    /**
+     * Returns whether enough time has passed since the last failed write to test whether the store works again. The
+     * registry's writer thread uses this method to limit how often it tests the store while it has other work.
+     */
     boolean isProbeDue() {
         return ticker.read() - failedAtNanos >= PROBE_INTERVAL_NANOS;
     }

@@ -10,8 +10,9 @@ import java.util.Map;
  * term and the node that won it, so that it can still refuse outdated or conflicting reports (L1, L2). Nothing changes
  * unless the reporting session is the recorded leader.
  *
- * @param term the last term in which the node may have led, or 0 without terms. If the registry has a later term,
- *     nothing changes, because the request may have been delayed until after the node was elected again
+ * @param term the last term in which the node may have been the leader, or 0 if the cluster has no terms. If the
+ *     registry has a later term, this command changes nothing. The request may have been delayed, and the node may have
+ *     been elected again in the meantime
  * @param now the wall-clock time, for display
  */
 public record WithdrawLeader(NodeId id, long incarnationNumber, long term, Instant now)

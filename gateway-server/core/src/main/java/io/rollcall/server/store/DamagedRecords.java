@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * Wraps the {@link RecordStore}, and decides what happens when a stored record cannot be read. Thread-safe.
  *
  * <ul>
- *   <li>If the record belongs to a namespace, only that namespace stops being served. It cannot be served without the
- *       record, which may have been a revocation (D3).
+ *   <li>If the record belongs to a namespace, the gateway stops serving that namespace, and keeps serving all others.
+ *       Ignoring the record would be unsafe, because it may have revoked someone's access (D3).
  *   <li>If the record holds past incidents, it is deleted, because no access decision depends on it (H5).
  *   <li>Any other damaged record prevents the gateway from starting. A gateway that is already running raises an alarm.
  * </ul>
@@ -91,8 +91,8 @@ public final class DamagedRecords implements RecordStore {
     }
 
     /**
-     * Deletes an unreadable record of past incidents. A failure is only logged, because the next attempt to write the
-     * record finds the damage again and repeats this call.
+     * Deletes an unreadable record of past incidents. If the deletion fails, this method only logs a warning. The next
+     * attempt to update the record will find that it is still unreadable, and call this method again.
      */
     private void discardHistory(Change removal) {
         String key = Printable.line(removal.key());
@@ -105,8 +105,9 @@ public final class DamagedRecords implements RecordStore {
     }
 
     /**
-     * Registers a listener for damaged namespaces. The listener first receives the {@link #problems} that are already
-     * known, and later the namespace and the problem of each further damaged record.
+     * Registers a listener that is told which namespaces have damaged records. It is called immediately for each of the
+     * known {@link #problems}, and again whenever another damaged record is found. Each call passes the namespace and a
+     * description of the damage.
      */
     public void onQuarantine(BiConsumer<NamespaceName, String> listener) {
         onQuarantine = listener;

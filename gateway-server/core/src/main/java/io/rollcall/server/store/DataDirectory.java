@@ -58,7 +58,7 @@ public final class DataDirectory implements AutoCloseable {
         return lock(path, "another gateway", "stop that gateway, or use a different --data-dir");
     }
 
-    /** Like {@link #lock(Path)}, for a command that must not run at the same time as the directory's gateway. */
+    /** Like {@link #lock(Path)}, for a command-line tool that must not run while a gateway is using the directory. */
     public static DataDirectory lockForCommand(Path path) throws IOException {
         requireNotRootForOtherUser(path);
         RootGuard.check(path);
@@ -90,8 +90,10 @@ public final class DataDirectory implements AutoCloseable {
 
     /**
      * Prevents root from creating files in the data directory of a gateway that runs as another user, because that
-     * gateway could not open them. Every command that creates files in the directory calls this method first. Reading a
-     * database is safe, because SQLite gives its working files to the database's owner.
+     * gateway could not open them. Every command that creates files in the directory calls this method first.
+     *
+     * <p>A command that only reads a database does not need this check. SQLite may create working files even for a
+     * read, but when it runs as root, it assigns them to the owner of the database file.
      *
      * @throws IOException if this process runs as root and the directory is in use by another user
      */

@@ -3,13 +3,19 @@ package io.rollcall.server.store;
 import java.io.IOException;
 import java.util.List;
 
-/** Checks and changes restored records before a gateway can serve them. The store itself treats them as opaque. */
+/**
+ * Checks and adjusts the records from a backup or an etcd snapshot during a restore, before any gateway uses them. For
+ * example, a filter can revoke join tokens. The store cannot do this itself, because it does not interpret the content
+ * of records.
+ */
 @FunctionalInterface
 public interface RestoreFilter {
     /**
-     * Returns the records to store in place of the given ones. Their values may differ, but their keys are the same.
+     * Returns the records to store in place of the given ones. The returned records must have the same keys as the
+     * given ones, but may have different values.
      *
-     * @param records all records of one or more kinds
+     * @param records the restored records. If the list contains one record of some kind, it contains all records of
+     *     that kind
      * @throws IOException if the records must not be restored; the message explains what to do
      */
     List<RawRecord> apply(List<RawRecord> records, RestoreRecord restore) throws IOException;

@@ -17,12 +17,17 @@ import java.util.Optional;
  * @param backupSha256 the SHA-256 hash of the backup file in hex, or empty for a snapshot
  */
 public record RestoreRecord(String registry, Instant time, String user, Instant backupTime, String backupSha256) {
-    /** Marks the join tokens that a restore has revoked. The text is stored, so it must not change. */
+    /**
+     * The revocation reason of join tokens that were revoked by a restore. Stored tokens are recognized by this text,
+     * so it must not change.
+     */
     public static final String REVOCATION_REASON = "revoked automatically by a restore";
 
     private static final String KEY = "latest";
 
-    /** Returns a restore by the current user, with a new registry id. */
+    /**
+     * Creates the record of a restore that the current operating system user is running. Generates a new registry id.
+     */
     public static RestoreRecord of(SecureRandom random, Instant now, Instant backupTime, String backupSha256) {
         String user = System.getProperty("user.name", "");
         return new RestoreRecord(RegistryIds.newId(random), now, user, backupTime, backupSha256);

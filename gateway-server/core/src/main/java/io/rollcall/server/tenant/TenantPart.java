@@ -65,8 +65,9 @@ public record TenantPart(
                 policies, budget, base.clock(), base.alarms(), audit.access(), threads.timers, threads.fetchers);
         Enrollment enrollment = new Enrollment(base, records, freshness, loader, quotas, audit, reports);
         base.lifecycle().register(enrollment);
-        // Import the configuration file before any namespace is served. The store may still have records from the last
-        // run that the file has since replaced or removed.
+        // Import the namespaces that the configuration file defines before serving any namespace. The store may still
+        // hold definitions from the gateway's previous run, which have since been changed in the file or removed from
+        // it.
         NamespaceImport imports = new NamespaceImport(base.config(), enrollment.editor(), loader, reports);
         enrollment.served().update();
         Namespaces namespaces = enrollment.state().namespaces().records();

@@ -63,12 +63,15 @@ public final class ConfigCheck {
     private final Problems problems = new Problems();
 
     /**
-     * The alarms that a starting gateway would raise. Raising one logs a warning, and the report includes all logged
-     * warnings.
+     * Receives the alarms that a starting gateway would raise. Each alarm logs a warning, and so appears in the
+     * {@link CheckReport}, which includes all logged warnings.
      */
     private final Alarms alarms;
 
-    /** Discards all tasks, so that the loaded components do nothing in the background, such as fetching keys. */
+    /**
+     * A timer that never runs its tasks. It keeps the components that this check loads from doing background work, such
+     * as fetching keys.
+     */
     private final SharedTimer idle = new SharedTimer("check-config");
 
     // These two lists stay empty if their files cannot be loaded.
@@ -99,7 +102,8 @@ public final class ConfigCheck {
             checkCluster();
             boolean hasXds = checkXds();
             SortedMap<NamespaceName, List<String>> namespaces = checkNamespaces(policies);
-            // The constructor raises the alarms about files that will soon expire.
+            // Create a FileExpiry only for the side effect of its constructor, which raises alarms about files that
+            // will soon expire.
             new FileExpiry(config, policies, () -> serverChain, () -> peerFiles, alarms, clock);
             return new CheckReport(problems.all(), namespaces, capture.warnings(), hasXds, notChecked());
         }

@@ -47,8 +47,8 @@ final class AuditExportCommand extends Subcommand {
 
     @Override
     void run() throws IOException {
-        // Write to the file descriptor directly. out() ignores a failed write, as on a closed pipe, so the export would
-        // keep reading to the end of the log.
+        // Write to the file descriptor of standard output directly. The writer from out() does not throw when a write
+        // fails, so after a pipe has closed, the export would keep reading to the end of the log.
         log.export(chain, start(), new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)));
     }
 

@@ -37,7 +37,10 @@ import picocli.CommandLine.Parameters;
             "  rollcall-gateway audit verify audit-backup.jsonl"
         })
 final class AuditVerifyCommand extends Subcommand {
-    /** The exit code if the command could not check the log. Exit code 1 would wrongly indicate tampering. */
+    /**
+     * The exit code if the command could not check the log. The usual exit code for failures, 1, cannot be used,
+     * because for this command it means that the log was tampered with.
+     */
     static final int NOT_CHECKED = 3;
 
     @Parameters(

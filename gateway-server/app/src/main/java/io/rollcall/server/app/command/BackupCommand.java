@@ -108,8 +108,8 @@ final class BackupCommand extends Subcommand {
     }
 
     /**
-     * Returns a message if the backup contains a record that cannot be parsed. The caller keeps such a backup, because
-     * it can still restore the other namespaces.
+     * Returns an error message if the backup contains a record that cannot be parsed. The caller keeps such a backup,
+     * because the namespaces without damage can still be restored from it.
      */
     private static Optional<String> findDamage(Written backup) {
         return backup.records().stream()
@@ -121,9 +121,9 @@ final class BackupCommand extends Subcommand {
     }
 
     /**
-     * Writes the time of the backup to the data directory, so that the gateway can report the age of its last backup. A
-     * failure is only a warning, because the backup itself is usable, and may have been made on a machine that has no
-     * gateway.
+     * Writes the time of the backup to the data directory, so that the gateway can report the age of its last backup.
+     * If the time cannot be written, this method only prints a warning. The backup itself is still usable, and the
+     * command may be running on a machine that has no gateway.
      */
     private void stamp(Backups backups, Written backup) {
         try {

@@ -70,8 +70,9 @@ final class ConfigOptions {
     }
 
     /**
-     * Returns the sources of the configuration: the settings on the command line, and the configuration file. Without
-     * {@code --config}, that is normally the default file, if it exists.
+     * Returns the sources of the configuration: the settings on the command line, and the configuration file. If
+     * neither {@code --config} nor {@code --trust-domain} is given, the default configuration file is used, if it
+     * exists.
      */
     ConfigSource source() {
         Map<String, String> options = options();

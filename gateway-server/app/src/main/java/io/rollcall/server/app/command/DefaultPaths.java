@@ -22,7 +22,10 @@ record DefaultPaths(Path configDir, Path systemConfigDir, Path dataDir) {
         return of(System.getProperty("user.name"), System.getenv(), System.getProperty("user.home"));
     }
 
-    /** Follows the XDG Base Directory Specification for users other than root. */
+    /**
+     * Returns the default directories for the given user. Root uses the system directories. For other users, the
+     * directories follow the XDG Base Directory Specification.
+     */
     static DefaultPaths of(String user, Map<String, String> environment, String accountHome) {
         if (user.equals("root")) {
             return new DefaultPaths(SYSTEM_CONFIG_DIR, SYSTEM_CONFIG_DIR, Path.of("/var/lib/rollcall"));

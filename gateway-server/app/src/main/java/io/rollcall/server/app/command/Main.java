@@ -84,7 +84,10 @@ public final class Main {
         this.defaultPaths = defaultPaths;
     }
 
-    /** Returns the default paths of the program to which the command belongs, or empty if it uses none. */
+    /**
+     * Returns the default configuration and data directories that the given subcommand should use. Returns empty if the
+     * program runs without default directories, as it does in tests.
+     */
     static Optional<DefaultPaths> defaultPaths(CommandSpec command) {
         return command.root().userObject() instanceof Main main ? main.defaultPaths.get() : Optional.empty();
     }
@@ -96,7 +99,8 @@ public final class Main {
 
     /** Runs the command and exits the JVM. If the command is {@code serve}, {@code starter} starts the gateway. */
     static void launch(ServeCommand.Starter starter, String... arguments) {
-        // Unlike picocli's default writer, a writer that wraps System.out directly reports that stream's errors.
+        // Wrap System.out directly, so that checkError() on the writer reveals a failed write to that stream. picocli's
+        // default writer would hide the failure.
         PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
         PrintWriter err = new PrintWriter(System.err, true, Charset.defaultCharset());
         int exitCode =
@@ -186,8 +190,11 @@ public final class Main {
     }
 
     /**
-     * Converts an argument, and reports an invalid one without the exception's class name. This must not be a lambda,
-     * because the JVM would then exclude picocli from its class-data archive, which slows down every start.
+     * Converts a command-line argument. If the argument is invalid, the error message omits the exception's class name,
+     * which picocli would otherwise print.
+     *
+     * <p>This converter must not be a lambda. With a lambda, the JVM would leave picocli's classes out of the class
+     * data sharing (CDS) archive, which would slow down every start.
      */
     private record Converter<T>(Function<String, T> parser) implements ITypeConverter<T> {
         @Override

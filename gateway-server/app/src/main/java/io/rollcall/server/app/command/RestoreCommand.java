@@ -52,8 +52,8 @@ final class RestoreCommand extends Subcommand {
             throw usageError("specify the store with --config FILE, or with --data-dir DIR for SQLite");
         }
         try (Backups backups = BackupCommand.open(config)) {
-            // Use source().read(). When no --config is given, config.read() prints the name of the default
-            // configuration file, and open() above has already printed it.
+            // Read the configuration with source().read() instead of config.read(). Without --config, config.read()
+            // would print the name of the default configuration file, which open() above has already printed.
             EnrollmentRestore filter = restore.filter(
                     config.isDataDirOnly() ? null : config.source().read());
             String summary =

@@ -18,7 +18,11 @@ final class RestoreOptions {
             description = "Skips the check of the master key. Use it if the original key is lost or was replaced.")
     private boolean ignoresMasterKey;
 
-    /** @param config null if the arguments name only a data directory */
+    /**
+     * Returns the filter that applies these options to the restored records.
+     *
+     * @param config the gateway's configuration, or null if the command line names only a data directory
+     */
     EnrollmentRestore filter(@Nullable GatewayConfig config) {
         return new EnrollmentRestore(ignoresMasterKey ? null : config, keepsTokens);
     }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A standard stream of this process that carries binary data instead of a file. */
+/** Standard input or standard output, when a command uses it instead of a file to read or write binary data. */
 enum StandardStream {
     INPUT(0),
     OUTPUT(1);
@@ -21,7 +21,8 @@ enum StandardStream {
 
     /** Returns whether this stream is a terminal. {@link System#console} cannot answer that for a single stream. */
     boolean isTerminal() throws IOException, InterruptedException {
-        // Prefer /proc, because a container image may have no other programs.
+        // Use /proc if it is available. The fallback below runs the program "test", which a container image may not
+        // include.
         Path link = Path.of("/proc/self/fd", descriptor);
         if (Files.isSymbolicLink(link)) {
             return Files.readSymbolicLink(link).toString().matches("/dev/(pts/.*|tty.*|console)");

@@ -19,17 +19,19 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /**
- * The base class of the subcommands. A subcommand reports a failure by throwing, and never exits the process itself.
+ * The base class of the subcommands. A subcommand reports a failure by throwing an exception from {@code run()}, and
+ * never exits the process itself.
  *
- * <pre>
- *   thrown by run()      printed to standard error   exit code
- *   CommandFailure       its message                 its exit code
- *   ConfigException      failureMessage(…)           2
- *   OtherUserException   failureMessage(…)           2
- *   anything else        failureMessage(…)           failureCode()
- * </pre>
+ * <p>This class prints the failure to standard error, logs the stack trace at level debug, and chooses the exit code:
  *
- * The stack trace is logged at level debug.
+ * <ul>
+ * <li>A {@code CommandFailure} supplies its own message and exit code.
+ * <li>A {@code ConfigException} or an {@code OtherUserException} is formatted by {@code failureMessage}, and leads to
+ *     exit code 2.
+ * <li>An {@code UnfinishedException} supplies its own message, and leads to exit code 1.
+ * <li>Any other exception is formatted by {@code failureMessage}, and leads to the exit code that {@code failureCode}
+ *     returns.
+ * </ul>
  */
 abstract class Subcommand extends CommandHelp implements Callable<Integer> {
     @Spec
@@ -38,7 +40,11 @@ abstract class Subcommand extends CommandHelp implements Callable<Integer> {
     /** Does the subcommand's work. Returning normally means success. */
     abstract void run() throws IOException, InterruptedException;
 
-    /** Returns the text to print if the subcommand fails for the given reason, which may have several lines. */
+    /**
+     * Returns the text to print if the subcommand fails.
+     *
+     * @param reason the cause of the failure, which may have several lines
+     */
     String failureMessage(String reason) {
         return spec.qualifiedName() + ": " + reason;
     }
@@ -93,7 +99,8 @@ abstract class Subcommand extends CommandHelp implements Callable<Integer> {
     }
 
     private int fail(Throwable failure, String message, int exitCode) {
-        // The logger is not a constant, because initializing the logging library would slow down --help.
+        // Get the logger here instead of keeping it in a static field. A static field would initialize the logging
+        // library for every command, which would slow down --help.
         Logger log = LoggerFactory.getLogger(getClass());
         log.debug("{} failed", spec.name(), failure);
         LogQueue.STDERR.clearForFatalMessage();

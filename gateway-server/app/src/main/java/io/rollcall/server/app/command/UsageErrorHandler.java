@@ -40,7 +40,8 @@ final class UsageErrorHandler implements IParameterExceptionHandler {
     }
 
     private static String describe(ParameterException error) {
-        // picocli's own message would call an argument a "positional parameter at index 0..*".
+        // Write a custom message for a positional argument with an invalid value. picocli's own message would refer to
+        // it as a "positional parameter at index 0..*", which means nothing to a user.
         return error.getArgSpec() != null
                         && error.getArgSpec().isPositional()
                         && error.getCause() instanceof TypeConversionException cause

@@ -26,8 +26,8 @@ import java.util.Set;
 /** Creates files in a configuration directory, with permissions that do not depend on the umask. */
 record ConfigDirectory(Path path) {
     /**
-     * The group of the Debian package's service user. The package's configuration directory is owned by root and by
-     * this group.
+     * The group of the user as which the Debian package runs the gateway. The package's configuration directory has
+     * root as its owner, and this group as its group.
      */
     private static final String SERVICE_GROUP = "rollcall";
 
@@ -47,7 +47,10 @@ record ConfigDirectory(Path path) {
         }
     }
 
-    /** Creates the files in order, and the directory if necessary. If one fails, removes what it has created. */
+    /**
+     * Creates the directory if necessary, and then the files in order. If a file cannot be created, this method removes
+     * everything that it has created.
+     */
     void create(List<NewFile> files) throws IOException {
         List<String> existing = files.stream()
                 .map(NewFile::name)
@@ -101,8 +104,8 @@ record ConfigDirectory(Path path) {
     }
 
     /**
-     * Deletes the created paths. Returns a clause for the error message that names those that could not be deleted, or
-     * an empty string.
+     * Deletes the paths that were created before a failure. If some cannot be deleted, returns text that names them,
+     * for the caller to append to its error message. Otherwise returns an empty string.
      */
     private static String remove(Deque<Path> created) {
         List<String> remaining = new ArrayList<>();

@@ -83,7 +83,8 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
     public void write(Clock clock, SecureRandom random) throws IOException {
         Credential ca = GatewayCa.generate(clock);
         AdminToken token = AdminToken.generate(random);
-        // Write gateway.yaml last, so that no gateway can start from the files of an interrupted run.
+        // Write gateway.yaml last. If this command is interrupted, a gateway then cannot start from the incomplete set
+        // of files.
         new ConfigDirectory(directory)
                 .create(List.of(
                         new NewFile(CA, ca.certificatePem(), Readers.EVERYONE),
@@ -121,8 +122,8 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
     }
 
     /**
-     * Generates a new administrator token. Writes its hash to the configuration file, and its secret to the
-     * {@value #ADMIN} in the same directory. Returns the path of {@value #ADMIN}.
+     * Generates a new administrator token. Writes the token's hash to the configuration file, and the token itself to
+     * the file {@value #ADMIN} in the same directory. Returns the path of that file.
      */
     public static Path resetAdminToken(Path configFile, GatewayConfig config, SecureRandom random) throws IOException {
         AdminToken token = AdminToken.generate(random);
@@ -189,7 +190,10 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
                 quoted(token.sha256()));
     }
 
-    /** Keeps YAML from reading a value as a list, a number or a comment. A JSON string is also valid YAML. */
+    /**
+     * Quotes a value, so that YAML does not read it as a list, a number or a comment. This method uses JSON quoting,
+     * because a JSON string is also valid YAML.
+     */
     private static String quoted(String value) {
         return TextNode.valueOf(value).toString();
     }

@@ -82,8 +82,9 @@ public record AdmissionInterceptor(
     }
 
     /**
-     * Starts counting a heartbeat call or stream against the quotas. For a unary heartbeat, the headers are assumed to
-     * have the maximum allowed size, because measuring them would slow the call down by about 10%.
+     * Starts counting a heartbeat call or stream against the quotas. A call's headers count toward its memory, but
+     * measuring them would slow a unary heartbeat down by about 10%. A unary heartbeat is therefore charged for the
+     * maximum allowed header size.
      */
     private <Q, R> CountedCall<Q, R> countHeartbeat(
             ServerCall<Q, R> call, Metadata headers, OpenCalls calls, Quotas limits) {
@@ -139,8 +140,8 @@ public record AdmissionInterceptor(
         }
 
         /**
-         * Returns the namespace's rate limiter, and first replaces it if the quotas have changed. Only that replacement
-         * takes a lock.
+         * Returns the namespace's rate limiter. If the quotas have changed since the limiter was created, this method
+         * creates a new one. It takes a lock only in that case.
          */
         NamespaceRateLimiter rateLimiter(Quotas limits) {
             NamespaceRateLimiter current = limiter;

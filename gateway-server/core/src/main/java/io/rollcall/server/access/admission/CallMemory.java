@@ -27,11 +27,12 @@ public interface CallMemory {
     void setRetainedBytes(long bytes);
 
     /**
-     * Returns the size in bytes to which a service that can split its output should limit its next message.
+     * Returns the maximum size in bytes that the service's next message should have. This is meant for services that
+     * can split their output into several messages.
      *
-     * <p>Normally, the result is {@code wanted}. If the namespace is running out of memory for replies that its clients
-     * have not read yet, a large message could be refused. The result is then about 1 KiB, because messages of that
-     * size do not count against any quota.
+     * <p>Normally, the result is {@code wanted}. However, replies occupy memory until the clients have read them. If
+     * the namespace is running out of that memory, a large message could exceed the quota, and the gateway would close
+     * the stream. The result is then about 1 KiB, because messages of that size do not count against any quota.
      */
     default int messageLimit(int wanted) {
         return wanted;

@@ -11,11 +11,8 @@ import io.rollcall.server.base.error.RefusedException;
  * before sending therefore has at most one message in flight. Heartbeat streams are an exception: they may queue
  * several small replies, so that the replies can be flushed together.
  *
- * <pre>
- *   when a message is queued:   the stream is not ready, and a queue of over {@value #SMALL_BYTES} bytes
- *                               counts against Quotas.bufferedBytes
- *   when the queue is drained:  the stream is ready again, and the bytes no longer count
- * </pre>
+ * <p>If the queued messages exceed {@value #SMALL_BYTES} bytes, they count against {@code Quotas.bufferedBytes} until
+ * the queue has drained.
  *
  * <p>The service may send from any thread. Readiness is reported on the call's event loop.
  */

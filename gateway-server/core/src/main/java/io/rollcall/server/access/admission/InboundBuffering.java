@@ -45,7 +45,10 @@ public final class InboundBuffering extends ServerStreamTracer.Factory {
      */
     static final int MEMORY_EXPANSION_FACTOR = 24;
 
-    /** Each fragment in which a request arrives needs its own buffer, so even a tiny one counts as this many bytes. */
+    /**
+     * The minimum number of bytes that is counted for each fragment of a request. A request can arrive in many tiny
+     * fragments, and each of them needs its own buffer.
+     */
     private static final int MIN_FRAGMENT_BYTES = 64;
 
     private static final Context.Key<RequestTracer> KEY = Context.key("rollcall-inbound-buffering");
@@ -94,8 +97,8 @@ public final class InboundBuffering extends ServerStreamTracer.Factory {
         public void inboundWireSize(long bytes) {
             receivedBytes += Math.max(bytes, MIN_FRAGMENT_BYTES);
             if (receivedBytes > SMALL_BYTES) {
-                // Charge the memory budget twice the usual amount, because Netty's buffer pool rounds sizes up and can
-                // waste a third of a buffer.
+                // A byte of direct memory normally counts as DIRECT_FACTOR bytes of the memory budget. Charge twice
+                // that here, because Netty's buffer pool rounds sizes up and can waste a third of a buffer.
                 reserve(receivedBytes, 2 * GatewayBudget.DIRECT_FACTOR);
             }
         }
@@ -125,9 +128,9 @@ public final class InboundBuffering extends ServerStreamTracer.Factory {
             if (calls == null || limits == null || refuse == null) {
                 return;
             }
-            // A request that is larger than the quota is accepted only if nothing else is buffered. So release what
-            // this request has reserved so far before reserving its new total. If the old reservation remained, it
-            // would look like another request's data, and this request would be refused.
+            // Release what this request has reserved so far, and then reserve its new total. A request that is larger
+            // than the whole quota is accepted only if nothing else is buffered. If the old reservation remained, it
+            // would look like another request's data, and such a request would always be refused.
             calls.releaseRequest(reservedBytes, reservedFactor);
             reservedBytes = 0;
             try {

@@ -20,8 +20,8 @@ final class NamespaceRateLimiter {
     static final int BURST_SECONDS = 5;
 
     /**
-     * The limit on how far the read bucket's balance can fall below zero, expressed as the number of seconds that the
-     * bucket needs to refill to zero.
+     * Limits the debt of the token bucket for reads. The bucket's balance can become negative, but further charges are
+     * ignored once it would take this many seconds to refill to zero.
      *
      * <p>The reply to a registration contains the node list, so its size is charged to the read bucket. Registrations
      * succeed even when that bucket is empty. Without this limit, a wave of registrations could build up a debt that
@@ -52,11 +52,14 @@ final class NamespaceRateLimiter {
     }
 
     /**
-     * Counts a write against the rate limits of its node and of the namespace.
+     * Counts a write against two rate limits: that of the calling node, and that of its namespace.
      *
-     * <p>If the node has exceeded its own limit, the write is admitted only while the namespace's write and read
-     * buckets are both more than half full. One node therefore cannot use up the rate that the other nodes need (I4).
-     * The read bucket is checked too, because the node list in the reply to a registration is charged to that bucket.
+     * <p>A node that has exceeded its own limit may still make writes that change little or nothing, such as a repeated
+     * registration. Only the service can recognize those, so this method returns the refusal instead of throwing it.
+     *
+     * <p>However, one node must not use up the rate that the other nodes need (I4). The refusal is therefore thrown at
+     * once unless the namespace's token buckets for writes and for reads are both more than half full. The read bucket
+     * matters because the reply to a registration contains the node list, which is charged to that bucket.
      *
      * @return empty if the node is within its own limit. If it is not, a refusal that the service must throw unless the
      *     write changes little or nothing (see {@code DeferredRefusal}).

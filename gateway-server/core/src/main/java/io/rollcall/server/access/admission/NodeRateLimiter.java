@@ -63,8 +63,8 @@ final class NodeRateLimiter {
         long now = ticker.read();
         long last = sweptAt.get();
         if (now - last >= SECOND.toNanos() && sweptAt.compareAndSet(last, now)) {
-            // A write that races with the removal of its bucket may go uncounted. That is harmless, because only full
-            // buckets are removed.
+            // A concurrent write may take a token from a bucket just as the bucket is removed, and then goes uncounted.
+            // That is harmless, because only full buckets are removed, so the node is far from its limit.
             buckets.values().removeIf(bucket -> bucket.getAvailableTokens() >= capacity());
         }
     }

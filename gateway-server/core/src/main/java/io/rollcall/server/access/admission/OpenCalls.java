@@ -137,9 +137,11 @@ public final class OpenCalls {
     }
 
     /**
-     * Returns whether a reply would fit with room to spare: half of {@code Quotas.bufferedBytes} would remain free, and
-     * the memory budget has room for twice the reply. The spare room is needed because this method reserves nothing,
-     * and other threads may send replies before the caller does.
+     * Returns whether a reply of this size would fit with room to spare. That is the case if half of
+     * {@code Quotas.bufferedBytes} would remain free, and the memory budget has room for twice the reply's size.
+     *
+     * <p>The spare room is needed because this method reserves nothing. Other threads may use up some of the room
+     * before the caller sends its reply.
      */
     boolean hasAmpleRoomForReply(long bytes, Quotas quotas) {
         return buffered.get() + bytes <= quotas.bufferedBytes() / 2

@@ -7,10 +7,12 @@ import io.grpc.Context;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges the work of one call to its namespace's read rate limit, which is a token bucket. A call costs one token per
- * {@value #NODES_PER_READ} nodes examined or one token per {@value #BYTES_PER_READ} bytes sent, whichever is more,
- * rounded up. The first token is taken when the call is admitted. Further tokens are taken as the work is done, and may
- * cause later reads to be refused. Thread-safe.
+ * Charges the work of one call to its namespace's read rate limit, which is a token bucket. Thread-safe.
+ *
+ * <p>The work is measured in two ways: one token per {@value #NODES_PER_READ} nodes that the call examines, and one
+ * token per {@value #BYTES_PER_READ} bytes that it sends. The call costs the larger of the two amounts, rounded up. The
+ * first token is taken when the call is admitted. Further tokens are taken as the work is done, and may cause later
+ * reads to be refused.
  */
 public final class ReadCost {
     static final int NODES_PER_READ = 1_000;
@@ -44,13 +46,16 @@ public final class ReadCost {
         return KEY.get();
     }
 
-    /** Charges the read rate limit for the nodes that a request has examined, including those that did not match it. */
+    /**
+     * Charges the read rate limit for the nodes that the service has examined to answer a request. Nodes that were
+     * filtered out of the reply count too.
+     */
     public void chargeNodes(int count) {
         charge(count, 0);
     }
 
     /**
-     * Charges one read for an additional request that the client sent on the same stream.
+     * Counts a further request on an already open stream as one read. Opening the stream was charged separately.
      *
      * @throws io.rollcall.server.base.error.RefusedException if the namespace has exceeded its read rate limit
      */

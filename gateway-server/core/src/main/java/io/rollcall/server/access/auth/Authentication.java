@@ -5,9 +5,10 @@ import io.rollcall.server.base.identity.CallIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An authenticated caller and its credentials. Each connection has one instance for the calls that need only the client
- * certificate. Another instance is created each time a new token is accepted on the connection. Instances are immutable
- * and shared between calls.
+ * An authenticated caller and its credentials. Instances are immutable, and the calls of a connection share them.
+ *
+ * <p>Some calls need only the client certificate, and all of those on a connection use the same instance. The other
+ * calls also need a token. For them, a new instance is created each time a new token is accepted on the connection.
  */
 public final class Authentication {
     private final Connection connection;

@@ -46,13 +46,14 @@ public record Authenticator(
      * Registers a connection after its TLS handshake has completed.
      *
      * @param chain supplies the certificates as the client sent them, leaf first, or an empty array if the client sent
-     *     none. The supplier is called again to revalidate the chain when the trust policy changes. The supplier should
-     *     return new objects each time, because keeping the parsed certificates would cost about 5 kB per connection.
+     *     none. The connection keeps the supplier, to validate the chain again when the trust policy changes. The
+     *     supplier should return new certificate objects each time, because a reused object would keep its parsed data,
+     *     which costs about 5 kB per connection.
      * @param address the remote address, in the format of {@link CallIdentity#address()}
      * @param disconnect closes the connection after pending data is sent. This callback must not block and may run more
      *     than once.
-     * @return the connection, or null if the certificate is refused. If the result is null, every call on the
-     *     connection must be refused. {@link #identify} refuses any call whose connection is null.
+     * @return the connection, or null if the certificate is refused. In that case, every call on the connection must be
+     *     refused, which {@link #identify} does when it is given null.
      */
     public @Nullable Connection opened(Supplier<X509Certificate[]> chain, String address, Runnable disconnect) {
         Connection connection;
@@ -60,7 +61,8 @@ public record Authenticator(
             X509Certificate[] sent = chain.get();
             connection = new Connection(trust.validate(sent), sent[0], chain, address, disconnect);
         } catch (CertificateRefusedException e) {
-            // The client presented no certificate, or its certificate was revoked just after the handshake.
+            // The handshake has already checked the certificate, so this happens only if the client presented none, or
+            // if its certificate was revoked just after the handshake.
             listener.handshakeFailed(e.toHandshakeFailure(address));
             return null;
         } catch (CertificateEncodingException e) {
@@ -176,12 +178,15 @@ public record Authenticator(
     }
 
     /**
-     * Checks that a call's credentials are still valid before the gateway retries the call. The gateway holds and
-     * retries a write while the namespace has no reachable owner, and the credentials may be revoked during that time.
+     * Checks that a call's credentials are still valid before the gateway retries the call.
+     *
+     * <p>In a gateway cluster, only the gateway that owns a namespace can commit a write. While that owner is
+     * unreachable, this gateway keeps the call waiting and retries it. The caller's credentials may be revoked during
+     * that time.
      *
      * @param connection the call's connection, or null if the connection is unauthenticated
-     * @throws RefusedException if the credentials are no longer valid, or if a different token has since been accepted
-     *     on the connection
+     * @throws RefusedException if the credentials are no longer valid, or if a different token has been accepted on the
+     *     connection since the call began
      */
     public void requireStillValid(@Nullable Connection connection, CallIdentity identity) {
         Authentication last = connection == null ? null : connection.lastAuthentication();

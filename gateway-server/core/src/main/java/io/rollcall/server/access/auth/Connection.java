@@ -105,7 +105,10 @@ public final class Connection {
         return certificateOnly;
     }
 
-    /** Returns the client's identity, including the most recently accepted token. */
+    /**
+     * Returns the client's identity, as given by its certificate and by the last token that was accepted on this
+     * connection, if any.
+     */
     public CallIdentity identity() {
         Authentication accepted = last;
         return accepted == null ? identity : accepted.identity();

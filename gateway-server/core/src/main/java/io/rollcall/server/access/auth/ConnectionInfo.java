@@ -14,9 +14,11 @@ import java.util.Optional;
 public record ConnectionInfo(String spiffeId, String address, CertificateInfo certificate, Optional<TokenInfo> token) {
 
     /**
+     * A summary of a token for display.
+     *
      * @param id the token's {@code jti} claim, or a hash of the token if it has no such claim
-     * @param validUntil the time by which the token must be verified again: its expiry plus the allowed clock skew, or
-     *     the expiry of the cached JWKS if that is earlier
+     * @param validUntil the time by which the token must be verified again. This is the token's expiry plus the allowed
+     *     clock skew, unless the gateway's cached copy of the issuer's signing keys (JWKS) expires earlier.
      */
     public record TokenInfo(String id, Instant validUntil) {}
 

@@ -19,9 +19,9 @@ import org.slf4j.LoggerFactory;
  * namespace is called a sweep.
  *
  * <p>A single thread sweeps all namespaces, and one tenant may have many connections that are expensive to check. Each
- * sweep is therefore split into tasks of about 5 ms. The thread runs one task for each tenant in rotation, and rotates
- * in the same way among the namespaces of a team. A large tenant thus cannot delay the revocations of other tenants
- * (I4), or make the thread appear hung to the watchdog.
+ * sweep is therefore split into tasks of about 5 ms, and the tenants take turns running one task each. If a tenant is a
+ * team with several namespaces, those take turns too. A large tenant thus cannot delay the revocations of other tenants
+ * (I4), or occupy the thread for so long that the gateway's watchdog considers it hung.
  *
  * <p>A namespace's next sweep starts on schedule, even if other namespaces are still being swept.
  */

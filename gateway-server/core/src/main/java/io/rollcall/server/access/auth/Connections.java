@@ -36,26 +36,27 @@ import org.slf4j.LoggerFactory;
  * calls. Because connections and streams may be idle for hours, {@link ConnectionSweeper} also checks all of them
  * periodically, which is called a sweep.
  *
- * <p>Validating a certificate is expensive, so a check repeats it only if the namespace's trust policy has changed.
- * Each change gives the policy a new version number, its generation. For a connection that was last validated under
- * generation 7, the next check does the following:
+ * <p>Validating a certificate is expensive, so a check repeats the validation only if the namespace's trust policy has
+ * changed. Each change gives the policy a new version number, its generation, and each connection remembers the
+ * generation under which it was last validated:
  *
- * <pre>
- *   current generation   client certificate    action
- *   7                    not validated again   none (the check takes about 20 ns)
- *   8                    still valid           record generation 8 for the connection
- *   8                    no longer valid       refuse its calls and close the connection
- * </pre>
+ * <ul>
+ *   <li>If the generation is unchanged, the certificate is not validated again, and the check takes about 20 ns.
+ *   <li>If it has changed and the certificate is still valid, the connection records the new generation.
+ *   <li>If the certificate is no longer valid, the connection's calls are refused, and it is closed.
+ * </ul>
  *
- * This class is thread-safe, but only one thread may run sweeps.
+ * <p>This class is thread-safe, but only one thread may run sweeps.
  */
 public final class Connections {
     private static final Logger log = LoggerFactory.getLogger(Connections.class);
 
     /**
-     * The retry delay suggested to a client whose namespace has too many connections. A connection that exceeds the
-     * quota stays open briefly, so that its client can read the refusal, and counts against the quota during that time.
-     * The delay lets the gateway close these connections before their clients open new ones.
+     * The retry delay that is suggested to a client whose namespace has too many connections.
+     *
+     * <p>The gateway keeps such a client's connection open briefly, so that the client can read the refusal. During
+     * that time, the refused connection still counts against the quota. The delay ensures that it has been closed
+     * before the client connects again.
      */
     private static final Duration RETRY_WHEN_FULL = Duration.ofSeconds(10);
 
@@ -127,7 +128,7 @@ public final class Connections {
         }
     }
 
-    /** Adds a connection, and returns the number of connections that the namespace had at that moment. */
+    /** Adds a connection, and returns the namespace's number of open connections, including the new one. */
     private int add(NamespaceName namespace, Connection connection) {
         AtomicInteger count = new AtomicInteger();
         open.compute(namespace, (name, before) -> {
@@ -255,8 +256,8 @@ public final class Connections {
 
     /**
      * Refuses a call while this gateway is behind, which means that it lacks a change that another gateway has. That
-     * change may have revoked the caller's credentials (I2). Health checks are exempt, so that they can report this
-     * condition.
+     * change may have revoked the caller's credentials (I2). Health checks are never refused, so that they can tell
+     * their callers that the gateway is behind.
      *
      * @param required the credentials that the call's method requires
      */
@@ -272,11 +273,12 @@ public final class Connections {
     }
 
     /**
-     * Checks that a connection is still valid, along with a token that was previously accepted on that connection.
+     * Checks that a call's credentials are still valid: the connection's certificate, and the token with which the call
+     * was accepted.
      *
      * @param token the token, or null if the call needed none
-     * @throws RefusedException if the connection's certificate or the token is no longer valid, or if the call needed a
-     *     token and this gateway is behind
+     * @throws RefusedException if the certificate or the token is no longer valid. A call that needed a token is also
+     *     refused if this gateway is behind the other gateways, and so may have missed a revocation.
      */
     void requireStillValid(Connection connection, @Nullable VerifiedToken token) {
         long now = now();

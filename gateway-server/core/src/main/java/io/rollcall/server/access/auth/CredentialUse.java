@@ -8,7 +8,8 @@ import java.time.Instant;
  *
  * @param certificate the lifetime of the certificate or of a CA in its path, whichever expires first
  * @param presentedAt the time of the latest call in which the token was accepted
- * @param activeAt when the connection was last known to be in use: either {@code presentedAt}, or the last time at
- *     which the periodic check found an open stream that needs a token, whichever is later
+ * @param activeAt when the connection was last known to be in use. This is at least {@code presentedAt}. While the
+ *     connection has an open stream that needs a token, the gateway's periodic check of all connections advances this
+ *     time.
  */
 public record CredentialUse(Lifetime certificate, Lifetime token, Instant presentedAt, Instant activeAt) {}

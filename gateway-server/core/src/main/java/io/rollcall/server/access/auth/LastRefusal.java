@@ -7,11 +7,11 @@ import io.rollcall.text.Printable;
 import java.time.Instant;
 
 /**
- * The most recent reason for which the gateway refused a node or a join token, kept to explain to users why a node is
- * not working.
+ * The most recent reason for which the gateway refused a node or a join token. The gateway keeps it so that it can show
+ * users why a node is not working.
  *
  * @param cause a {@link Refusal}, or the reason for a failed handshake or a refused enrollment
- * @param address the caller's address, or empty if the namespace's users may not see it
+ * @param address the caller's address, or empty if the address must be hidden from the namespace's users
  * @param serial the serial number of the caller's certificate in hex, or empty if it is unknown
  */
 public record LastRefusal(
@@ -46,7 +46,7 @@ public record LastRefusal(
         message = Printable.line(message, MAX_MESSAGE_LENGTH);
     }
 
-    /** Describes the refusal of a caller that has completed its handshake. */
+    /** Creates the record for a refused call, whose caller had already completed its TLS handshake. */
     public static LastRefusal of(CallIdentity caller, RefusedException refused, Instant at) {
         RefusedException.Diagnosis specific = refused.diagnosis()
                 .orElseGet(
@@ -57,8 +57,8 @@ public record LastRefusal(
     }
 
     /**
-     * Returns the stage that a cause of refusal belongs to. The cause must come from a handshake or a gRPC call, and
-     * not from an enrollment.
+     * Returns the stage (certificate, token or registration) at which the gateway refuses a node for the given cause.
+     * The cause must come from a TLS handshake or a gRPC call, and not from an enrollment.
      */
     public static Stage stageOf(Enum<?> cause) {
         if (!(cause instanceof Refusal refusal)) {

@@ -33,10 +33,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A refusal is forgotten when the node passes the {@link Stage} at which it was refused, when the node is removed,
  * when the namespace is no longer served, or after {@link #MAX_AGE}.
  *
- * <p>An attacker can claim to be any node, and so cause false refusals in that node's name. These must not push out the
- * real ones. Each namespace therefore has a separate table of limited size for each level of {@link Evidence} that the
- * client really was the node. A refusal can neither replace nor evict one that has stronger evidence or belongs to
- * another tenant (I1).
+ * <p>An attacker can claim to be any node, and so cause false refusals in that node's name. These must not push the
+ * real ones out of memory. Each refusal therefore has a level of {@link Evidence}, which says how certain it is that
+ * the client really was the node. Each namespace has a separate table of limited size for each level. A refusal can
+ * thus neither replace nor evict one that has stronger evidence or belongs to another tenant (I1).
  *
  * <p>Thread-safe. No method waits for I/O.
  */
@@ -48,8 +48,8 @@ public final class LastRefusals implements RegistryListener {
     static final Duration MAX_AGE = Duration.ofMinutes(15);
 
     /**
-     * The capacity of each table of refusals is this number plus the number of nodes in the namespace's node list. The
-     * namespace's quotas limit that list, so they also bound the table's memory.
+     * Each table of refusals has room for one entry per node in the namespace's node list, plus this many entries. The
+     * namespace's quotas limit the length of the node list, so they also bound the table's memory.
      */
     static final int SPARE_CAPACITY = 256;
 
@@ -75,10 +75,10 @@ public final class LastRefusals implements RegistryListener {
      * Records that a node was refused because its clock is wrong. The record is removed when the node next renews its
      * credentials, or fails to do so for another reason.
      *
-     * <p>These refusals are stored separately, because later events would hide an ordinary one. A node with a wrong
-     * clock cannot renew its credentials, but keeps connecting with the old ones, and a successful connection clears an
-     * ordinary refusal. Later, the node is refused because those credentials have expired, which would replace the real
-     * cause.
+     * <p>These refusals are stored separately from the others, so that later events do not hide them. A node with a
+     * wrong clock cannot renew its credentials, but keeps connecting with the old ones. If the refusal were stored with
+     * the others, each successful connection would clear it. And once the old credentials have expired, the refusal for
+     * that expiry would replace it, so users would not see the real cause.
      */
     public void putClockSkew(@Nullable NodeCaller node, LastRefusal refusal) {
         if (node != null) {
@@ -90,7 +90,7 @@ public final class LastRefusals implements RegistryListener {
         return tables(namespace).map(tables -> tables.clockSkewOf(node)).filter(this::isRecent);
     }
 
-    /** Returns the nodes for which {@link #clockSkewOf} has a result. */
+    /** Returns the nodes that were recently refused because their clocks are wrong (see {@link #clockSkewOf}). */
     public Set<NodeId> nodesWithClockSkew(NamespaceName namespace) {
         return tables(namespace)
                 .map(tables -> tables.nodesWithClockSkew(this::isRecent))
@@ -108,8 +108,8 @@ public final class LastRefusals implements RegistryListener {
     }
 
     /**
-     * Returns the node's last refusal at each level of {@link Evidence}. The refusal in which the caller most certainly
-     * was the node comes first.
+     * Returns the node's last refusal at each level of {@link Evidence}, that is, of certainty that the refused caller
+     * really was this node. The refusal with the strongest evidence comes first.
      */
     public Stream<LastRefusal> of(NamespaceName namespace, NodeId node) {
         return find(namespace, node);
@@ -173,9 +173,9 @@ public final class LastRefusals implements RegistryListener {
                             .isEmpty()) {
                 tables.passed(changed.node().id(), Stage.REGISTRATION);
             } else if (entry.change() instanceof Change.NodeRemoved removed) {
-                // A refusal can stay in the table after the node has recovered, and only the node's more recent
-                // heartbeats show that it is outdated. Removing the node erases the record of those heartbeats, so
-                // forget the refusal too, or it would look like a current problem.
+                // Forget the refusals of a removed node. The node may have recovered since it was refused, in which
+                // case only its later heartbeats show that the refusal is outdated. Removing the node erases the record
+                // of those heartbeats, so the old refusal would look like a current problem.
                 tables.passed(removed.node(), Stage.REGISTRATION);
             }
         }
@@ -196,8 +196,8 @@ public final class LastRefusals implements RegistryListener {
 
         synchronized void put(Object subject, LastRefusal refusal) {
             if (refusal.stage() == Stage.ENROLLMENT && subject instanceof NodeId node) {
-                // Enrollment checks the node's clock first. This refusal has another cause, so the clock is now
-                // correct.
+                // The node has failed to enroll or renew for a reason other than its clock. The clock is checked before
+                // anything else, so it must be correct now. Forget any earlier refusal about the clock.
                 clockSkews.remove(node);
             }
             append(byEvidence.computeIfAbsent(refusal.evidence(), first -> new LinkedHashMap<>()), subject, refusal);

@@ -27,8 +27,8 @@ public final class OpenStream {
     }
 
     /**
-     * Checks that the stream's token is still valid. If the stream was opened without a token, checks that the trust
-     * policy still allows the stream to have no token.
+     * Checks that the stream's token is still valid. A namespace's trust policy can allow xDS streams without a token.
+     * For a stream that was opened without one, this method checks that the policy still allows that.
      *
      * @throws RefusedException if the stream is no longer authenticated
      */

@@ -26,16 +26,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class CandidatePaths {
     /**
-     * The maximum number of certificates that a client may send, including the leaf. After the handshake, Netty keeps
-     * only the first ten certificates of a chain. With a higher limit, a chain could pass the handshake, and then fail
-     * when its truncated copy is validated again.
+     * The maximum number of certificates that a client may send, including the leaf.
+     *
+     * <p>The gateway validates a connection's chain again after the handshake, but by then Netty has kept only its
+     * first ten certificates. If longer chains were allowed, a chain could pass the handshake, and then fail that later
+     * validation.
      */
     static final int MAX_CHAIN_LENGTH = 9;
 
     /** The maximum number of certificates in a path, including the leaf but not the trust anchor. */
     static final int MAX_PATH_LENGTH = 5;
 
-    /** The maximum total length of all candidate paths. Each certificate on a path has one signature to verify. */
+    /**
+     * The maximum number of signatures that may have to be verified for one client. Each certificate on a path has one
+     * signature, so this limits the combined length of all candidate paths.
+     */
     static final int MAX_SIGNATURES = 8;
 
     private static final int MAX_STEPS = 200;
@@ -85,8 +90,9 @@ final class CandidatePaths {
     }
 
     /**
-     * Returns a description of the limit that cut the search short, or empty if no limit was reached. If no candidate
-     * is valid, this text is added to the error, because the search may have missed a valid path.
+     * Returns a description of the limit that made the search skip a certificate or stop early, or empty if no limit
+     * was reached. The search may then have missed a valid path. If the client's chain is refused, this text is
+     * therefore added to the error message.
      */
     Optional<String> limitReached() {
         return Optional.ofNullable(limitReached);

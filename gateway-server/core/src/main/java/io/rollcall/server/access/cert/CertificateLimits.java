@@ -34,7 +34,10 @@ public final class CertificateLimits {
 
     private CertificateLimits() {}
 
-    /** Returns a phrase such as "has 33 bits in its RSA exponent (expected: at most 32)" if a limit is exceeded. */
+    /**
+     * Checks a certificate against the limits. Returns empty if it meets them all, and otherwise a phrase for an error
+     * message, such as "has 33 bits in its RSA exponent (expected: at most 32)".
+     */
     static Optional<String> violation(X509Certificate certificate) {
         return key(certificate.getPublicKey())
                 .or(() -> extension(
@@ -62,8 +65,9 @@ public final class CertificateLimits {
     }
 
     /**
-     * Returns a phrase that describes the problem if the certificate has too many subject alternative names. Call this
-     * only if a CA on the certificate's path has name constraints, because each name is compared with each constraint.
+     * Returns a phrase for an error message if the certificate has too many subject alternative names, and empty
+     * otherwise. Many names are expensive only if each must be compared with each name constraint of a CA. Call this
+     * method only if a CA on the certificate's path has such constraints.
      */
     static Optional<String> violationUnderNameConstraints(X509Certificate certificate) {
         try {

@@ -8,7 +8,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * A trust manager whose decision depends only on the presented chain, and not on the connection. A subclass overrides
- * the two-argument check for clients, for servers, or both. A check that is not overridden refuses every certificate.
+ * the two-argument form of {@code checkClientTrusted}, of {@code checkServerTrusted}, or of both. A method that is not
+ * overridden refuses every certificate.
  */
 public abstract class ChainTrustManager extends X509ExtendedTrustManager {
     @Override

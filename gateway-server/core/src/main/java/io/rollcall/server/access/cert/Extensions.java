@@ -66,11 +66,13 @@ final class Extensions {
     }
 
     /**
-     * Returns the identifier of the key that signed a certificate or CRL in hex, or empty if it is absent or malformed.
+     * Returns the authority key identifier of a certificate or CRL, which identifies the key that signed it. The result
+     * is in hex, and is empty if the identifier is absent or malformed.
      */
     static Optional<String> authorityKeyId(X509Extension signed) {
         try {
-            // The identifier is the first field, and is optional. The issuer's name and serial number may follow.
+            // The extension is a DER sequence whose first field is the key identifier. That field is optional, and may
+            // be followed by the issuer's name and serial number.
             return value(signed, AUTHORITY_KEY_IDENTIFIER)
                     .map(der -> content(der, SEQUENCE))
                     .filter(fields -> fields.length > 2

@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.Optional;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 
-/** The CA in {@code tls-ca} and {@code tls-ca-key-file}, which issues the gateway's own certificates. */
+/**
+ * The gateway's own CA, which issues the gateway's certificates. The settings {@code tls-ca} and
+ * {@code tls-ca-key-file} name the files with the CA's certificate and key.
+ */
 public final class GatewayCa {
     public static final int LIFETIME_YEARS = 10;
     private static final Duration CERTIFICATE_LIFETIME = Duration.ofDays(90);
@@ -53,7 +56,12 @@ public final class GatewayCa {
                 .credential();
     }
 
-    /** @throws IllegalArgumentException if the files cannot issue a certificate now; the message names the file */
+    /**
+     * Loads the CA from its certificate file and its key file.
+     *
+     * @throws IllegalArgumentException if the CA cannot be used to issue a certificate now; the message names the file
+     *     that is at fault
+     */
     public static GatewayCa load(Path certificateFile, Path keyFile, Clock clock) {
         X509Certificate ca =
                 PemFile.certificates(Setting.TLS_CA.name(), certificateFile).get(0);
@@ -94,7 +102,10 @@ public final class GatewayCa {
         return issue(spec);
     }
 
-    /** Returns a new key and a certificate for both ends of the connections between gateways, in PEM format. */
+    /**
+     * Returns a new key and certificate, in PEM format, for the connections between gateways. The certificate is valid
+     * for both TLS clients and TLS servers.
+     */
     public String peerPem(String spiffeId) {
         return issue(CertificateSpec.client("O=Rollcall,CN=Rollcall peer", spiffeId)
                 .purposes(KeyPurposeId.id_kp_clientAuth, KeyPurposeId.id_kp_serverAuth));

@@ -27,7 +27,10 @@ public record HandshakeFailure(
         CERTIFICATE_MISSING(true),
         /** The certificate cannot be parsed. */
         CERTIFICATE_UNREADABLE(true),
-        /** The key type is unsupported: Ed25519, or P-521 under TLS 1.3. */
+        /**
+         * The certificate's key type is unsupported. Ed25519 keys are never supported, and P-521 keys are not supported
+         * with TLS 1.3.
+         */
         CERTIFICATE_UNSUPPORTED(true),
         /** The certificate is a CA, does not have exactly one SPIFFE ID, or does not permit client authentication. */
         CERTIFICATE_PROFILE(true),
@@ -35,7 +38,7 @@ public record HandshakeFailure(
         CERTIFICATE_ORDER(true),
         /** The chain has too many certificates. */
         CERTIFICATE_CHAIN_TOO_LONG(true),
-        /** The certificate's trust domain or namespace is not served. */
+        /** This gateway does not serve the trust domain or the namespace that the certificate's SPIFFE ID names. */
         NAMESPACE_UNKNOWN(true),
         /** No certification path leads to a trust anchor of the namespace. */
         CERTIFICATE_UNTRUSTED(true),
@@ -52,8 +55,8 @@ public record HandshakeFailure(
         /** The identity has enrolled a later key. */
         KEY_SUPERSEDED(true),
         /**
-         * The identity was removed, or the gateway has no record of the key, for example because it was restored from
-         * an older backup.
+         * The certificate's key is not enrolled in its managed namespace. Either the enrolled identity was removed, or
+         * the gateway has no record of the key, for example because the gateway was restored from an older backup.
          */
         KEY_NOT_ENROLLED(true),
         /** The certificate violates a CA's path length, name or key usage constraint (RFC 5280 §6.1). */
@@ -62,7 +65,7 @@ public record HandshakeFailure(
         CERTIFICATE_WEAK(true),
         /** The client does not trust the gateway's certificate. */
         GATEWAY_UNTRUSTED(false),
-        /** The client aborted the handshake with another TLS alert. */
+        /** The client aborted the handshake with a TLS alert that no more specific constant covers. */
         PEER_ALERT(false),
         /** The client sent plaintext or a PROXY protocol header instead of TLS. */
         PLAINTEXT(false),

@@ -17,13 +17,14 @@ import javax.security.auth.x500.X500Principal;
 /**
  * The entries of one CRL, and the fields that determine whether another CRL supersedes it (RFC 5280 §5.2.3).
  *
- * @param signer the CA in the trust bundle that has signed the CRL, or empty if the CRL is unverified
- * @param isNamesake whether a CA in the bundle has the same name as the CRL's issuer, but has not signed the CRL. The
- *     CRL then comes from a different CA of that name. The two CAs may use the same serial numbers, so the CRL must not
- *     be applied to the certificates of the CA in the bundle.
+ * @param signer the CA in the trust bundle that has signed the CRL, or empty if no CA in the bundle has signed it
+ * @param isNamesake whether the CRL comes from a CA that is not in the bundle, but has the same name as a CA in the
+ *     bundle. The two CAs may use the same serial numbers, so the CRL must not be applied to the certificates that the
+ *     CA in the bundle has issued.
  * @param keyId the authority key identifier
  * @param distributionPoint the issuing distribution point extension in hex, or empty if the CRL is not partitioned
- * @param serials the encoded serial numbers, which need a quarter of the memory of a {@code HashSet<BigInteger>}
+ * @param serials the serial numbers of the revoked certificates. As byte arrays, they need a quarter of the memory of a
+ *     {@code HashSet<BigInteger>}.
  */
 record ParsedCrl(
         X500Principal issuer,
@@ -68,7 +69,10 @@ record ParsedCrl(
         return hasSameSigner && issuer.equals(other.issuer) && distributionPoint.equals(other.distributionPoint);
     }
 
-    /** Compares the CRL numbers, or the {@code thisUpdate} times if the numbers are equal or missing. */
+    /**
+     * Returns whether this CRL is older than the other one, judging by their CRL numbers. If the numbers are equal or
+     * one is missing, the {@code thisUpdate} times decide.
+     */
     boolean isOlderThan(ParsedCrl other) {
         return (number.isPresent() && other.number.isPresent() && !number.equals(other.number))
                 ? number.get().compareTo(other.number.get()) < 0
@@ -86,8 +90,9 @@ record ParsedCrl(
     }
 
     /**
-     * Returns whether the CRL's signer could be an intermediate CA that a CA in the bundle has issued. An intermediate
-     * CA is trusted even if it is not in the bundle, because clients send its certificate in their chains.
+     * Returns whether the CRL's signer could be an intermediate CA that was issued by a CA in the bundle. If so, the
+     * CRL may still matter even though its signer is not in the bundle: a client can send the intermediate CA's
+     * certificate in its chain, and the gateway then trusts the certificates that this CA has issued.
      */
     boolean maySignerChainTo(TrustBundle bundle) {
         boolean isRoot =

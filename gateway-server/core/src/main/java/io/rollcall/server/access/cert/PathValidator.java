@@ -149,7 +149,10 @@ final class PathValidator {
                 cause);
     }
 
-    /** Returns the phrase that names the failing certificate at the start of an error message. */
+    /**
+     * Returns the words with which an error message about the given certificate begins. They identify the certificate
+     * within its path.
+     */
     private static String name(List<X509Certificate> path, X509Certificate certificate) {
         return certificate.equals(path.get(0))
                 ? "the certificate "

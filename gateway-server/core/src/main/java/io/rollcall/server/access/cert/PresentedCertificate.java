@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * invisible characters.
  *
  * @param claimedId the SPIFFE ID in the certificate, or empty if there is none
- * @param claimedCaller the caller in that ID, or null if this gateway does not serve its namespace
+ * @param claimedCaller the node, operator or reader that the SPIFFE ID names, or null if this gateway does not serve
+ *     the ID's namespace
  * @param serial the serial number in hex
  */
 public record PresentedCertificate(

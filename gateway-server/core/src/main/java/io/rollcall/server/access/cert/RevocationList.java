@@ -35,23 +35,23 @@ import javax.security.auth.x500.X500Principal;
  * leftover CRL is then called a namesake. It does not apply to the certificates that the CA in the bundle has issued.
  *
  * @param source the purpose and path of the file, for error messages
- * @param lifetime the period from {@code thisUpdate} to {@code nextUpdate} of the CRL with the earliest
- *     {@code nextUpdate}. Only CRLs with a verified signature count.
+ * @param lifetime the validity period ({@code thisUpdate} to {@code nextUpdate}) of the CRL that becomes overdue first.
+ *     Only CRLs with a verified signature count.
  */
 public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifetime> lifetime) {
     static final RevocationList NONE = new RevocationList("the definition", List.of(), Optional.empty());
 
     private static final int LARGE_FILE_BYTES = 256 << 10;
     private static final int MAX_CRLS = TrustBundle.MAX_CAS;
-    // Limit the issuer's name, because a parsed name takes far more memory per byte than the memory budget charges for
-    // a CRL file.
+    // The maximum size of a CRL's issuer name. The memory budget charges for a CRL file according to its size. A parsed
+    // name takes far more memory per byte than that charge assumes, so long names could exceed the budget.
     private static final int MAX_ISSUER_BYTES = 2048;
     private static final int CRL_SIGN = 6; // index of the cRLSign bit in KeyUsage (RFC 5280 §4.2.1.3)
 
     /**
-     * The most recently parsed large CRL file of each namespace, and of the peer gateways. Parsing a large file takes
-     * seconds. Without this cache, each new file would be parsed twice: once to validate it, and again after it has
-     * been stored.
+     * Caches the most recently parsed large CRL file of each namespace, and the one that applies to the other gateways
+     * of a gateway cluster. Parsing a large file takes seconds. Without this cache, each new file would be parsed
+     * twice: once to validate it, and again after it has been stored.
      */
     private static final Cache<String, Parsed> LATEST =
             Caffeine.newBuilder().softValues().build();
@@ -145,9 +145,9 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
                 .map(TrustedCa::certificate)
                 .filter(ca -> isSignedBy(ca, crl))
                 .findFirst();
-        // A CRL with an unverifiable signature is normally accepted as a leftover from a removed CA. This CRL cannot be
-        // a leftover, because it names the key of a CA that is still trusted. Accepting it could let a damaged or
-        // forged CRL undo that CA's revocations.
+        // A CRL whose signature cannot be verified is normally accepted, because it may be left over from a CA that was
+        // removed from the bundle. However, a CRL that names the key of a CA in the bundle cannot be such a leftover.
+        // It may be damaged or forged, and accepting it could undo that CA's revocations, so refuse it.
         if (signer.isEmpty()
                 && keyId.isPresent()
                 && candidates.stream().anyMatch(ca -> ca.keyId().equals(keyId))) {
@@ -179,14 +179,15 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
     }
 
     /**
-     * Checks whether a certificate that the active CRL revokes would be accepted again if these new CRLs replaced that
-     * CRL (I3). Returns a description of the problem, or empty if the replacement is safe.
+     * Checks whether the CRLs in this list can safely replace {@code active}, a CRL that is currently in use. The
+     * replacement is unsafe if a certificate that {@code active} revokes would be accepted again (I3). Returns a
+     * description of the problem, or empty if the replacement is safe.
      *
      * <p>A CA legitimately drops an entry when the certificate expires or its hold ends. A newer CRL for the same
      * certificates may therefore omit entries, but only if its signature is verified, because anyone can forge a CRL
-     * with a higher number. This rule applies even if the active CRL's own signature cannot be verified.
+     * with a higher number. The newer CRL must be verified even if {@code active} itself is not.
      *
-     * @param bundle the trust bundle that these CRLs were loaded with
+     * @param bundle the trust bundle that this list was loaded with
      */
     Optional<String> regressionFrom(ParsedCrl active, TrustBundle bundle) {
         boolean isVerifiable = active.signer().isPresent() && active.isSignerIn(bundle);
@@ -220,8 +221,9 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
     }
 
     /**
-     * Returns whether a certificate that the active CRL revokes could be accepted again under the new trust bundle and
-     * these new CRLs.
+     * Returns whether a revocation in {@code active}, a CRL that is currently in use, could be lost. That is the case
+     * if a certificate on that CRL could be accepted after switching to the given trust bundle and to the CRLs in this
+     * list.
      */
     private boolean readmitsAnyOf(ParsedCrl active, TrustBundle bundle) {
         boolean concernsAnchor =
@@ -229,9 +231,10 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
         if (!concernsAnchor && !active.maySignerChainTo(bundle)) {
             return false;
         }
-        // Find the new CRLs that would keep the active CRL's certificates revoked. A namesake (an unverified CRL whose
-        // issuer has the same name as a CA in the bundle) is never applied to the CAs in the bundle, or to the
-        // certificates that they issue directly. So it cannot take over revocations of those.
+        // Find the new CRLs that can keep the certificates on the active CRL revoked. Normally, these are all CRLs with
+        // the same issuer name. The exception is a namesake, which is an unverified CRL whose issuer has the same name
+        // as a CA in the bundle. A namesake is never applied to the CAs in the bundle, or to the certificates that they
+        // issue directly. So it does not count if the active CRL revokes such certificates.
         boolean acceptsNamesakes = active.isNamesake() || !concernsAnchor;
         List<ParsedCrl> enforced = crls.stream()
                 .filter(crl -> crl.issuer().equals(active.issuer()) && (acceptsNamesakes || !crl.isNamesake()))

@@ -32,7 +32,10 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
         chain = List.copyOf(chain);
     }
 
-    /** Loads the files of {@code tls-certificate} and {@code tls-key-file}. */
+    /**
+     * Loads the server certificate and its key from the files that the settings {@code tls-certificate} and
+     * {@code tls-key-file} name.
+     */
     public static ServerCertificate load(Path certificate, Path key, Instant now) {
         return load(certificate, key, Setting.TLS_KEY_FILE, now);
     }
@@ -74,8 +77,9 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
     }
 
     /**
-     * Adds to {@code problems} whatever would make {@link #load} fail. {@code load} stops at its first error, so after
-     * a failure this method also checks the key file on its own, to report both files at once.
+     * Checks whether {@link #load} would succeed, and adds any errors to {@code problems}. {@code load} stops at its
+     * first error, so an error in the certificate file would hide one in the key file. After a failure, this method
+     * therefore also checks the key file on its own.
      */
     public static void check(Path certificate, Path privateKey, Setting<?> keySetting, Instant now, Problems problems) {
         if (!problems.check(() -> load(certificate, privateKey, keySetting, now))) {
@@ -100,8 +104,9 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
      */
     public static X509Certificate requireIssuedBy(Path caFile, Path file, Path key) {
         X509Certificate ca = PemFile.certificates(Setting.TLS_CA.name(), caFile).get(0);
-        // The certificate file may contain a cross-signed version of the same CA. List the CA itself first, so that the
-        // chain is built with it and not with that version.
+        // Collect the certificates from which the chain can be built. The server's certificate file may contain a
+        // cross-signed version of the CA in caFile. Put the CA from caFile first, so that the chain uses it instead of
+        // the cross-signed version.
         List<X509Certificate> candidates = Stream.concat(
                         Stream.of(ca), PemFile.certificates(CERTIFICATE, file).stream())
                 .toList();

@@ -54,18 +54,19 @@ public final class SignatureProviders {
     }
 
     /**
-     * A provider that exposes only six of Conscrypt's signature algorithms. It is registered as the JVM's first
-     * provider, so it is also used to sign tokens, certificates and HTTPS handshakes.
+     * A JCA provider that exposes only six of Conscrypt's signature algorithms. It is registered as the JVM's most
+     * preferred provider. Besides verifying certificates, it therefore also signs tokens, certificates and HTTPS
+     * handshakes.
      *
-     * <p>Conscrypt as a whole is not registered, because that would also enable its TLS engine, which keeps the native
-     * memory of an abandoned handshake until the next garbage collection.
+     * <p>Conscrypt as a whole is not registered, because the JVM would then also use Conscrypt's TLS engine. That
+     * engine keeps the native memory of an abandoned handshake until the next garbage collection.
      */
     private static final class CertificateSignatureProvider extends Provider {
         static final String NAME = "RollcallSignatures";
 
         /**
-         * The algorithms that Conscrypt verifies. RSASSA-PSS is excluded because it has a different name in Conscrypt.
-         * The JDK also verifies Ed25519.
+         * The signature algorithms that are delegated to Conscrypt. The JDK handles all others, including Ed25519 and
+         * RSASSA-PSS. RSASSA-PSS is left out because Conscrypt knows it under a different name.
          */
         static final Set<String> ALGORITHMS = Set.of(
                 "SHA256withECDSA",

@@ -109,10 +109,10 @@ public final class TrustBundle {
     }
 
     /**
-     * Checks that this bundle may replace the active one. It may not if every CA in it is both new and expired, because
-     * every client would be disconnected.
+     * Checks that this bundle may replace the active one. The replacement is refused if all CAs in this bundle have
+     * expired and none of them is in the active bundle, because every client would be disconnected.
      *
-     * <p>If all CAs have expired but one of them is also in the active bundle, the change is accepted. The
+     * <p>If all CAs have expired but one of them is also in the active bundle, the replacement is accepted. The
      * administrator may be removing the other CAs on purpose, and refusing the change would also block every other
      * revocation in the same reload.
      */

@@ -13,11 +13,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The CAs and CRLs of a namespace, or of the peer gateways. Immutable.
+ * The CAs and CRLs of a namespace, or those that verify the other gateways of a gateway cluster. Immutable.
  *
- * <p>Files that a reload has accepted must also be accepted after a restart (I3), when there are no previous CAs and
- * CRLs to compare them with. Loading therefore depends only on the files and the time. Only {@link #checkReplacement}
- * compares the new CAs and CRLs with the active ones. It can refuse a reload, but never changes what is loaded.
+ * <p>If a running gateway has accepted these files in a reload, it must also accept them after a restart (I3). A
+ * restarted gateway does not know the previous CAs and CRLs, so loading depends only on the files and the current time.
+ * Comparing the new CAs and CRLs with the active ones is a separate step, {@link #checkReplacement}. That step can
+ * refuse a reload, but never changes what is loaded.
  *
  * <p>The factory methods throw {@link IllegalArgumentException} if a file is invalid, and {@code StartRefusedException}
  * if the bundle contains a development CA outside development mode. The message names the file and suggests a fix.
@@ -37,7 +38,10 @@ public record TrustMaterial(TrustBundle bundle, RevocationList revocations) {
         return new TrustMaterial(TrustBundle.of("CAs of " + namespace, authorities), RevocationList.NONE);
     }
 
-    /** Loads {@code peer-ca}, which must be set, and {@code peer-crl}. */
+    /**
+     * Loads the CAs and CRLs that verify the other gateways of a gateway cluster. The settings {@code peer-ca} and
+     * {@code peer-crl} name the files, and {@code peer-ca} must be set.
+     */
     public static TrustMaterial ofPeers(GatewayConfig config, Instant now) {
         TrustBundle bundle = TrustBundle.load(
                 "peer-ca", InputFile.onDisk(config.get(Setting.PEER_CA).orElseThrow()), config.get(Setting.DEV));
@@ -51,8 +55,9 @@ public record TrustMaterial(TrustBundle bundle, RevocationList revocations) {
     }
 
     /**
-     * Checks whether these CAs and CRLs may replace the active ones. Returns an error message for each active CRL that
-     * revokes a certificate that would be accepted again.
+     * Checks whether these CAs and CRLs may replace the active ones. The replacement must not cause a revoked
+     * certificate to be accepted again. Returns an error message for each active CRL whose revocations would be lost,
+     * or an empty list if there is none.
      *
      * @throws IllegalArgumentException if the change would install only expired CAs
      */

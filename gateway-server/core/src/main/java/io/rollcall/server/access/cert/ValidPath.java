@@ -10,13 +10,14 @@ import java.util.stream.Stream;
 /**
  * A certification path that has been validated.
  *
- * <p>When a tenant changes its CAs or CRLs, all of its connections are checked again, on a thread that all tenants
- * share (I4). A path's signatures and constraints cannot have changed, so {@link #isStillValid} skips those expensive
- * checks, and tests only for expiry, revocation and the removal of the trust anchor.
+ * <p>When a tenant changes its CAs or CRLs, all of its connections are checked again. These checks must be cheap,
+ * because they run on a thread that all tenants share (I4). A path's signatures and constraints cannot have changed, so
+ * {@link #isStillValid} skips those expensive checks, and tests only for expiry, revocation and the removal of the
+ * trust anchor.
  *
  * @param positions the indexes of the path's certificates in the chain that the client sent. Keeping the parsed
  *     certificates instead would cost about 5 kB per connection.
- * @param validFromMillis the start of the validity period of the certificate that expires first
+ * @param validFromMillis the time at which the certificate that expires at {@code validUntilMillis} became valid
  * @param validUntilMillis the earliest expiry time of any certificate on the path, including the trust anchor, in
  *     milliseconds since the epoch
  */
@@ -36,7 +37,7 @@ public record ValidPath(X509Certificate anchor, List<Integer> positions, long va
                 firstToExpire.getNotAfter().toInstant().toEpochMilli());
     }
 
-    /** Returns the lifetime of the certificate on the path that expires first. */
+    /** Returns the validity period of the path's earliest-expiring certificate. */
     public Lifetime lifetime() {
         return new Lifetime(Instant.ofEpochMilli(validFromMillis), Instant.ofEpochMilli(validUntilMillis));
     }

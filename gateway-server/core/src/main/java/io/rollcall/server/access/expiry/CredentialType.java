@@ -28,13 +28,14 @@ public enum CredentialType {
     }
 
     /**
-     * Returns whether the node was still using this credential after it should have renewed it. The check uses the time
-     * of the credential's last use, not the current time, because a node that has just renewed presents its new
-     * credentials only with its next heartbeat.
+     * Returns whether the node was still using this credential after it should have renewed it.
+     *
+     * <p>The check uses the time of the credential's last use instead of the current time. The gateway sees renewed
+     * credentials only with the node's next heartbeat, so it could otherwise report a node that has just renewed.
      *
      * <p>An open stream counts as a use of the certificate, because a node must reconnect to present a new certificate.
-     * It does not count as a use of the token, because a stream keeps its first token even after the node has renewed
-     * it.
+     * It does not count as a use of the token, because a stream keeps the token with which it was opened, even after
+     * the node has obtained a new one.
      */
     boolean isRenewalOverdue(CredentialUse use) {
         return lifetime(use).isRenewalOverdue(this == TOKEN ? use.presentedAt() : use.activeAt());

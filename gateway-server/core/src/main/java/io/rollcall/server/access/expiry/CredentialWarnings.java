@@ -16,9 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the log lines and raises the alarm about the credentials of one namespace's nodes. To avoid flooding the log,
- * each message covers all affected nodes, and messages are rate limited per namespace. Only {@link #add} is
- * thread-safe.
+ * Reports problems with the credentials of one namespace's nodes. It logs the nodes whose heartbeats probably stopped
+ * because of their credentials, and raises an alarm while any node's renewal is overdue.
+ *
+ * <p>To avoid flooding the log, each message covers all affected nodes, and messages are rate limited per namespace.
+ * Only {@link #add} is thread-safe.
  */
 final class CredentialWarnings {
     private static final Logger log = LoggerFactory.getLogger(CredentialWarnings.class);

@@ -14,11 +14,11 @@ import java.util.stream.Stream;
 /**
  * A configured file with certificates or CRLs, which must be replaced before it expires.
  *
- * @param namespace empty if the file belongs to the gateway itself
+ * @param namespace the namespace that uses the file, or empty if the file belongs to the gateway itself
  * @param setting the name of the setting that points to the file
  * @param lifetime the lifetime of the certificate or CRL that determines how long the file is usable
- * @param authorities the CAs in the file, but at most the {@value #MAX_CAS} that expire last. Empty for the other
- *     kinds.
+ * @param authorities the CAs in the file, or empty if the file is a certificate chain or contains CRLs. If there are
+ *     more than {@value #MAX_CAS} CAs, only those that expire last are listed.
  */
 public record ExpiringFile(
         Kind kind,
@@ -28,17 +28,17 @@ public record ExpiringFile(
         List<CertificateInfo> authorities) {
 
     /**
-     * The maximum number of CAs that are reported per file, which bounds the number of metric series. A trust bundle
-     * cannot contain more, but a tenant's {@code jwks-ca} file can.
+     * The maximum number of CAs that are reported per file, which bounds the number of metric series. A trust bundle is
+     * itself limited to this many CAs, but a tenant's {@code jwks-ca} file may contain more.
      */
     private static final int MAX_CAS = 100;
 
     public enum Kind {
-        /** A certificate chain that the gateway presents. It is usable until its first certificate expires. */
+        /** A certificate chain that the gateway presents. It is usable until any of its certificates expires. */
         CERTIFICATE,
         /**
-         * A bundle of CAs. It is usable until its last CA expires. An earlier expiry is normal, because the old CA
-         * often stays in the bundle after a rotation.
+         * A bundle of CAs. It is usable until all of its CAs have expired. It is normal for some of them to expire
+         * earlier, because the old CA often stays in the bundle after a rotation.
          */
         CA,
         /** A file of CRLs. It is up to date until the earliest {@code nextUpdate} time of its CRLs. */
@@ -46,8 +46,8 @@ public record ExpiringFile(
     }
 
     /**
-     * Describes the file of a certificate chain by the certificate that expires first. Returns an empty stream if the
-     * chain is empty.
+     * Returns an {@code ExpiringFile} for a file that contains a certificate chain. The file's lifetime is that of the
+     * certificate that expires first. The stream has one element, or none if the chain is empty.
      */
     public static Stream<ExpiringFile> ofChain(Setting<?> setting, List<CertificateInfo> chain) {
         return chain.stream()
@@ -57,7 +57,10 @@ public record ExpiringFile(
                 .stream();
     }
 
-    /** Describes a file of CAs by the CA that expires last. Returns an empty stream if there are no CAs. */
+    /**
+     * Returns an {@code ExpiringFile} for a file of CAs. The file's lifetime is that of the CA that expires last. The
+     * stream has one element, or none if there are no CAs.
+     */
     static Stream<ExpiringFile> ofBundle(Optional<NamespaceName> namespace, String setting, List<CertificateInfo> cas) {
         List<CertificateInfo> latest = cas.stream()
                 .sorted(Comparator.comparing(CertificateInfo::notAfter).reversed())
@@ -68,7 +71,12 @@ public record ExpiringFile(
                 .map(last -> new ExpiringFile(Kind.CA, namespace, setting, last.lifetime(), latest));
     }
 
-    /** @param namespace empty for the CAs and CRLs of the peer gateways */
+    /**
+     * Returns an {@code ExpiringFile} for the trust bundle, and another for the CRL file if it has a lifetime.
+     *
+     * @param namespace the namespace that uses these CAs and CRLs, or empty if they verify the other gateways of a
+     *     gateway cluster
+     */
     public static Stream<ExpiringFile> ofTrust(Optional<NamespaceName> namespace, TrustMaterial trust) {
         String bundle = namespace.isPresent() ? "trust-bundle" : Setting.PEER_CA.name();
         String crl = namespace.isPresent() ? "crl" : Setting.PEER_CRL.name();

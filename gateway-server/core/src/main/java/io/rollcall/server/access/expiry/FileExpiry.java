@@ -32,16 +32,18 @@ import org.slf4j.LoggerFactory;
  * Tracks when the active certificates, CAs and CRLs expire, and provides those times for the metrics. Raises an alarm
  * when one of them is about to expire, and another when one of the gateway's own certificates has expired.
  *
- * <p>The alarms about CAs and CRLs of namespaces and peer gateways that have already expired come from
- * {@link io.rollcall.server.access.trust.TrustAlarms}. {@link #current} may be called from any thread.
+ * <p>Once a CA or CRL of a namespace or of the peer gateways has expired,
+ * {@link io.rollcall.server.access.trust.TrustAlarms} raises the alarm instead of this class.
+ *
+ * <p>{@link #current} may be called from any thread.
  */
 public final class FileExpiry implements Reloadable {
     private static final Logger log = LoggerFactory.getLogger(FileExpiry.class);
 
     /**
      * How often the CAs of managed namespaces are checked for expiry. They last ten years, so once an hour is enough.
-     * While any namespace has an expiry alarm, they are checked every second like the other files, so that the alarm
-     * clears soon after the CA is rotated.
+     * However, while any namespace has an expiry alarm, these CAs are checked every second, as all other certificates
+     * are. The alarm then clears soon after the CA has been rotated.
      */
     private static final Duration MANAGED_INTERVAL = Duration.ofHours(1);
 
@@ -188,8 +190,9 @@ public final class FileExpiry implements Reloadable {
     }
 
     /**
-     * Returns whether another alarm takes over from {@code EXPIRES_SOON} once the file has expired. The CA files that
-     * verify servers, such as {@code etcd-ca}, have no other alarm, so {@code EXPIRES_SOON} stays active for them.
+     * Returns whether a different alarm replaces {@code EXPIRES_SOON} once the file has expired. There is no such alarm
+     * for the CA files that are used to verify servers, such as {@code etcd-ca}. For those files, {@code EXPIRES_SOON}
+     * stays active after the expiry.
      */
     private static boolean hasAlarmWhenExpired(ExpiringFile file) {
         return !Set.of("jwks-ca", Setting.TLS_CA.name(), Setting.ETCD_CA.name(), Setting.OIDC_CA.name())

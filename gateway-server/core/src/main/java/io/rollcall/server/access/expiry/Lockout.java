@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A group of nodes in one namespace that became suspected, or failed, probably because of the same problem with their
- * credentials.
+ * A group of nodes in one namespace whose heartbeats probably stopped because of the same problem with their
+ * credentials. As a result, the nodes have become suspected or have failed.
  */
 public record Lockout(NamespaceName namespace, NodeStatus status, LikelyCause cause, List<NodeId> nodes) {
     private static final int MAX_LISTED_NODES = 10;

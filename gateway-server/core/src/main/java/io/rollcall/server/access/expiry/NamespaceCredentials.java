@@ -30,8 +30,9 @@ import java.util.stream.Stream;
  */
 final class NamespaceCredentials {
     /**
-     * A working node uses its credentials at least once per heartbeat interval plus this margin. The margin allows for
-     * a late heartbeat, and for the gateway noting the use of an open stream only once a second.
+     * The tolerance that is added to a node's heartbeat interval when judging whether the node still uses its
+     * credentials. A heartbeat may be late, and the gateway records only once a second that a heartbeat stream is still
+     * open.
      */
     private static final Duration MARGIN = Duration.ofSeconds(2);
 
@@ -63,8 +64,8 @@ final class NamespaceCredentials {
     }
 
     /**
-     * Returns whether the node has not used the connection for longer than its node timeout. The node has then failed
-     * or moved to another gateway, so these credentials are no longer relevant.
+     * Returns whether the node's last use of a connection was longer ago than its node timeout. If so, the node has
+     * failed or moved to another gateway, and the credentials that it used on that connection are no longer relevant.
      */
     private boolean isIdle(NodeId id, CredentialUse use, Instant now) {
         Duration maxIdleTime = state.node(id)
@@ -90,8 +91,8 @@ final class NamespaceCredentials {
     }
 
     /**
-     * Processes a commit of the registry. Returns the nodes that the commit marks as suspected or failed, and whose
-     * credentials are the likely cause.
+     * Processes a commit of the registry. Returns the nodes that the commit marks as suspected or failed, if a problem
+     * with their credentials probably stopped their heartbeats.
      */
     List<Lockout> committed(NamespaceState after, List<LogEntry> entries, Instant now) {
         NamespaceState before = state;
@@ -134,7 +135,10 @@ final class NamespaceCredentials {
         return Optional.ofNullable(causes.get(node));
     }
 
-    /** Returns one result for each type of credential. Scans all nodes. */
+    /**
+     * Returns two summaries of when the nodes' credentials expire: one for certificates and one for tokens. This method
+     * scans all nodes of the namespace.
+     */
     List<NodeExpiry> expiries(Instant now) {
         Map<NodeId, CredentialUse> uses = new HashMap<>();
         for (Node node : state.nodes().values()) {

@@ -41,7 +41,12 @@ public final class NodeCredentialMonitor implements RegistryListener {
 
     private record Monitored(NamespaceCredentials credentials, CredentialWarnings warnings) {}
 
-    /** @param audit called on the registry's writer thread, so it must not block */
+    /**
+     * Creates a monitor.
+     *
+     * @param audit receives each group of nodes that were suspected or failed because of their credentials, for the
+     *     audit log. It is called on the registry's writer thread, so it must not block.
+     */
     public NodeCredentialMonitor(
             Connections connections,
             LastRefusals refusals,
@@ -115,7 +120,10 @@ public final class NodeCredentialMonitor implements RegistryListener {
         return find(namespace).flatMap(found -> found.credentials.likelyCause(node));
     }
 
-    /** Returns one result for each served namespace and type of credential. Scans all nodes. */
+    /**
+     * Returns summaries of when the nodes' credentials expire. Each served namespace has one summary for certificates
+     * and one for tokens. This method scans all nodes.
+     */
     public List<NodeExpiry> expiries() {
         Instant now = clock.instant();
         return namespaces.values().stream()

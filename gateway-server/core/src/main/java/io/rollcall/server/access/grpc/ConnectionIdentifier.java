@@ -20,9 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Registers each connection and its client's identity after the TLS handshake, and unregisters the connection when it
- * closes. A resumed TLS session carries no client certificate and bypasses the trust manager. A connection that uses
- * such a session stays unauthenticated, so its calls are refused and the connection is closed. This filter runs on the
- * event loop.
+ * closes. This filter runs on the event loop.
+ *
+ * <p>If a client resumes an earlier TLS session, it sends no certificate, and the trust manager is not called. The
+ * gateway treats such a connection as unauthenticated: it refuses the connection's calls, and closes it.
  */
 public final class ConnectionIdentifier extends ServerTransportFilter {
     private static final Attributes.Key<Connection> KEY = Attributes.Key.create("rollcall-connection");
@@ -56,8 +57,11 @@ public final class ConnectionIdentifier extends ServerTransportFilter {
     }
 
     /**
-     * Checks that a call's credentials are still valid before the gateway retries the call. The gateway holds and
-     * retries a write while the namespace has no reachable owner, and the credentials may be revoked during that time.
+     * Checks that a call's credentials are still valid before the gateway retries the call.
+     *
+     * <p>In a gateway cluster, only the gateway that owns a namespace can commit a write. While that owner is
+     * unreachable, this gateway keeps the call waiting and retries it. The caller's credentials may be revoked during
+     * that time.
      *
      * @param connection the attributes of the call or of its connection
      * @throws io.rollcall.server.base.error.RefusedException if the credentials are no longer valid
@@ -94,7 +98,10 @@ public final class ConnectionIdentifier extends ServerTransportFilter {
         return CallIdentity.address(connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
     }
 
-    /** Returns a supplier of the client's unparsed certificates. The array is empty if the client sent none. */
+    /**
+     * Returns a supplier of the certificates that the client sent, or of an empty array if it sent none. Each call of
+     * the supplier creates new certificate objects, which are parsed only on first use.
+     */
     private static Supplier<X509Certificate[]> chain(@Nullable SSLSession session) {
         Certificate[] sent = sent(session);
         return () -> Arrays.stream(sent).map(ConnectionIdentifier::unparsed).toArray(X509Certificate[]::new);

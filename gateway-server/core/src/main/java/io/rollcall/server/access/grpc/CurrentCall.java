@@ -44,9 +44,10 @@ public final class CurrentCall {
     }
 
     /**
-     * Returns the calling node. Use this only in methods that only nodes are permitted to call.
+     * Returns the calling node. Use this method only to implement gRPC methods that are restricted to nodes.
      *
-     * @throws IllegalStateException if the caller is not a node, which the access check should have refused
+     * @throws IllegalStateException if the caller is not a node. This indicates a bug, because the permission check
+     *     should have refused the call.
      */
     public static NodeCaller node() {
         if (caller() instanceof NodeCaller node) {

@@ -93,7 +93,7 @@ public record IdentityInterceptor(
         }
     }
 
-    /** Keeps a stream registered until its call completes or is canceled. */
+    /** Unregisters a stream from the periodic check of credentials when its call completes or is canceled. */
     private static final class StreamListener<Q> extends SimpleForwardingServerCallListener<Q> {
         private final OpenStream stream;
 

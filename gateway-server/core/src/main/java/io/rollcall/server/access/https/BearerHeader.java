@@ -10,7 +10,10 @@ public final class BearerHeader {
 
     private BearerHeader() {}
 
-    /** Returns the token, or empty if the header is absent or uses another scheme. */
+    /**
+     * Returns the bearer token in an {@code Authorization} header, or empty if the header is absent or uses a scheme
+     * other than {@code Bearer}.
+     */
     public static Optional<String> token(@Nullable String authorization) {
         return authorization != null && authorization.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
                 ? Optional.of(authorization.substring(SCHEME.length()).strip())

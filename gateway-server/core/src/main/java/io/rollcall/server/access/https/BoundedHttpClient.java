@@ -32,12 +32,14 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the gateway's requests to servers that others control, such as a tenant's token issuer. Whatever the server
- * sends, a request ends at its timeout, after 256 KiB of the response, or when the calling thread is interrupted (I4).
- * These limits do not cover the lookup of the host name, which only the system's resolver bounds.
+ * An HTTP client for servers that the gateway cannot rely on, such as a tenant's token issuer. Thread-safe.
+ *
+ * <p>A slow or malicious server must not tie up the gateway (I4). A request is therefore aborted when it times out,
+ * when the response exceeds 256 KiB, or when the calling thread is interrupted. These limits do not apply to the DNS
+ * lookup, which takes as long as the system's resolver allows.
  *
  * <p>Requests are rare, so each one has its own connection and threads, which end with the request. Requests go through
- * the proxy that {@link OutboundProxy} selects, and do not follow redirects. Thread-safe.
+ * the proxy that {@link OutboundProxy} selects, and do not follow redirects.
  *
  * @param trustSetting the name of the setting that specifies the server's CA, for error messages
  */
@@ -130,8 +132,9 @@ public record BoundedHttpClient(ServerTrust trust, String trustSetting, Duration
         client.setFollowRedirects(false);
         client.start();
         client.getContentDecoderFactories().clear();
-        // Jetty's authentication handlers fail the request if a 401 or 407 response has no challenge header. OIDC
-        // providers send such 401 responses, so remove the handlers.
+        // Jetty's authentication handlers fail the request if a 401 or 407 response has no challenge header, such as
+        // WWW-Authenticate. OIDC providers send 401 responses without that header. Remove the handlers, so that the
+        // caller receives those responses instead of an exception.
         client.getProtocolHandlers().remove(WWWAuthenticationProtocolHandler.NAME);
         client.getProtocolHandlers().remove(ProxyAuthenticationProtocolHandler.NAME);
     }
@@ -146,7 +149,8 @@ public record BoundedHttpClient(ServerTrust trust, String trustSetting, Duration
             return new IOException(
                     "no tunnel was opened: HTTP status " + refused.getResponse().getStatus(), failure);
         }
-        // For a broken response, Jetty's message is missing, or is a dump of the connection's state.
+        // If the server's response is malformed or cut short, Jetty's exception has no message, or one that dumps the
+        // connection's internal state. Neither would help an operator, so detect these cases and replace the message.
         boolean isInvalid = failure.getMessage() == null
                 || failure instanceof EOFException
                 || failure instanceof HttpResponseException;

@@ -9,7 +9,7 @@ import org.eclipse.jetty.util.Callback;
 
 /**
  * Collects a response's body while the handler writes it, so that the handler's thread never waits for a slow client.
- * Event streams bypass the buffer, because they already use non-blocking writes.
+ * Streams of server-sent events bypass the buffer, because they already use non-blocking writes.
  *
  * <p>The buffer has no limit of its own, so a handler must bound the size of its response or use {@link StreamedBody}.
  */

@@ -70,9 +70,10 @@ final class BufferingHandler extends Handler.Wrapper {
         try {
             open = requests.open(exchange.caller());
         } catch (LimitExceededException e) {
-            // The caller has too many open requests, so this one is refused. It still holds memory until the client
-            // reads the refusal, which may never happen. Track it as an unauthenticated request, so that the limits and
-            // timeouts of ConnectionLimiter apply to it.
+            // The caller has too many open requests, so this one is refused. The refused request still holds memory
+            // until the client reads the error response, which may never happen. Track it as an unauthenticated
+            // request, because ConnectionLimiter then limits the number of such requests, and closes the connection if
+            // the response is not read in time.
             track(exchange, Requester.ANONYMOUS).ifPresent(pending -> refuse(exchange, pending, e));
             return true;
         }

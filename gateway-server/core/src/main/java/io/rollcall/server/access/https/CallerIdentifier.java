@@ -4,8 +4,8 @@ import io.rollcall.server.access.https.limits.Requester;
 import org.eclipse.jetty.server.Request;
 
 /**
- * Determines which user and tenant a request counts against in the limits on requests, threads and memory. This is not
- * authorization: the result grants no access.
+ * Identifies the user and the tenant that have sent a request. The HTTPS server needs them to enforce its per-user and
+ * per-tenant limits on requests, threads and memory. This is not authorization: the result grants no access.
  */
 @FunctionalInterface
 public interface CallerIdentifier {

@@ -37,8 +37,10 @@ final class ClientConnection {
     }
 
     /**
-     * Marks the connection as trusted, which exempts it from the limits on unauthenticated connections. The permit
-     * counts the connection against its user's limit on trusted connections, until {@link #distrust} is called.
+     * Marks the connection as trusted, which exempts it from the limits on unauthenticated connections.
+     *
+     * @param permit counts this connection against the number of trusted connections that its user may have. It is
+     *     released by {@link #distrust}.
      */
     void trust(Permit permit) {
         trust = permit;
@@ -64,8 +66,8 @@ final class ClientConnection {
     }
 
     /**
-     * Returns the number of units that this connection uses toward the connection limits: one for the connection itself
-     * and one for each pending request.
+     * Returns how much this connection counts toward the connection limits. The connection itself counts as one, and
+     * each of its pending requests counts as one more.
      */
     int weight() {
         return 1 + pending.size();
@@ -79,16 +81,19 @@ final class ClientConnection {
     }
 
     /**
-     * Returns whether the connection has more pending requests than a browser needs to load a page. Such connections
-     * are evicted first.
+     * Returns whether the connection has more pending requests than a browser needs to load a page. When a connection
+     * limit is exceeded, such connections are the first to be closed.
      */
     boolean hasManyRequests() {
         return pending.size() > MANY_REQUESTS;
     }
 
     /**
-     * Returns whether the connection has more pending requests without credentials than a browser needs to load a page.
-     * No user's limits apply to such requests, so the connection must not stay exempt from the connection limits.
+     * Returns whether the connection has more pending unauthenticated requests than a browser needs to load a page.
+     *
+     * <p>Once a client has authenticated, its connection is exempt from the connection limits, because its requests
+     * count against its user's limits instead. Unauthenticated requests count against no user, so a connection with
+     * many of them must lose that exemption.
      */
     boolean hasManyUnauthenticatedRequests() {
         return pending.stream()

@@ -9,8 +9,8 @@ import java.time.Duration;
  *
  * @param maxTotal the maximum number of units for all unauthenticated clients together
  * @param maxPerNetwork the maximum number of units for one {@link ClientNetwork}
- * @param maxTrusted the maximum number of tenants' authenticated connections that are exempt from the limits; any
- *     further authenticated connections are treated as unauthenticated
+ * @param maxTrusted how many authenticated connections of tenants are exempt from the two limits above. Any further
+ *     authenticated connections count against those limits, as if they were unauthenticated.
  * @param firstRequestTimeout the time allowed from connecting to the end of the first request's headers, including the
  *     TLS handshake
  * @param nextRequestTimeout the time allowed from a response to the end of the next request's headers; also applies to

@@ -7,7 +7,10 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
 
-/** Maps a client's address to the network to which per-client limits apply (see {@link Network#ofClient}). */
+/**
+ * Maps a client's address to its network, which is one IPv4 address or one IPv6 /64 prefix (see
+ * {@link Network#ofClient}). All clients in a network share the same per-client limits.
+ */
 public final class ClientNetwork {
     private ClientNetwork() {}
 
@@ -34,8 +37,8 @@ public final class ClientNetwork {
     }
 
     /**
-     * Returns the {@link Requester} that a client without credentials counts as. All such clients in one network share
-     * the same limits.
+     * Returns the {@link Requester} that represents an unauthenticated client in the server's limits. All such clients
+     * in one network get the same {@code Requester}, and so share its limits.
      */
     static Requester caller(SocketAddress address) {
         String network = of(address);

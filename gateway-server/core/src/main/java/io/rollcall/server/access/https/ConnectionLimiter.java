@@ -19,25 +19,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the connections of unauthenticated clients, so that they cannot crowd out other clients.
+ * Limits the connections of unauthenticated clients, so that they cannot crowd out other clients. Every second, it also
+ * closes the connections that are too slow to send a request or read a response. Thread-safe.
  *
- * <pre>
- *  a connection opens        ──► it counts against the limit of its network and against the total limit
- *  a limit is exceeded       ──► a connection of that network (for the total, usually the busiest one) is evicted
- *  the client authenticates  ──► its connection is trusted: it is no longer counted and is never evicted
- *  every second              ──► connections that are too slow to send a request or read a response are closed
- * </pre>
- *
- * <p>A network is one IPv4 address or one IPv6 /64 prefix. When a limit is exceeded, the new connection is not refused.
- * Instead, the connection that has been idle longest is evicted (closed), so a client that completes its request
- * promptly is served regardless of how many others stall.
+ * <p>Each new connection counts against two limits: one for the client's network (an IPv4 address or an IPv6 /64
+ * prefix), and one for all clients together. When a limit is exceeded, the new connection is not refused. Instead, the
+ * connection that has been idle longest is evicted (closed), so a client that completes its request promptly is served
+ * regardless of how many others stall. The evicted connection belongs to the network that has exceeded its limit. If
+ * the total limit was exceeded, it usually belongs to the busiest network.
  *
  * <p>A connection is normally not evicted while the server is processing one of its requests. The exception is a
  * connection with many pending requests, which is evicted before all others.
  *
- * <p>The number of trusted connections is limited per user and per tenant. A client could authenticate once, and then
- * send many requests without credentials, which {@link RequestLimiter} does not count. A connection therefore stops
- * being trusted when it has many such requests pending. Thread-safe.
+ * <p>When a client authenticates, its connection becomes trusted: it no longer counts against these limits, and is
+ * never evicted. The number of trusted connections is limited per user and per tenant. A client could authenticate
+ * once, and then send many requests without credentials, which {@link RequestLimiter} does not count. A connection
+ * therefore stops being trusted when it has many such requests pending.
  */
 final class ConnectionLimiter implements Connection.Listener {
     private static final Logger log = LoggerFactory.getLogger(ConnectionLimiter.class);
@@ -71,8 +68,9 @@ final class ConnectionLimiter implements Connection.Listener {
     void attachTo(ServerConnector connector) {
         connector.addBean(this);
         int maxTracked = limits.maxTotal() + limits.maxTrusted();
-        // Allow 20% more for the connections that neither maxTotal nor maxTrusted can bound: those of administrators
-        // and metrics scrapers, and those that cannot be evicted because their request is being processed.
+        // Set the hard limit 20% above the sum of maxTotal and maxTrusted, because some connections can exceed those
+        // two limits. These are the connections of administrators and metrics scrapers, and connections that cannot be
+        // evicted because their request is being processed.
         connector.addBean(new NetworkConnectionLimit(maxTracked + maxTracked / 5, connector));
     }
 
@@ -80,7 +78,8 @@ final class ConnectionLimiter implements Connection.Listener {
      * Starts tracking a new connection. For each socket, Jetty reports a TLS connection and then the HTTP connections
      * on top of it. This method ignores the HTTP connections, so that the socket is counted once.
      *
-     * <p>A socket from a load balancer counts against the load balancer's address until its PROXY header has arrived.
+     * <p>A load balancer passes on the client's real address in a PROXY protocol header. Until that header has arrived,
+     * the socket counts against the limit for the load balancer's own address.
      */
     @Override
     public void onOpened(Connection connection) {

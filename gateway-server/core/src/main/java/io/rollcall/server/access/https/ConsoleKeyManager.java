@@ -19,13 +19,14 @@ import org.jspecify.annotations.Nullable;
  * Chooses between the two certificates of the console port: {@code console-certificate}, which is meant for browsers,
  * and the gateway's own certificate, which the other ports present.
  *
- * <p>A client receives {@code console-certificate} if it requests one of that certificate's host names (RFC 6066 §3). A
- * client that requests another name or none, such as a load balancer's health check, receives the gateway's own
- * certificate.
+ * <p>A client receives {@code console-certificate} if it requests one of that certificate's host names through SNI (RFC
+ * 6066 §3). A client that requests another name or none, such as a load balancer's health check, receives the gateway's
+ * own certificate.
  *
- * <p>A client that lists the gateway's CA as trusted in its handshake (RFC 8446 §4.2.4) always receives the gateway's
- * own certificate. The {@code rollcall} command sends that list. It can therefore keep using the CA in its credentials
- * file, {@code admin.json}, even if another CA has issued {@code console-certificate}.
+ * <p>There is one exception. A client can list the CAs that it trusts in its handshake (RFC 8446 §4.2.4). If that list
+ * includes the gateway's CA, the client always receives the gateway's own certificate. The {@code rollcall} command
+ * sends such a list, so it can verify the server with the gateway's CA from its credentials file, {@code admin.json},
+ * even if another CA has issued {@code console-certificate}.
  */
 final class ConsoleKeyManager extends AliasedX509ExtendedKeyManager {
     private static final String BROWSERS = "browsers";

@@ -20,8 +20,9 @@ import java.util.stream.Stream;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 
 /**
- * The certificates of the console port. Nodes do not depend on {@code console-certificate}, so if that file is
- * unusable, the gateway only raises an alarm, even at startup. Used by one thread at a time.
+ * The certificates of the console port. If the file in {@code console-certificate} is unusable, the gateway raises an
+ * alarm, but still starts and keeps running, because nodes do not depend on that certificate. Used by one thread at a
+ * time.
  */
 public final class ConsoleTls implements Reloadable {
     private static final WatchedFiles.AlarmText UNUSABLE = new WatchedFiles.AlarmText(
@@ -45,7 +46,8 @@ public final class ConsoleTls implements Reloadable {
     }
 
     /**
-     * Returns {@code console-certificate} with its key, or empty if they are not set.
+     * Loads the certificate and key that the settings {@code console-certificate} and {@code console-key-file} name.
+     * Returns empty if they are not set.
      *
      * @throws IllegalArgumentException if a file cannot be used; the message names the file
      */

@@ -41,8 +41,9 @@ record Exchange(Requester caller, Request request, Response response, Callback c
     }
 
     /**
-     * Refuses the request with a short text or JSON body. Rendering an HTML error page would need the threads or memory
-     * whose limit the caller has just exceeded.
+     * Refuses a request whose caller has exceeded a limit. The response has a short text or JSON body, because
+     * rendering an HTML error page would need more threads or memory, and the caller may already have used up its share
+     * of those.
      */
     void refuse(LimitExceededException refusal) {
         boolean isJson = Problem.isJson(request.getHttpURI().getPath());

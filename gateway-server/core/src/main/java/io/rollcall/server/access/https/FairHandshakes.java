@@ -22,12 +22,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Schedules the TLS handshakes of an HTTPS port so that the clients' networks are served in rotation. A handshake costs
- * more than most requests, so a flood of connections from one network could otherwise keep out all other clients (I4).
+ * Schedules the TLS handshakes of an HTTPS port so that the clients' networks take turns. A handshake costs more than
+ * most requests, so a flood of connections from one network could otherwise keep out all other clients (I4).
  *
- * <p>Jetty processes a handshake in the connection object that negotiates the protocol (ALPN), and this factory creates
- * those objects. Whenever handshake data arrives, the object adds a step to a {@link HandshakeBacklog} instead of
- * processing the data at once. A connection has at most one waiting step. Mutable state is guarded by {@link #backlog}.
+ * <p>This class is the factory for Jetty's ALPN connection objects, because those are where Jetty processes a
+ * handshake. When handshake data arrives, such an object does not process the data at once. It queues the processing in
+ * a {@link HandshakeBacklog} as a task, called a step. A connection has at most one step in the queue.
+ *
+ * <p>Mutable state is guarded by {@link #backlog}.
  */
 final class FairHandshakes extends ALPNServerConnectionFactory {
     private static final Logger log = LoggerFactory.getLogger(FairHandshakes.class);

@@ -16,8 +16,9 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.internal.HttpConnection;
 
 /**
- * Bounds the memory that the headers of a request hold. Each parsed field and cookie has a fixed overhead, so their
- * numbers are limited as well as their size.
+ * Bounds the memory that the headers of a request occupy. Limiting their size in bytes is not enough, because each
+ * parsed header field and cookie also has a fixed overhead. This class therefore also limits how many of them a request
+ * may have.
  */
 final class HeaderLimits {
     /**
@@ -38,8 +39,9 @@ final class HeaderLimits {
     }
 
     /**
-     * Removes the cookies of other applications from the request. If one of them had an unclosed quote, Jetty would
-     * ignore all cookies after it, including the console's own.
+     * Removes the cookies of other applications from the request. A browser sends those too if the applications share a
+     * domain with the console. If one of those cookies had an unclosed quote, Jetty would ignore all cookies after it,
+     * including the console's own.
      */
     private static Request withOwnCookies(Request request) {
         String cookies = request.getHeaders().getValuesList(HttpHeader.COOKIE).stream()

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 public final class HttpsConnector {
 
     /**
-     * The time after which Jetty aborts a connection or a response that makes no progress. It must exceed the timeouts
-     * in {@link ClientLimits}, which would otherwise never take effect.
+     * The time after which Jetty aborts a connection or a response that makes no progress. It must be longer than the
+     * timeouts in {@link ClientLimits}, or Jetty would close the connection before they take effect.
      */
     private static final Duration IDLE_TIMEOUT =
             ClientLimits.defaults().nextRequestTimeout().plusSeconds(5);
@@ -37,8 +37,8 @@ public final class HttpsConnector {
      */
     private static final int MAX_CONCURRENT_STREAMS = 100;
     /**
-     * The HTTP/2 flow-control window, kept at the protocol's default (RFC 9113 §6.9.2). Every form that the console
-     * accepts fits in this window.
+     * The HTTP/2 flow-control window for incoming data, kept at the protocol's default (RFC 9113 §6.9.2). The default
+     * is sufficient, because every HTML form submission that the console accepts is smaller than that.
      */
     private static final int RECEIVE_WINDOW_BYTES = 65_535;
 
@@ -120,7 +120,8 @@ public final class HttpsConnector {
         HttpConfiguration http = new HttpConfiguration(defaults);
         http.setSendServerVersion(false);
         HeaderLimits.applyTo(http);
-        // Disable the SNI host check, because administrators may connect by IP address.
+        // Disable Jetty's check that the requested host matches the server's certificate (the SNI host check), because
+        // administrators may connect by IP address.
         http.addCustomizer(new SecureRequestCustomizer(false));
         FairHandshakes alpn = new FairHandshakes(
                 settings.maxVersion() == HttpVersion.HTTP_2 ? "h2,http/1.1" : "http/1.1", server.getThreadPool());

@@ -33,14 +33,17 @@ import org.slf4j.LoggerFactory;
  * <p>{@link ConnectionLimiter} enforces the timeouts and connection limits, and {@link RequestLimiter} enforces the
  * limits per user, namespace and network.
  *
- * @param balancers the load balancers, whose connections must start with a PROXY protocol header
+ * @param balancers the addresses of the load balancers. Only their connections may start with a PROXY protocol header.
  * @param maxVersion {@code HTTP_2} or {@code HTTP_1_1}
  */
 public record HttpsServer(
         String host, int port, List<Network> balancers, SslContextFactory.Server tls, HttpVersion maxVersion) {
     private static final Logger log = LoggerFactory.getLogger(HttpsServer.class);
 
-    /** The threads for request handlers, plus a reserve for Jetty's own I/O and the health probes. */
+    /**
+     * The size of the thread pool. Besides the threads for request handlers, it includes a reserve for Jetty's own I/O
+     * and the health probes.
+     */
     private static final int MAX_THREADS = RequestLimiter.MAX_THREADS + 32;
 
     private static final int MIN_THREADS = 4;

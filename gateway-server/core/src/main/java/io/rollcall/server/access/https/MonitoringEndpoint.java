@@ -7,16 +7,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes for monitoring systems that share a port with the console. Requests for them are subject to the port's limits
- * and get its security headers, but need no console session. An endpoint checks its own credentials, if it has any.
+ * A set of HTTP routes for monitoring systems, which the gateway serves on the console's port.
+ *
+ * <p>Requests for these routes are subject to the port's limits, and the responses get its security headers. The
+ * requests need no console session, so an endpoint that requires credentials must check them itself.
  */
 public interface MonitoringEndpoint {
     /** Returns the exact paths that the endpoint serves. */
     Set<String> paths();
 
     /**
-     * Determines which {@link Requester} a request for one of the {@link #paths} counts against in the port's limits.
-     * Returns empty if the request should count like a request for a console page. Must not block.
+     * Identifies the sender of a request for one of the {@link #paths}, so that the port can apply the limits of that
+     * {@link Requester}. Returns empty if the sender should be identified in the same way as for a console page. Must
+     * not block.
      *
      * @param authorization the request's {@code Authorization} header, or null if there is none
      */

@@ -18,10 +18,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Selects the proxy for requests to OIDC providers and JWKS URLs. The environment variables {@code https_proxy} and
- * {@code no_proxy} determine the proxy. If {@code https_proxy} is not set, the JVM's proxy settings apply.
+ * {@code no_proxy} determine the proxy. If {@code https_proxy} is not set, the JVM's proxy settings apply. Immutable.
  *
- * <p>The variables are deliberately not copied into the JVM's settings, because gRPC would then also use the proxy for
- * connections within a gateway cluster. Immutable.
+ * <p>This class deliberately does not copy the variables into the JVM's proxy settings. gRPC reads those settings too,
+ * and would then use the proxy for connections within a gateway cluster.
  */
 final class OutboundProxy {
     private static final Logger log = LoggerFactory.getLogger(OutboundProxy.class);
@@ -73,8 +73,9 @@ final class OutboundProxy {
     }
 
     /**
-     * Returns whether the host is this machine or the API server of this Kubernetes cluster. These hosts must be
-     * reached directly, because a proxy would connect to its own machine or its own Kubernetes cluster instead.
+     * Returns whether the host is this machine, or the API server of the Kubernetes cluster in which the gateway runs.
+     * These hosts must be reached directly. At a proxy, the same address would refer to the proxy's own machine or
+     * Kubernetes cluster.
      */
     private boolean isLocal(String host) {
         return Host.isLoopback(host)

@@ -66,7 +66,9 @@ public final class PemIdentity {
         }
     }
 
-    /** Returns a test of whether the certificate is valid for a DNS name or an IP address. */
+    /**
+     * Returns a predicate that takes a DNS name or an IP address, and tests whether the certificate is valid for it.
+     */
     public static Predicate<String> hostsOf(X509Certificate certificate) {
         return new X509("server", certificate)::matches;
     }

@@ -33,7 +33,10 @@ final class PendingRequest {
         return caller;
     }
 
-    /** Runs the action when the connection closes, or now if it has already closed. Needs no lock. */
+    /**
+     * Runs the action when the request's connection closes, or immediately if it has already closed. The caller does
+     * not need to hold the lock of {@code ConnectionLimiter}.
+     */
     void onAbandoned(Runnable action) {
         abandoned.thenRun(action);
     }
@@ -53,8 +56,9 @@ final class PendingRequest {
     }
 
     /**
-     * Returns whether the current stage has timed out. A response to an authenticated client never times out, because
-     * the response may be an event stream that stays open for hours.
+     * Returns whether the client has taken too long to send the request's body or to read the response. A response to
+     * an authenticated client never times out, because it may be a stream of server-sent events that stays open for
+     * hours.
      */
     boolean isTimedOut(ClientLimits limits, long now) {
         return switch (stage) {

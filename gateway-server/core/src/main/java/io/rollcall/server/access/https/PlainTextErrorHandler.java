@@ -13,9 +13,9 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * Responds to requests that Jetty itself refuses, such as malformed ones. The response has the usual security headers
- * and a single line of plain text with the status, or a {@link Problem} on a path of the API. The response never echoes
- * any part of the request.
+ * Responds to requests that Jetty itself refuses, such as malformed ones. For requests to the API, the body is a JSON
+ * {@link Problem}. For all others, it is a single line of plain text with the status. The response has the usual
+ * security headers, and never echoes any part of the request.
  */
 final class PlainTextErrorHandler implements Request.Handler {
 
@@ -39,8 +39,9 @@ final class PlainTextErrorHandler implements Request.Handler {
     }
 
     /**
-     * Closes an HTTP/1 connection after a CONNECT request. Jetty would keep it open for a tunnel, even if the request was
-     * refused and the client sent "Connection: close" (RFC 9112 §9.6).
+     * Makes Jetty close an HTTP/1 connection after responding to a CONNECT request. Jetty would otherwise keep the
+     * connection open to use it as a tunnel, even if the request was refused and the client sent "Connection: close"
+     * (RFC 9112 §9.6).
      */
     static void closeAfterConnect(Request request, Response response) {
         if (HttpMethod.CONNECT.is(request.getMethod())

@@ -29,7 +29,7 @@ public record Problem(String error, String message) {
         return path != null && path.startsWith("/api/");
     }
 
-    /** Returns the JSON error body for a refusal that is sent without Javalin. */
+    /** Returns the JSON error body for a request that is refused before it reaches Javalin. */
     public static String toJson(HttpResponseException refusal) {
         return JSON.valueToTree(of(HttpStatus.forStatus(refusal.getStatus()), String.valueOf(refusal.getMessage())))
                 .toString();

@@ -10,9 +10,10 @@ import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.ProxyConnectionFactory;
 
 /**
- * Reads a PROXY protocol header (version 1 or 2) before TLS, but only from load balancers. The address in the header
- * then replaces the socket's address for limits and for the audit log. The header is optional, because a load balancer
- * may omit it from its health checks.
+ * Reads the PROXY protocol header (version 1 or 2) that a load balancer sends before the TLS handshake. The header is
+ * accepted only from the configured load balancers. It contains the client's real address, which then replaces the
+ * socket's address for the limits and the audit log. The header is optional, because a load balancer may omit it from
+ * its health checks.
  */
 final class ProxyHeaderConnectionFactory extends ProxyConnectionFactory {
     private final List<Network> balancers;

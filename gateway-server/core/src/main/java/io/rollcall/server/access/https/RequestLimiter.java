@@ -10,10 +10,11 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Limits the requests, threads and response memory of each user and each tenant (I4). The limits leave room for a
- * browser with 50 tabs, each of which has an event stream and a refresh request open. Thread-safe.
+ * browser with 50 tabs of the console, each of which has an event stream and a request for updated content open.
+ * Thread-safe.
  *
- * <p>Health probes bypass these limits. A thread is always free for them, because the server's pool is larger than the
- * number of threads that all other requests together may use.
+ * <p>Health probes bypass these limits. A thread is always free for them, because the server's thread pool has more
+ * threads than all other requests together may use.
  */
 final class RequestLimiter {
     private static final int THREADS_PER_TENANT = 6;
@@ -21,16 +22,17 @@ final class RequestLimiter {
 
     /**
      * The number of threads for requests without credentials. A sign-in blocks one of these threads while it waits for
-     * a password check or for the OIDC provider. There are more threads than sign-ins that may wait at once, so that
-     * waiting sign-ins cannot block all of them.
+     * a password check or for the OIDC provider. The number of waiting sign-ins is limited, and this value is higher
+     * than that limit, so some threads always remain for other requests.
      */
     private static final int ANONYMOUS_THREADS = 68;
 
     private static final int THREADS_PER_NETWORK = ANONYMOUS_THREADS / 2;
 
     /**
-     * The maximum number of threads that run handlers. Besides the threads for tenants and for requests without
-     * credentials, it includes {@link #THREADS_PER_TENANT} each for administrators and for metrics scrapers.
+     * The maximum number of threads that run request handlers. It is the sum of the threads for tenants, for requests
+     * without credentials, for administrators and for metrics scrapers. Each of the last two groups gets
+     * {@link #THREADS_PER_TENANT} threads.
      */
     static final int MAX_THREADS = TENANT_THREADS + 2 * THREADS_PER_TENANT + ANONYMOUS_THREADS;
 
@@ -40,8 +42,8 @@ final class RequestLimiter {
     private final FairPool buffers = new FairPool("unread responses", 8 * MIB, 16 * MIB, 64 * MIB);
 
     /**
-     * The memory that streamed responses hold. It is limited separately from {@link #buffers}, so that a user's pages
-     * keep working during a large download.
+     * Limits the memory that streamed responses (downloads) hold. This pool is separate from {@link #buffers}, which
+     * limits ordinary responses, so that a user can still load pages during a large download.
      */
     private final FairPool downloads = new FairPool("downloads", 16 * MIB, 32 * MIB, 128 * MIB);
 
@@ -56,8 +58,8 @@ final class RequestLimiter {
     }
 
     /**
-     * Counts a request until the permit is closed. Unauthenticated requests are counted by {@link ConnectionLimiter}
-     * instead.
+     * Counts a request against its caller's limit on open requests, until the returned permit is closed.
+     * Unauthenticated requests are not counted here, because {@link ConnectionLimiter} limits them.
      *
      * @throws LimitExceededException if the caller has too many open requests
      */
@@ -92,8 +94,8 @@ final class RequestLimiter {
     }
 
     /**
-     * Checks that the caller has room for another buffered response. Call this method before the request's handler
-     * runs, because a response must not be discarded once the request has taken effect.
+     * Checks that the caller is below its memory limit for responses that it has not read yet. Call this method before
+     * the request's handler runs. Afterward, the request has taken effect, and it is too late to refuse it.
      *
      * @throws LimitExceededException if the caller's unread responses use too much memory
      */
@@ -109,9 +111,10 @@ final class RequestLimiter {
     }
 
     /**
-     * Counts the data that a {@link StreamedBody} keeps in memory until the permit is closed.
+     * Counts the memory of a {@link StreamedBody} against the caller's limit on downloads, until the returned permit is
+     * closed.
      *
-     * @throws LimitExceededException if the caller's downloads already hold too much
+     * @throws LimitExceededException if the caller's other downloads already hold too much memory
      */
     Permit download(Requester caller, long bytes) {
         return downloads.acquire(caller, bytes);

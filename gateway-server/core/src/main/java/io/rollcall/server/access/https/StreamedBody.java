@@ -34,9 +34,10 @@ public record StreamedBody(Iterator<String> pieces, long retainedBytes, boolean 
     /**
      * Responds to an authenticated request with the concatenation of {@code pieces}, in UTF-8.
      *
-     * @param pieces a lazy stream over immutable data, which may be consumed after the handler has returned
-     * @param dataBytes the approximate size of that data. It counts against the caller's limit on downloads, because a
-     *     slow download keeps its version of the data in memory after the gateway has moved on to a newer version.
+     * @param pieces a lazy stream over immutable data. The stream may be consumed after the handler has returned.
+     * @param dataBytes the approximate size of that data, which counts against the caller's memory limit for downloads.
+     *     The stream keeps the data in memory until the download ends, even if the gateway has replaced the data with a
+     *     newer version in the meantime.
      */
     public static void respond(Context ctx, Stream<String> pieces, long dataBytes) {
         if (dataBytes < OVERHEAD_BYTES) {

@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The connections that count against the connection limits, grouped by network and kept in the order of eviction.
- * During a flood, every new connection evicts another, so choosing one must be cheap.
- * Guarded by the lock of {@link ConnectionLimiter}.
+ * The connections that count against the connection limits, grouped by the client's network. When a limit is exceeded,
+ * one of them is evicted (closed). During a flood, that happens for every new connection, so the connections are kept
+ * in the order of eviction to make the choice cheap. Guarded by the lock of {@link ConnectionLimiter}.
  */
 final class UntrustedConnections {
     /**
@@ -30,8 +30,11 @@ final class UntrustedConnections {
     }
 
     /**
-     * Adds the connection as the most recently active one, unless it is trusted. The connection must be removed before
-     * its requests or its trust change.
+     * Adds the connection as the most recently active one. Does nothing if the connection is trusted, because it is
+     * then exempt from the limits.
+     *
+     * <p>This class counts a connection according to its pending requests and whether it is trusted. Before changing
+     * either, the caller must remove the connection, and afterward add it again.
      */
     void add(ClientConnection client) {
         if (!client.isTrusted()) {
@@ -55,7 +58,10 @@ final class UntrustedConnections {
         }
     }
 
-    /** Returns the connection to evict if the given network, or all networks together, exceed their limit. */
+    /**
+     * Returns the connection to evict because a limit is exceeded: either the given network's own limit, or the total
+     * limit for all networks. Returns empty if neither is exceeded, or if no connection can be evicted.
+     */
     Optional<ClientConnection> evictionCandidate(String network) {
         Group group = byNetwork.get(network);
         if (group != null && group.weight > limits.maxPerNetwork()) {
@@ -64,9 +70,10 @@ final class UntrustedConnections {
         if (totalWeight <= limits.maxTotal()) {
             return Optional.empty();
         }
-        // Evict from the busiest network only if it uses a significant part of the limit. If a flood is spread over
-        // many networks with one connection each, an ordinary client's network becomes the busiest just by sending a
-        // request, and must not be singled out for that.
+        // The total limit is exceeded. Evict from the busiest network only if it uses a significant part of that limit.
+        // A flood may be spread over many networks with one connection each. Pending requests count too, so an ordinary
+        // client with one connection and one request would then be the busiest network, and must not be singled out for
+        // that.
         Group busiest = Collections.max(byNetwork.values(), Comparator.comparingInt(other -> other.weight));
         return busiest.weight > limits.maxTotal() / SMALL_SHARE_DIVISOR
                 ? busiest.evictionCandidate()
@@ -89,8 +96,9 @@ final class UntrustedConnections {
 
         /**
          * Returns the connection to evict from this network. A connection with many pending requests is chosen first,
-         * even if it is being served. If it were spared, a few such connections could fill the network's limit, and
-         * every new connection, such as that of a health probe, would be evicted at once.
+         * even if the server is processing one of them. Otherwise, a few such connections could use up the network's
+         * limit while being impossible to evict. Every new connection from that network, such as that of a health
+         * probe, would then be evicted at once.
          */
         Optional<ClientConnection> evictionCandidate() {
             return withManyRequests.stream().findFirst().or(() -> longestIdle(others));

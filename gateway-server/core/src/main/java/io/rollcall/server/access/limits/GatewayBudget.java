@@ -23,7 +23,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * this budget limits their sum (I4). Thread-safe.
  */
 public final class GatewayBudget implements RegistryListener {
-    /** Direct memory is scarcer than heap, so each byte of it counts as this many bytes of the budget. */
+    /**
+     * The number of bytes that the memory budget is charged for each byte of direct (off-heap) memory. Direct memory
+     * costs more than heap because the gateway has less of it.
+     */
     public static final int DIRECT_FACTOR = 4;
 
     /**
@@ -41,8 +44,8 @@ public final class GatewayBudget implements RegistryListener {
     private final Map<NamespaceName, NamespaceBudget> namespaces = new ConcurrentHashMap<>();
 
     /**
-     * The budgets that held nothing at the last call of {@link #dropUnused}. The next call drops them, unless
-     * {@link #of(NamespaceName)} has returned them in the meantime.
+     * The namespace budgets that were unused at the last call of {@link #dropUnused}. The next call of that method
+     * drops them, except for those that have been looked up with {@link #of(NamespaceName)} in the meantime.
      */
     private final Map<NamespaceName, NamespaceBudget> unused = new ConcurrentHashMap<>();
 
@@ -77,8 +80,8 @@ public final class GatewayBudget implements RegistryListener {
     }
 
     /**
-     * Forgets the budgets of namespaces that are no longer served and have held nothing since the previous call, and
-     * returns the names of those namespaces.
+     * Forgets the budgets of namespaces that are no longer served, and that have used no memory or connections since
+     * the previous call of this method. Returns the names of those namespaces.
      *
      * <p>Leave several seconds between calls. A thread that has just looked up a budget may be about to charge it, and
      * the charge would be lost if the budget were dropped first.
@@ -135,9 +138,10 @@ public final class GatewayBudget implements RegistryListener {
     /**
      * Returns whether a team may create another namespace without taking too much of the budget.
      *
-     * <p>Each namespace is guaranteed a minimum of memory and connections. When the budget is nearly exhausted, that
-     * minimum comes out of the reserve that is kept for small tenants (see {@link SharedCapacity}). Without this check,
-     * a team could use up the reserve by creating namespaces.
+     * <p>Each namespace is guaranteed a minimum of memory and connections. The last part of the budget is a reserve for
+     * tenants that use little (see {@link SharedCapacity}). When the rest of the budget is exhausted, a new namespace's
+     * minimum comes out of that reserve. Without this check, one team could use up the reserve by creating many
+     * namespaces.
      */
     public boolean hasRoomForNamespace(Tenant team) {
         return memory.hasRoomForShare(team, NamespaceBudget.SHARE_BYTES)

@@ -15,11 +15,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue of sockets that wait for their TLS handshakes. It serves the clients' networks in rotation, one socket at a
- * time, so that one network cannot keep out the others (I4). Normally, whichever has waited longest comes first. Not
- * thread-safe.
+ * A queue of sockets that wait for their TLS handshakes. The sockets are grouped by the client's network. The networks
+ * take turns, one socket at a time, so that one network cannot keep out the others (I4). Normally, the network that has
+ * waited longest is served next, starting with its oldest socket. Not thread-safe.
  *
- * <p>Under overload, serving the oldest first would reach each client just as it gives up, and no handshake would
+ * <p>Under overload, that order would start each handshake just as its client gives up, and no handshake would
  * complete. So once the oldest entry has waited for {@link #OVERLOAD_DELAY}, the newest one is served first ("adaptive
  * LIFO"). This applies both among the networks and among the sockets of one network.
  *
@@ -45,8 +45,8 @@ public final class HandshakeBacklog<N, S> {
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
     /**
-     * How often a waiting socket is checked for whether its client has disconnected. Each check takes a system call, so
-     * {@link #removeExpired} checks a socket when it first sees it, and afterward only at this interval.
+     * How often to check whether the client of a waiting socket has disconnected. Each check takes a system call, so
+     * {@link #removeExpired} checks a socket once shortly after it has arrived, and afterward only at this interval.
      */
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(12);
 
@@ -169,12 +169,13 @@ public final class HandshakeBacklog<N, S> {
     }
 
     /**
-     * Treats a network as newly arrived if it has waited for {@link #RETRY_INTERVAL} and its clients are still opening
-     * new sockets.
+     * Moves a network to the position of the newest arrival if it has waited for {@link #RETRY_INTERVAL} and its
+     * clients are still opening new sockets.
      *
-     * <p>Under overload, the newest network is served first. A single client becomes the newest whenever it gives up
-     * and connects again. A network with many clients behind a NAT may always have a waiting socket, so without this
-     * step it would stay among the oldest.
+     * <p>Under overload, the network that has arrived last is served first. A network with a single client gets that
+     * chance repeatedly: when the client gives up, the network leaves the queue, and it arrives anew when the client
+     * retries. A network with many clients behind a NAT may always have a waiting socket, and so never leave the queue.
+     * Without this method, it would stay among the oldest networks, which are served last.
      */
     private void moveUpRetryingNetworks(long now) {
         long interval = RETRY_INTERVAL.toNanos();

@@ -42,21 +42,24 @@ public final class NamespaceBudget {
      */
     private static final int PREPAID_BYTES = CONNECTION_BYTES + (15 << 10);
 
-    /** The memory of a node's registry entry, its lease and its part of the watch history. */
+    /**
+     * The memory that is charged for each node. It covers the node's registry entry, its lease, and its changes in the
+     * history that is kept for watches.
+     */
     private static final int NODE_BYTES = 2 << 10;
 
     /**
-     * The number of additional bytes that each byte of metadata occupies: two in Java strings, one in the encoded node
-     * list, and one in the watch history.
+     * The number of bytes that are charged for the copies of each byte of a node's metadata. The copies take two bytes
+     * in Java strings, one in the encoded node list, and one in the history of changes that is kept for watches.
      */
     private static final int METADATA_COPIES = 4;
 
     private static final int NODE_ID_BYTES = 256;
 
     /**
-     * The memory that is charged for one stored record: an enrolled identity, a join token or a blocked certificate. A
-     * revocation adds its reason to the record. This size already allows for the longest reason, so a revocation never
-     * needs more memory.
+     * The memory that is charged for one stored record: an enrolled identity, a join token or a blocked certificate.
+     * When such a record is revoked, the reason for the revocation is added to it. This size already allows for the
+     * longest possible reason, so a revocation never needs more memory.
      */
     public static final long RECORD_BYTES = 4 << 10;
 
@@ -97,7 +100,10 @@ public final class NamespaceBudget {
         addRecords(-INCLUDED_RECORD_BYTES);
     }
 
-    /** Returns whether the namespace is not served, and has no record, connection or call left. */
+    /**
+     * Returns whether this budget can be discarded: the gateway no longer serves the namespace, and none of its stored
+     * records, connections or calls remain.
+     */
     boolean isUnused() {
         return memory.holdsOnly(0) && connections.holdsOnly(0) && records.holdsOnly(-INCLUDED_RECORD_BYTES);
     }
@@ -107,8 +113,8 @@ public final class NamespaceBudget {
     }
 
     /**
-     * Charges the memory of records without checking for room, because they are already stored and cannot be refused. A
-     * negative amount releases memory.
+     * Charges the budget for the memory of records that are already in the store, such as join tokens. It is too late
+     * to refuse them, so they are charged even if the budget has no room. A negative amount releases memory.
      */
     public void addRecords(long bytes) {
         records.add(bytes, 0, 0);
@@ -123,8 +129,8 @@ public final class NamespaceBudget {
     }
 
     /**
-     * Returns whether another record fits. This method reserves nothing, so concurrent requests can exceed the budget
-     * by one record each.
+     * Returns whether the budget has room for one more stored record, such as a join token. This method reserves
+     * nothing, so concurrent requests can exceed the budget by one record each.
      */
     public boolean hasRoomForRecord() {
         return hasRoomForRecords(RECORD_BYTES);
@@ -162,7 +168,8 @@ public final class NamespaceBudget {
 
     /**
      * Returns the memory to set aside so that the namespace's live nodes can always reconnect. It covers their
-     * connections, and the buffer for one copy of the node list, which every new watch receives first.
+     * connections. It also covers a buffer for one copy of the node list, because a node that opens a new watch is sent
+     * that list first.
      */
     private static long prepaidFor(long liveNodes, long detailBytes) {
         return PREPAID_BYTES * liveNodes + GatewayBudget.DIRECT_FACTOR * detailBytes;
@@ -205,8 +212,9 @@ public final class NamespaceBudget {
     }
 
     /**
-     * Returns whether the budget has room for this much more memory for open calls. Unlike {@link #tryOpen}, this
-     * method reserves nothing, and does not count the capacity that is kept for small tenants.
+     * Returns whether the budget has room for open calls to use {@code bytes} more bytes. Unlike {@link #tryOpen}, this
+     * method reserves nothing. It is also stricter, because it treats the part of the budget that is kept for small
+     * tenants as unavailable.
      */
     public boolean hasRoomToOpen(long bytes) {
         return memory.hasRoomToOpen(bytes);
@@ -235,8 +243,8 @@ public final class NamespaceBudget {
     }
 
     /**
-     * Returns whether another enrolled identity fits. This method reserves nothing, so concurrent enrollments can
-     * exceed the budget by one identity each.
+     * Returns whether the budget has room for one more enrolled identity. This method reserves nothing, so concurrent
+     * enrollments can exceed the budget by one identity each.
      */
     public boolean hasRoomForIdentity() {
         return memory.hasRoom(RECORD_BYTES) && hasRoomForRecord();

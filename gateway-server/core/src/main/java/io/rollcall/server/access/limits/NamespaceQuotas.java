@@ -41,7 +41,8 @@ public final class NamespaceQuotas {
 
     private void put(NamespaceName namespace, Settings quotas) {
         typed.put(namespace, Quotas.from(quotas));
-        // isKnown() reads this map, so update it last. A known namespace must already have its typed quotas.
+        // Update "effective" last, because it makes isKnown() return true. Another thread may then call of(), which
+        // needs the entry in "typed".
         effective.put(namespace, quotas);
     }
 

@@ -17,8 +17,9 @@ public record Quotas(
         int readRate) {
 
     /**
-     * The limits on watches, calls and their memory are proportional to {@code quota-connections}. The other
-     * {@code BASE_} constants give those limits for a namespace whose {@code quota-connections} has this value.
+     * The reference value of {@code quota-connections}. A namespace that may open this many connections has the limits
+     * in the other {@code BASE_} constants: on watches, on calls, and on their memory. For any other value of
+     * {@code quota-connections}, those limits are scaled in proportion.
      */
     private static final int BASE_CONNECTIONS = 10_000;
 

@@ -13,16 +13,14 @@ import java.util.function.Supplier;
  *
  * <p>An account tracks three amounts: what the namespace's data occupies ({@code stored}), what its connections and
  * calls use ({@code open}), and what was set aside in advance for those connections and calls ({@code prepaid}). The
- * capacity that the account occupies is called its claim, and is {@code max(share, stored + max(prepaid, open))}.
- * Opening connections up to the prepaid amount therefore never requires a loan. The capacity is divided as follows:
+ * capacity that the account occupies is called its claim, and is {@code max(share, stored + max(prepaid, open))}. A
+ * namespace can therefore open connections up to the prepaid amount without borrowing more.
  *
- * <pre>
- *   | shares | lent to any account: 3/4 | lent only to small accounts: 1/4 | for new shares |
- * </pre>
- *
- * <p>The quarter that only small accounts can borrow is called the reserve. An account is small if it has borrowed
- * little. While a small tenant's nodes restart, they release their capacity. Without the reserve, a large tenant could
- * take all of it, and the nodes could not register again.
+ * <p>A small part of the capacity is kept for the shares of namespaces that do not exist yet. What remains after that
+ * part and the existing shares can be lent. Any account may borrow from the first three quarters of it. The last
+ * quarter is called the reserve, and is lent only to small accounts, which are those that have borrowed little. The
+ * reserve protects a small tenant whose nodes restart, and so release their capacity for a moment. Without the reserve,
+ * a large tenant could borrow all of that capacity, and the nodes could not register again.
  *
  * <p>A team could drain the reserve with many small namespaces, so all of its accounts together may take no more from
  * the reserve than one small account may. What the team has borrowed outside the reserve does not count toward this
@@ -30,8 +28,8 @@ import java.util.function.Supplier;
  */
 public final class SharedCapacity {
     /**
-     * One part in this many of the capacity is never lent. It is kept for the guaranteed shares of new namespaces, so
-     * that existing tenants cannot prevent their creation by borrowing everything.
+     * 1/32 of the capacity is never lent. It is kept for the guaranteed shares of new namespaces, so that a namespace
+     * can be created even if the existing tenants have borrowed all that they can.
      */
     private static final int RESERVED_PART = 32;
 
@@ -56,7 +54,10 @@ public final class SharedCapacity {
      */
     private final Map<Borrower, Long> reserveLoans = new HashMap<>();
 
-    /** What an account is used for. A team's loans from the reserve are limited separately for each purpose. */
+    /**
+     * What an account pays for: a namespace's nodes and their connections, or its stored records. A team's loans from
+     * the reserve are limited separately for each of the two.
+     */
     enum Purpose {
         NODES,
         RECORDS
@@ -109,9 +110,9 @@ public final class SharedCapacity {
     }
 
     /**
-     * Returns whether a team may get the guaranteed share of one more namespace. It may not if that share would come
-     * out of the reserve for small tenants, and the team would then hold more of the reserve than one small account
-     * may.
+     * Returns whether there is room to give a team one more namespace, whose guaranteed minimum is {@code share}. When
+     * the resource is nearly used up, the new share counts as a loan from the reserve, which is kept for small tenants.
+     * The result is false if the team would then have borrowed more from the reserve than one small account may.
      */
     synchronized boolean hasRoomForShare(Tenant team, long share) {
         return reserveLoanAfter(new Borrower(team, Purpose.NODES), share, claimed() + share) <= maxSmallLoan();
@@ -127,9 +128,10 @@ public final class SharedCapacity {
     }
 
     /**
-     * Returns how much the borrower would have borrowed from the reserve after its use of the resource has changed by
-     * {@code growth}. A negative growth repays the loan from the reserve before any other loan. The result never
-     * exceeds what all borrowers together use of the reserve.
+     * Returns how much the borrower would owe to the reserve if its use of the resource changed by {@code growth}. When
+     * a borrower releases capacity (a negative growth), it repays the reserve first, and its other loans afterward. The
+     * result is capped at the amount of the reserve that would be in use if all accounts together occupied
+     * {@code claimedAfter}.
      */
     private long reserveLoanAfter(Borrower borrower, long growth, long claimedAfter) {
         return Math.max(0, Math.min(reserveLoans.getOrDefault(borrower, 0L) + growth, claimedAfter - reserveStart()));

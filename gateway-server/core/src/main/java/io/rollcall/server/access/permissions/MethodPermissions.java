@@ -63,8 +63,9 @@ public final class MethodPermissions {
             Permission.PERMISSION_ANY_IDENTITY);
 
     /**
-     * The method of xDS's Aggregated Discovery Service. It has a rule of its own, because some xDS clients cannot send
-     * a token, and a namespace can allow them to use only a certificate.
+     * The full name of the streaming method that xDS clients call. Its authentication rule differs from that of other
+     * methods: some xDS clients cannot send a token, so a namespace can allow calls to this method with only a
+     * certificate.
      */
     private static final String XDS_METHOD =
             "envoy.service.discovery.v3.AggregatedDiscoveryService/StreamAggregatedResources";
@@ -99,8 +100,11 @@ public final class MethodPermissions {
     }
 
     /**
-     * @throws IllegalStateException if a gateway method declares no permission, or if the request fields that are
-     *     marked with the {@code (subject)} option do not match that permission in number or type
+     * Reads each method's permission from the options in the .proto file.
+     *
+     * @throws IllegalStateException if a gateway method declares no permission, or if its request uses the
+     *     {@code (subject)} option incorrectly. That option marks the field that names the target node. A method that
+     *     lets a node act only on itself needs exactly one such field, of type int32. Other methods must have none.
      */
     public MethodPermissions() {
         this(GatewayProto.getDescriptor().findServiceByName(BARE_SERVICE));
@@ -123,9 +127,9 @@ public final class MethodPermissions {
     }
 
     /**
-     * Returns the request field that holds the target node's id, or null if the permission is neither
-     * {@code NODE_ITSELF} nor {@code NODE_ITSELF_OR_OPERATOR}. Under those two permissions, a node may act only on
-     * itself.
+     * Returns the request field that holds the ID of the node that the method acts on. Only methods with the permission
+     * {@code NODE_ITSELF} or {@code NODE_ITSELF_OR_OPERATOR} have such a field, because the gateway must check that a
+     * node calls them only for itself. Returns null for other methods.
      */
     private static @Nullable Subject subject(MethodDescriptor method, Permission permission) {
         List<FieldDescriptor> subjects = method.getInputType().getFields().stream()

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses a JWKS (RFC 7517 §5) one key at a time. Unusable keys are ignored, and parsing fails only if the document is
- * not a JWKS. Issuers often publish keys of unsupported types or for other purposes. If such a key made the whole
- * document invalid, the previous keys would stay active, including any key that the issuer has just revoked.
+ * not a JWKS. Issuers often publish keys of unsupported types or for other purposes. If one such key made the gateway
+ * reject the whole document, the gateway would keep using the keys that it had loaded earlier, including any key that
+ * the issuer has since revoked.
  *
  * <p>This class is immutable and thread-safe.
  *

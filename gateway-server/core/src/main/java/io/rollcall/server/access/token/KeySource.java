@@ -6,7 +6,12 @@ import org.jspecify.annotations.Nullable;
 /** Provides the token signing keys of one namespace. Methods are called on the event loop and must not block. */
 @FunctionalInterface
 public interface KeySource {
-    /** @throws RefusedException KEYS_UNAVAILABLE if the keys have not been fetched yet or are too old */
+    /**
+     * Returns the namespace's current signing keys.
+     *
+     * @throws RefusedException KEYS_UNAVAILABLE if the keys have not been fetched yet, or if the last successful fetch
+     *     was too long ago
+     */
     Keys keys();
 
     /** Returns the active keys, or null if they are unavailable. */

@@ -34,8 +34,8 @@ record PublishedKey(JsonNode json, boolean inSpiffeBundle) {
     private static final int MIN_RSA_BITS = 2048; // RFC 7518 §3.3
 
     /**
-     * The maximum size of an RSA key. With a larger key or exponent, verifying one token takes milliseconds, and
-     * verification runs on threads that all tenants share.
+     * The maximum size of an RSA key, in bits. With a larger key, verifying one token would take milliseconds. That
+     * would delay other tenants, because verification runs on threads that all tenants share.
      */
     private static final int MAX_RSA_BITS = 4096;
 

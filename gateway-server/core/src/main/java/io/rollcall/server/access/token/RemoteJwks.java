@@ -81,7 +81,11 @@ public final class RemoteJwks implements KeySource {
         /** Called after every successful fetch, whether or not the keys changed. */
         void fetched();
 
-        /** @param message an error message that includes the URL */
+        /**
+         * Called when a fetch has failed.
+         *
+         * @param message an error message that includes the URL
+         */
         void failed(String message);
     }
 
@@ -96,8 +100,8 @@ public final class RemoteJwks implements KeySource {
      * The HTTP client, executors and clock that are used to fetch keys.
      *
      * @param scheduler triggers periodic fetches. The caller is responsible for shutting the scheduler down.
-     * @param fetchers runs the fetches. This executor must provide a thread per slow URL, so that tenants do not delay
-     *     each other.
+     * @param fetchers runs the fetches. It must be able to run a separate thread for each URL, so that one tenant's
+     *     slow server does not delay the fetches of other tenants.
      * @param ticker a monotonic clock in nanoseconds that measures the age of the keys. The wall clock is not used
      *     because it may jump.
      */
@@ -156,9 +160,9 @@ public final class RemoteJwks implements KeySource {
     }
 
     /**
-     * Starts with the keys of the namespace's previous key source, so that tokens can be verified until this source's
-     * first fetch succeeds. If the previous keys came from a URL, they keep the time at which they were fetched, so
-     * they expire no later than they would have.
+     * Copies the keys from the key source that this one replaces, so that tokens can be verified until this source's
+     * first fetch succeeds. If the copied keys came from a URL, they keep their original fetch time, so copying them
+     * does not postpone their expiry.
      */
     public void inherit(KeySource replaced) {
         lastGood = replaced instanceof RemoteJwks remote
@@ -178,7 +182,10 @@ public final class RemoteJwks implements KeySource {
         return Optional.ofNullable(lastError);
     }
 
-    /** Starts notifying the listener of fetch results, and charging the fetched keys to the budget. */
+    /**
+     * Marks this source as the one that the namespace uses. From now on, it notifies the listener of each fetch result,
+     * and charges the memory of the fetched keys to {@code payer}, the namespace's memory budget.
+     */
     public synchronized void activate(NamespaceBudget payer) {
         budget = payer;
     }
@@ -296,10 +303,10 @@ public final class RemoteJwks implements KeySource {
 
     /**
      * Charges the memory of newly fetched keys to the namespace's budget, and releases the charge for the previous
-     * keys. The first fetch is charged even if the budget has no room. The gateway may have just restarted, and must
-     * not refuse keys that it was using before.
+     * keys. The keys from the first fetch are accepted even if the budget has no room, because the gateway may have
+     * just restarted, and must not refuse keys that it was using before.
      *
-     * @throws IllegalArgumentException if later keys do not fit into the budget
+     * @throws IllegalArgumentException if the keys from a later fetch do not fit into the budget
      */
     private synchronized void charge(long bytes) {
         if (budget == null) {

@@ -23,18 +23,25 @@ final class SignatureBudget {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     /**
-     * The bucket's clock, which follows the wall clock but only moves forward. If the bucket used the wall clock
-     * directly, it would stop refilling after that clock was set back.
+     * The time that the rate limiter ({@code bucket}) uses to refill itself. This value advances when the wall clock
+     * does, but never goes back. If the limiter used the wall clock directly, it would stop refilling after that clock
+     * was set back.
      */
     private long elapsedNanos;
 
     private long updatedAtMillis = Long.MAX_VALUE;
     private final Bucket bucket = TokenBuckets.of(BURST, 1, REFILL_INTERVAL, () -> elapsedNanos);
 
-    /** @throws RefusedException RATE_EXCEEDED if the token must not be verified now */
+    /**
+     * Counts one signature verification against the namespace's rate limit, unless the connection is due for a free
+     * one.
+     *
+     * @throws RefusedException RATE_EXCEEDED if the limit is exhausted. The caller must then not verify the token.
+     */
     synchronized void charge(TokenPresenter presenter, long nowMillis) {
-        // Once per interval, a connection's token is verified without charge. Compare the absolute difference, so that
-        // this still happens after the wall clock was set back.
+        // Each connection may have one token verified per interval without counting against the rate limit. If the wall
+        // clock was set back, the elapsed time is negative. Use its absolute value, so that the connection does not
+        // have to wait for the clock to catch up.
         if (Math.abs(nowMillis - presenter.lastFreeVerificationMillis) >= FREE_INTERVAL_MILLIS) {
             presenter.lastFreeVerificationMillis = nowMillis;
             return;

@@ -38,7 +38,10 @@ public final class TokenCache {
         /** Returns the namespace's verifier. */
         TokenVerifier tokens();
 
-        /** Returns a number that changes whenever tokens must be verified again. */
+        /**
+         * Returns the policy's version number. When it changes, tokens that were verified earlier must be verified
+         * again.
+         */
         long generation();
     }
 
@@ -75,8 +78,10 @@ public final class TokenCache {
     }
 
     /**
-     * Removes the tokens that were verified under a trust policy that has since been replaced or deleted. Each cached
-     * token refers to its signing key, and would keep that key in memory.
+     * Removes the cached tokens whose trust policy has been replaced or deleted. Each cached token refers to its
+     * signing key, and would otherwise keep that key in memory.
+     *
+     * @param active the generations (version numbers) of the trust policies that are still in use
      */
     public void retainGenerations(Set<Long> active) {
         cache.asMap().values().removeIf(token -> !active.contains(token.generation()));

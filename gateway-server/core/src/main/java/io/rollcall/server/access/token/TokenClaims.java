@@ -94,7 +94,8 @@ public final class TokenClaims {
      * Checks that the token is valid now, allowing for clock skew.
      *
      * @param maxLifetime the maximum time between the token's issue and its expiry
-     * @throws RefusedException TOKEN_EXPIRED, or TOKEN_MALFORMED if the times are otherwise unacceptable
+     * @throws RefusedException TOKEN_EXPIRED if the token has expired, or TOKEN_MALFORMED if a required time claim is
+     *     missing, the token is dated in the future, or its lifetime is negative or too long
      */
     public Lifetime checkTimes(Duration maxLifetime, boolean requireIat, Instant now) {
         Instant expiry = requiredTime("exp");
@@ -102,8 +103,8 @@ public final class TokenClaims {
         Instant latest = now.plus(TokenVerifier.MAX_SKEW);
         refuseFuture("iat", issued, latest);
         refuseFuture("nbf", time("nbf"), latest);
-        // If the token has no iat claim, compute its lifetime from the latest acceptable issue time, which is now plus
-        // the maximum clock skew.
+        // Without an iat claim, the token's lifetime is unknown. Assume the shortest possible lifetime, as if the token
+        // had just been issued by a server whose clock is ahead by the maximum skew.
         Duration lifetime = Duration.between(issued == null ? latest : issued, expiry);
         if (issued != null && lifetime.isNegative()) {
             throw TokenVerifier.malformed("claim exp (" + expiry + ") is before claim iat (" + issued + ")");

@@ -24,20 +24,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Verifies tokens for one namespace (RFC 7519 §4.1, RFC 8725 §3). A token must be signed with one of the namespace's
  * keys and must not have expired. The token's subject must be the client certificate's SPIFFE ID, and the token's
- * audience must include this gateway. By default, the token must also be bound to the client certificate (RFC 8705
- * §3.1). A namespace can make this binding optional in order to accept plain SPIFFE JWT-SVIDs. The required JWT claims
- * and headers differ between the two modes:
+ * audience must include this gateway.
  *
- * <pre>
- *                          if binding is required   if binding is optional
- *   claims sub, aud, exp   required                 required
- *   claim iss              required                 required if an issuer is configured
- *   claims iat, jti, cnf   required                 checked if present
- *   header kid             required                 required if there are too many keys to try them all
- * </pre>
+ * <p>By default, the token must also be bound to the client certificate: its {@code cnf} claim must contain the
+ * certificate's hash (RFC 8705 §3.1). Such a token needs the claims {@code sub}, {@code aud}, {@code exp}, {@code iss},
+ * {@code iat}, {@code jti} and {@code cnf}, and the header {@code kid}.
  *
- * Error messages are returned to the caller that sent the token, and state the actual and the expected value. A message
- * never contains the whole token. Values that are quoted from the token are truncated and sanitized.
+ * <p>A namespace can make the binding optional in order to accept plain SPIFFE JWT-SVIDs. A token then needs only
+ * {@code sub}, {@code aud} and {@code exp}, plus {@code iss} if an issuer is configured, and {@code kid} if there are
+ * too many keys to try them all. The claims {@code iat}, {@code jti} and {@code cnf} are checked if they are present.
+ *
+ * <p>Error messages are returned to the caller that sent the token, and state the actual and the expected value. A
+ * message never contains the whole token. Values that are quoted from the token are truncated and sanitized.
  */
 public final class TokenVerifier {
     static final Duration MAX_SKEW = CertificateLimits.MAX_CLOCK_SKEW;
@@ -82,8 +80,9 @@ public final class TokenVerifier {
      *
      * @param id the token's {@code jti} claim, or {@code sha256:} followed by a hash of the token if it has no such
      *     claim
-     * @param validUntilMillis the token's expiry plus the allowed clock skew, or the expiry of the cached keys if that
-     *     is earlier, in milliseconds since the epoch
+     * @param validUntilMillis the time until which this result may be cached, in milliseconds since the epoch. This is
+     *     the token's expiry plus the allowed clock skew, or earlier if the fetched signing keys become too old to use
+     *     before then.
      */
     record Result(String id, TokenKey signer, Lifetime lifetime, long validUntilMillis) {}
 
@@ -126,7 +125,10 @@ public final class TokenVerifier {
         return TokenClaims.of(token.getPayload());
     }
 
-    /** Returns whether a token has this {@code sub} claim. Verifies nothing, so the result must not grant access. */
+    /**
+     * Returns whether the token's {@code sub} claim equals {@code subject}. The token is not verified and may be
+     * forged, so never grant access based on the result.
+     */
     public static boolean claimsSubject(String jwt, String subject) {
         try {
             return TokenClaims.of(parse(jwt).getPayload()).requiredString("sub").equals(subject);

@@ -8,10 +8,12 @@ import io.rollcall.server.access.cert.Lifetime;
  *
  * @param id the token's {@code jti} claim, or a hash of the token if it has no such claim
  * @param signer the key that signed the token
- * @param lifetime the period from {@code iat}, or from the verification if the token has no such claim, to {@code exp}
+ * @param lifetime the period from {@code iat} to {@code exp}. If the token has no {@code iat} claim, the period starts
+ *     when the token was verified.
  * @param generation the generation (version number) of the trust policy under which the token was verified
- * @param validUntilMillis {@code exp} plus the allowed clock skew, or the expiry of the cached keys if that is earlier,
- *     in milliseconds since the epoch
+ * @param validUntilMillis the time until which this result may be reused, in milliseconds since the epoch. This is
+ *     {@code exp} plus the allowed clock skew, or earlier if the fetched signing keys become too old to use before
+ *     then.
  */
 public record VerifiedToken(
         String header, String id, TokenKey signer, Lifetime lifetime, long generation, long validUntilMillis) {

@@ -96,8 +96,8 @@ public final class CertificateReloader implements Reloadable {
 
     /**
      * Returns whether this process can issue its own server certificate under the changed configuration, without a
-     * restart. It can only if it started with {@code tls-ca-key-file} set and {@code data-dir} is unchanged, because
-     * neither setting can be reloaded.
+     * restart. Issuing depends on {@code tls-ca-key-file} and {@code data-dir}, and neither setting can be reloaded.
+     * The process must therefore have started with {@code tls-ca-key-file} set, and {@code data-dir} must be unchanged.
      */
     private boolean isIssuedBeforeRestart(GatewayConfig changed) {
         return startupConfig.get(Setting.TLS_CA_KEY_FILE).isPresent()

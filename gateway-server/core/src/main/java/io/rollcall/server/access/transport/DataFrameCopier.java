@@ -10,16 +10,17 @@ import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import java.util.Optional;
 
 /**
- * Copies each HTTP/2 DATA frame into a buffer of its own size. Netty passes each frame as a slice of a larger buffer,
- * which holds everything that it decrypted at once. Without the copy, one byte of an incomplete request could keep many
- * kilobytes of direct memory in use that no budget counts (I4).
+ * Copies each incoming HTTP/2 DATA frame into a buffer of exactly the frame's size. Netty delivers a frame as a slice
+ * of a larger buffer, which holds all the data that Netty decrypted in one step. That whole buffer stays allocated
+ * while gRPC holds the slice. Without the copy, one byte of an incomplete request could therefore occupy many kilobytes
+ * of direct memory, which would not be charged to any namespace (I4).
  */
 final class DataFrameCopier extends Http2FrameListenerDecorator {
     private DataFrameCopier(Http2FrameListener grpc) {
         super(grpc);
     }
 
-    /** Must run on the socket's event loop, after gRPC has set up HTTP/2. */
+    /** Starts copying the socket's DATA frames. Must run on the socket's event loop, after gRPC has set up HTTP/2. */
     static void install(Channel socket) {
         Optional.ofNullable(socket.pipeline().get(Http2ConnectionHandler.class))
                 .map(Http2ConnectionHandler::decoder)

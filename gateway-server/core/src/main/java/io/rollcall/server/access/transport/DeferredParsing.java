@@ -20,8 +20,8 @@ import java.util.List;
 public final class DeferredParsing {
     /**
      * A marshaller that passes the raw message stream through unchanged. gRPC's own stream marshaller would copy the
-     * message through an 8 KiB buffer. That copy is unnecessary here, because the stream is fully read before the call
-     * continues.
+     * message through an 8 KiB buffer. No copy is needed here, because the request is parsed from the stream before
+     * gRPC closes the stream.
      */
     static final Marshaller<InputStream> BYTES = new Marshaller<>() {
         @Override

@@ -47,8 +47,8 @@ public final class DirectMemory {
     private DirectMemory() {}
 
     /**
-     * Limits Netty's direct memory, unless JVM options specify otherwise. Must be called before
-     * any Netty class is used.
+     * Limits Netty's direct memory, unless the system property {@code io.netty.maxDirectMemory} already sets a limit.
+     * Must be called before any Netty class is used.
      *
      * @param budget the limit in bytes. It is ignored if {@code -XX:MaxDirectMemorySize} is set, in which case the
      *     limit is three quarters of that option's value.

@@ -28,12 +28,13 @@ public final class EtcdTransport {
     private EtcdTransport() {}
 
     /**
-     * Reads the files, and returns a builder for a channel to one etcd member.
+     * Loads the TLS files, and returns a builder for a gRPC channel to one etcd member.
      *
      * @param member the name for which the member's certificate must be valid
      * @param socket the resolved address to connect to
      * @param ca the file with etcd's CAs, or empty to connect without TLS
-     * @param key the file with the key for {@code certificate}; must be present if the certificate is
+     * @param key the file with the private key of the gateway's client certificate. Required if {@code certificate} is
+     *     present.
      * @throws IllegalArgumentException if a file cannot be used; the message names the setting and the file
      */
     public static ManagedChannelBuilder<?> builder(
@@ -42,8 +43,8 @@ public final class EtcdTransport {
             Optional<Path> ca,
             Optional<Path> certificate,
             Optional<Path> key) {
-        // gRPC rejects a socket address that carries a host name such as etcd_1. Connect to the bare IP address, and
-        // pass the name only as the authority.
+        // gRPC rejects a socket address whose host name contains an underscore, such as etcd_1. Connect to the bare IP
+        // address instead, and pass the host name separately as the channel's authority.
         InetAddress unnamed = InetAddresses.forString(socket.getAddress().getHostAddress());
         NettyChannelBuilder channel = NettyChannelBuilder.forAddress(new InetSocketAddress(unnamed, socket.getPort()))
                 .overrideAuthority(member.toString());
@@ -62,7 +63,10 @@ public final class EtcdTransport {
         }
     }
 
-    /** Reports every file that cannot be used. {@link #builder} would stop at the first one. */
+    /**
+     * Checks the TLS files for etcd, and adds an error to {@code problems} for every unusable file. In contrast,
+     * {@link #builder} throws at the first unusable file.
+     */
     public static void checkFiles(
             Optional<Path> ca, Optional<Path> certificate, Optional<Path> key, Problems problems) {
         ca.ifPresent(file -> problems.check(() -> PemFile.certificates("etcd-ca", file)));

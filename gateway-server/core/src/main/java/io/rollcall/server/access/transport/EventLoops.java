@@ -40,7 +40,7 @@ public final class EventLoops implements AutoCloseable {
     private final List<Worker> loops = new ArrayList<>();
     private int accepted;
 
-    /** An event loop with the queue of its handshakes. */
+    /** An event loop, and the queue that schedules the TLS handshakes on that loop. */
     record Worker(EventLoop loop, HandshakeQueue handshakes) {}
 
     /**
@@ -68,11 +68,13 @@ public final class EventLoops implements AutoCloseable {
     }
 
     /**
-     * Returns an executor that runs each task after the loop has next polled its sockets. Use it only on that loop.
+     * Returns an executor that delays each task until the event loop has checked its sockets for input again. Tasks
+     * must be submitted from that loop's thread.
      *
-     * <p>A task that is submitted with {@code execute} can run before the next poll, because Netty 4.2 keeps running
-     * such tasks, including newly added ones, for up to a second. Netty picks up scheduled tasks only once after each
-     * poll, so this executor schedules each task with a delay of zero.
+     * <p>The loop's own {@code execute} method does not guarantee this order. Netty 4.2 keeps running tasks from
+     * {@code execute}, including newly added ones, for up to a second before it polls the sockets again. In contrast,
+     * it picks up tasks from {@code schedule} only once after each poll. This executor therefore uses {@code schedule}
+     * with a delay of zero.
      */
     private static Executor afterNextPoll(EventExecutor loop) {
         return task -> {
@@ -98,8 +100,9 @@ public final class EventLoops implements AutoCloseable {
     }
 
     /**
-     * Returns a future that completes once every loop has handled the input that its established connections had
-     * received before this call. The time until then is the lag of the slowest loop.
+     * Returns a future that completes once every event loop has caught up with its established connections. A loop has
+     * caught up when it has processed all the data that had arrived before this method was called. The time until the
+     * future completes therefore shows how far the slowest loop lags behind.
      */
     public CompletableFuture<Void> whenCaughtUp() {
         return CompletableFuture.allOf(

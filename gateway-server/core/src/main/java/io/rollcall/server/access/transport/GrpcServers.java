@@ -19,9 +19,9 @@ public final class GrpcServers {
     private GrpcServers() {}
 
     /**
-     * Builds a server whose services and interceptors run on Netty's event loops.
+     * Builds a gRPC server whose services and interceptors run directly on Netty's event loops.
      *
-     * @param connectionFilter the filter that is notified of each connection after its handshake
+     * @param connectionFilter is notified of each connection after the connection's TLS handshake has succeeded
      */
     public static Server build(
             NettyServerBuilder builder,
@@ -70,7 +70,10 @@ public final class GrpcServers {
         }
     }
 
-    /** Defines a service with the name and schema of {@code service}, whose methods may have other marshallers. */
+    /**
+     * Builds a gRPC service from the methods in {@code all}, with the name and schema of {@code service}. The methods
+     * may use different marshallers than those that {@code service} declares.
+     */
     public static ServerServiceDefinition define(ServiceDescriptor service, List<ServerMethodDefinition<?, ?>> all) {
         ServiceDescriptor.Builder descriptor =
                 ServiceDescriptor.newBuilder(service.getName()).setSchemaDescriptor(service.getSchemaDescriptor());

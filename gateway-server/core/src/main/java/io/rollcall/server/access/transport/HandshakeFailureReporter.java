@@ -79,7 +79,10 @@ final class HandshakeFailureReporter {
     private final AtomicLong shedHandshakes = new AtomicLong();
 
     /**
-     * @param prefix the text that precedes the description of each failure, to identify the port
+     * Creates the reporter for one port.
+     *
+     * @param prefix a text that identifies the port, such as {@code "peer port: "}. It is prepended to the description
+     *     of each failure.
      * @param ticker the monotonic clock, used to rate-limit logging
      */
     HandshakeFailureReporter(String prefix, IdentityListener listener, Ticker ticker) {

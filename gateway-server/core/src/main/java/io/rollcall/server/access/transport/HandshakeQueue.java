@@ -21,19 +21,17 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>A handshake consists of a few steps: setting up the socket, and processing each message from the client. The queue
  * runs steps for a short period, called a slice. Between two slices, the loop serves every established connection that
- * has input. A slice is divided into turns, and the clients' networks, such as A and B below, get one turn each in
- * rotation. A busy loop uses longer slices:
+ * has input. The more time the loop spends on those connections, the longer the next slice may be.
  *
- * <pre>
- *   | established | A | established | B | established | A | established, under load    | B | A | B | A |
- * </pre>
+ * <p>Clients are grouped by the IP network that they connect from. A slice is divided into turns, and the networks get
+ * one turn each in rotation, so that one network cannot use all the time.
  *
  * <p>Handshakes that have begun take priority over new ones, so that they finish before their timeout. New sockets wait
  * in a {@link HandshakeBacklog}, where they cost almost nothing, and are closed if they wait too long.
  *
- * <p>Each network may have {@value #MAX_OPEN} handshakes in progress, because each holds about 50 KiB. Further sockets
- * from that network wait. There is no limit on the total across networks, because clients that connect and send nothing
- * could fill it, and so block all other clients.
+ * <p>Each network may have {@value #MAX_OPEN} handshakes in progress, because each handshake holds about 50 KiB.
+ * Further sockets from that network wait. There is no limit on the total across networks, because clients that connect
+ * and send nothing could use up such a limit, and so block all other clients.
  *
  * <p>Except where noted, this class must be used only on its event loop.
  */
@@ -57,16 +55,17 @@ final class HandshakeQueue {
     static final int MAX_UNCONGESTED = 16;
 
     /**
-     * Handshakes in progress take priority, but after this many of their turns (of about 1 ms each), a new handshake
-     * begins. Without this limit, clients that send their messages in endless fragments could keep other networks from
-     * ever beginning one. A normal handshake needs fewer turns than this, so handshakes finish at least as fast as new
-     * ones begin.
+     * The maximum number of turns (of about 1 ms each) that go to handshakes in progress before the queue begins a new
+     * handshake. Handshakes in progress normally take priority. Without this limit, clients that send their messages in
+     * endless fragments could therefore keep all new handshakes from beginning. A normal handshake needs fewer turns
+     * than this, so handshakes still finish at least as fast as new ones begin.
      */
     static final int MAX_TURNS_BETWEEN_STARTS = 4;
 
     /**
-     * How long a socket may wait for its handshake to begin before the gateway closes it. Rollcall's clients wait for
-     * the same time. Closing sockets earlier would not reduce the load, because the nodes would all reconnect at once.
+     * How long a socket may wait for its handshake to begin before the gateway closes it. Rollcall's clients give up on
+     * a connection attempt after the same time. Closing sockets earlier would not reduce the load, because the nodes
+     * would all reconnect at once.
      */
     private static final Duration MAX_DELAY = Duration.ofMinutes(2);
 
@@ -86,7 +85,10 @@ final class HandshakeQueue {
     private boolean isScheduled;
     private long scheduledAt;
 
-    /** An accepted socket. The queue calls either {@link #begin} or {@link #refuse}, once. */
+    /**
+     * A socket that has been accepted, but whose TLS handshake has not begun. The queue makes exactly one call to
+     * either {@link #begin} or {@link #refuse}.
+     */
     interface NewSocket {
         Network client();
 
@@ -117,7 +119,7 @@ final class HandshakeQueue {
         scheduleSlice();
     }
 
-    /** Adds a further step of a handshake that has begun. */
+    /** Queues the next step of a handshake in progress, such as processing a message from the client. */
     void resume(Network client, Runnable step) {
         steps.computeIfAbsent(client, key -> new ArrayDeque<>(1)).add(step);
         size.incrementAndGet();
@@ -186,12 +188,13 @@ final class HandshakeQueue {
     }
 
     /**
-     * Begins the handshake of a waiting socket. If only a few networks have handshake steps waiting, keeps beginning
-     * further handshakes for up to {@code nanos}.
+     * Begins the handshake of a waiting socket. If only a few networks have handshake steps waiting, also begins the
+     * handshakes of further sockets, for up to {@code nanos}.
      *
-     * <p>Beginning several at once matters behind a load balancer. The gateway learns a client's address from the PROXY
-     * header, which it reads only after the handshake has begun, so all waiting sockets appear to come from one
-     * network. If they began only one at a time, the sockets of a single flooding client would hold back all others.
+     * <p>Beginning several handshakes in one turn matters behind a load balancer. There, all waiting sockets appear to
+     * come from one network, because the client's real address is in the PROXY header, which is read only after the
+     * handshake has begun. Until then, the queue cannot treat the clients fairly. If it began only one handshake at a
+     * time, a client that opens a flood of connections would delay all others.
      */
     private void runBacklogTurn(long nanos) {
         long start = ticker.read();
@@ -204,8 +207,9 @@ final class HandshakeQueue {
     }
 
     /**
-     * Begins a socket's handshake. If the client has already disconnected, the handshake is skipped only under
-     * congestion. At other times it still runs, because the client's input may show why the connection failed.
+     * Begins a socket's handshake, unless the client has already disconnected and the queue is congested. If the queue
+     * is not congested, even a disconnected client's handshake is run, because the data that the client sent may show
+     * why its connection failed.
      */
     private void begin(NewSocket socket) {
         size.decrementAndGet();

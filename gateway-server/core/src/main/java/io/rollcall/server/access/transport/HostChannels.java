@@ -29,7 +29,10 @@ public final class HostChannels {
     private static final String SCHEME = "rollcall-host";
     private static final String LOOKUP_FAILED = "cannot resolve the host name ";
 
-    /** The field keeps the logger and its filter alive, because java.util.logging references loggers only weakly. */
+    /**
+     * The gRPC logger on which this class installs a filter. java.util.logging references loggers only weakly, so
+     * without this field, the logger could be garbage-collected and the filter lost.
+     */
     private static final Logger GRPC_LOG = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
 
     static {
@@ -125,7 +128,7 @@ public final class HostChannels {
 
         @Override
         public void shutdown() {
-            // The resolver holds no resources, and the channel ignores a late result.
+            // There is nothing to release. If a lookup is still running, the channel ignores its result.
         }
     }
 }

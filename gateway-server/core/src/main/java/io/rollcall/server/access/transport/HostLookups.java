@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Resolves the host names of etcd members and other gateways. Connections are retried several times per second, so a
- * name is logged only when its lookups start to fail and when they succeed again. Thread-safe.
+ * Resolves the host names of etcd members and other gateways, and logs failed lookups. The gateway retries a connection
+ * several times per second, so logging every failure would flood the log. This class logs one line when the lookups of
+ * a name start to fail, and another when they succeed again. Thread-safe.
  */
 public final class HostLookups {
     private static final Logger log = LoggerFactory.getLogger(HostLookups.class);

@@ -7,8 +7,9 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Validates a server's chain, and requires that its certificate matches a host name. The JDK's own check refuses every
- * certificate for a name such as {@code etcd_1}.
+ * Validates a server's certificate chain, and checks that the certificate matches the expected host name. This class
+ * does the name check itself, because the JDK's check always fails for a host name with an underscore, such as
+ * {@code etcd_1}.
  */
 final class LenientNameTrustManager extends ChainTrustManager {
     private final X509TrustManager chains;

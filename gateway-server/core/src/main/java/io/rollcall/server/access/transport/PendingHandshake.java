@@ -71,7 +71,7 @@ final class PendingHandshake extends ChannelDuplexHandler implements HandshakeQu
         this.registered = new DefaultChannelPromise(socket, worker.loop());
     }
 
-    /** Returns the handler of a socket that has just been accepted. */
+    /** Returns the {@code PendingHandshake} in the pipeline of a socket that has just been accepted. */
     static PendingHandshake of(Channel socket) {
         return Objects.requireNonNull(socket.pipeline().get(PendingHandshake.class));
     }
@@ -186,8 +186,9 @@ final class PendingHandshake extends ChannelDuplexHandler implements HandshakeQu
     }
 
     /**
-     * Forwards this event only if no input is waiting in this handler. The TLS handler would react to the event by
-     * reading more from the socket, before the waiting input has been processed.
+     * Passes the read-complete event on to the TLS handler, unless this handler is still holding back input from the
+     * client. The TLS handler would react to the event by reading more from the socket, before that input has been
+     * processed.
      */
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
@@ -241,9 +242,10 @@ final class PendingHandshake extends ChannelDuplexHandler implements HandshakeQu
     }
 
     /**
-     * Processes the remaining input of a client that has disconnected. That input usually explains the failure, for
-     * example with a TLS alert. If many handshakes are waiting, the input is discarded instead, so that a client cannot
-     * get its work done ahead of the queue by disconnecting.
+     * Passes the input that was held back to the TLS handler, after the client has disconnected. That input usually
+     * shows why the handshake failed, for example because it contains a TLS alert. If many handshakes are waiting, the
+     * input is discarded instead. A client could otherwise skip the queue by disconnecting, because its input would be
+     * processed at once.
      */
     private void handleLastInput(ChannelHandlerContext context) {
         if (worker.handshakes().isCongested()) {

@@ -26,7 +26,10 @@ final class PendingHandshakes {
         byClient.put(client, handshake);
     }
 
-    /** Moves a handshake to its client's network, which changes when a PROXY header is read. */
+    /**
+     * Updates the network under which a handshake is listed. Behind a load balancer, a handshake is first listed under
+     * the load balancer's network, until the PROXY header reveals the client's address.
+     */
     synchronized void update(PendingHandshake handshake) {
         Network listed = clients.get(handshake);
         if (listed != null && !listed.equals(handshake.client())) {
@@ -41,9 +44,9 @@ final class PendingHandshakes {
     }
 
     /**
-     * Selects a handshake to abort so that a new client can connect, and removes it from this set. The choice is the
-     * oldest handshake of the network that has the most. Returns empty if that network would then have fewer handshakes
-     * than the new client's network, counting the new one.
+     * Selects a handshake to abort so that a new client can connect, and removes it from this set. Selects the oldest
+     * handshake of the network that has the most pending handshakes. Returns empty if the swap would be unfair, because
+     * it would leave that network with fewer pending handshakes than the new client's network.
      */
     synchronized Optional<PendingHandshake> evictFor(Network newClient) {
         int withNew = byClient.get(newClient).size() + 1;

@@ -27,11 +27,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits and tracks the sockets of one gRPC port, so that the gateway can close connections. gRPC lets a server close a
- * call, but not the underlying connection.
+ * Limits the number of sockets on one gRPC port, and keeps a reference to each, so that the gateway can close a
+ * connection. gRPC itself lets a server close a call, but not the underlying connection.
  *
  * <p>Each accepted socket is recorded here, and waits as a {@link PendingHandshake} until gRPC sets up TLS and HTTP/2
- * on it. After the handshake, a gRPC transport filter looks up the connection's socket by its local and remote address.
+ * on it. After the handshake, gRPC reports the new connection to a transport filter, but does not expose its socket.
+ * The filter finds the recorded socket by the connection's local and remote address.
  *
  * <p>This class is thread-safe.
  */
@@ -171,7 +172,10 @@ public final class SocketTracker implements AutoCloseable {
         });
     }
 
-    /** Closes the socket directly, bypassing the TLS and HTTP/2 handlers, which would wait for the client. */
+    /**
+     * Closes the socket immediately. This bypasses the TLS and HTTP/2 handlers, which would attempt a graceful shutdown
+     * and wait for the client.
+     */
     static void closeForcibly(Channel channel) {
         ChannelHandlerContext firstContext = channel.pipeline().firstContext();
         if (channel.isOpen() && firstContext != null) {
@@ -195,13 +199,16 @@ public final class SocketTracker implements AutoCloseable {
     /** Shuts down the event loops without waiting for them. The server that uses them must be stopped first. */
     @Override
     public void close() {
-        // gRPC does not know the sockets that are still waiting for their handshakes to begin, so close the pending
-        // sockets here.
+        // gRPC does not close sockets that are still waiting for their handshakes to begin, because it has not seen
+        // them yet. Close them here.
         pending.removeAll().forEach(PendingHandshake::abort);
         eventLoops.close();
     }
 
-    /** The first handler of a server channel. It receives each accepted socket as a message. */
+    /**
+     * The first handler in the pipeline of the listening socket. Netty passes it each newly accepted socket through
+     * {@code channelRead}.
+     */
     private final class AcceptHandler extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object accepted) {
@@ -222,9 +229,9 @@ public final class SocketTracker implements AutoCloseable {
         }
 
         /**
-         * Tries to make room for a new socket when the port is full. Closes an unauthenticated socket from the network
-         * that has the most unauthenticated sockets, unless the new client's network has about as many. Returns whether
-         * a socket was closed.
+         * Tries to make room for a new socket when the port is at its connection limit. Finds the network with the most
+         * unfinished handshakes, and closes one of those sockets. Closes nothing if the new client's own network has
+         * about as many unfinished handshakes. Returns whether a socket was closed.
          */
         private boolean evictFor(PendingHandshake newcomer) {
             Optional<PendingHandshake> evicted = pending.evictFor(newcomer.client());

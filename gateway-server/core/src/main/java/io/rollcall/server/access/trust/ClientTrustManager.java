@@ -78,9 +78,10 @@ public final class ClientTrustManager extends ChainTrustManager {
     }
 
     /**
-     * Like {@link #validate(X509Certificate[])}, but verifies no signature if {@code previous} is still a valid path.
+     * Like {@link #validate(X509Certificate[])}, but skips the signature checks if the certification path that was
+     * found earlier is still valid.
      *
-     * @param previous the result of an earlier validation of the same chain, or null if there is none
+     * @param previous the certification path from an earlier validation of the same chain, or null if there is none
      */
     public Validation validate(X509Certificate[] chain, @Nullable ValidPath previous)
             throws CertificateRefusedException {
@@ -152,16 +153,19 @@ public final class ClientTrustManager extends ChainTrustManager {
     }
 
     /**
-     * Removes the results that belong to a trust policy that has since been replaced or deleted. Each cached result
-     * refers to its CAs, and would keep them in memory.
+     * Removes the cached validation results whose trust policy has been replaced or deleted. Each result refers to its
+     * CA certificates, and would otherwise keep them in memory.
+     *
+     * @param active the generations (version numbers) of the trust policies that are still in use
      */
     public void retainGenerations(Set<Long> active) {
         cache.asMap().values().removeIf(cached -> !active.contains(cached.generation()));
     }
 
     /**
-     * Returns whether a cached result still applies. Every revocation gives the namespace's policy a new generation, so
-     * comparing generations is enough to detect one.
+     * Returns whether a cached validation result is still valid. Revocation needs no separate check here. Every
+     * revocation changes the generation (version number) of the namespace's trust policy, and a result from another
+     * generation is rejected.
      */
     private boolean isCurrent(Validation cached, Instant now) {
         TrustPolicy policy = policies.find(cached.id().caller().namespace());
@@ -185,8 +189,9 @@ public final class ClientTrustManager extends ChainTrustManager {
     private static HashCode hash(X509Certificate[] chain) throws CertificateException {
         Hasher hasher = Hashing.sha256().newHasher();
         for (X509Certificate certificate : chain) {
-            // Include each length in the hash. The bytes have not been parsed yet, so a client could otherwise split
-            // the bytes of a cached chain differently and get the same hash.
+            // Hash each certificate's length as well as its bytes. The certificates have not been parsed yet, so they
+            // can be arbitrary bytes. Without the lengths, a client could take a cached chain, move the boundaries
+            // between its certificates, and still get a cache hit.
             byte[] encoded = certificate.getEncoded();
             hasher.putInt(encoded.length).putBytes(encoded);
         }

@@ -14,8 +14,9 @@ public interface EnrolledKeys {
         SUPERSEDED,
         REMOVED,
         /**
-         * The gateway has no record of the key, for example because it was restored from an older backup. In that case,
-         * the key may be newer than the one that the gateway has stored for the identity.
+         * The gateway has no record of the key. For example, the gateway may have been restored from a backup that was
+         * taken before the key was enrolled. The key may then be newer than the one that the gateway has stored for the
+         * identity.
          */
         UNKNOWN
     }
@@ -23,7 +24,10 @@ public interface EnrolledKeys {
     /** Returns the fingerprint of the caller's key, or empty if the caller is revoked or is not enrolled. */
     Optional<String> fingerprintOf(Caller caller);
 
-    /** Returns why a key is refused. Call this only if {@link #contains} is false. */
+    /**
+     * Returns the reason why {@code key} is not the caller's enrolled key. Call this only if {@link #contains} has
+     * returned false.
+     */
     Absence absenceOf(Caller caller, PublicKey key);
 
     default boolean contains(Caller caller, PublicKey key) {

@@ -12,9 +12,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Raises and clears the alarms about active CAs and CRLs that need attention.
+ * Raises and clears the alarms about problems with the CAs and CRLs in use, such as an expired CA or an outdated CRL.
  *
- * @param namespace the namespace that the CAs and CRLs belong to, or empty for those of the peer gateways
+ * @param namespace the namespace that the CAs and CRLs belong to, or empty if they authenticate the other gateways of a
+ *     gateway cluster
  */
 public record TrustAlarms(Alarms alarms, Optional<NamespaceName> namespace) {
     public void update(TrustMaterial active, Instant now) {

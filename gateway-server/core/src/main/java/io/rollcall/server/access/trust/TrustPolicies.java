@@ -106,8 +106,9 @@ public final class TrustPolicies {
     }
 
     /**
-     * Returns whether the gateway has no valid enrolled key for the caller. That is the case if the caller's identity
-     * was revoked or is not enrolled, and for every caller of a namespace that has its own CA.
+     * Returns whether the gateway has no valid enrolled key for the caller. In a managed namespace, that is the case if
+     * the caller's identity was revoked or is not enrolled. In any other namespace, callers do not enroll, so the
+     * result is always true.
      */
     public boolean hasNoEnrolledKey(Caller caller) {
         return Optional.ofNullable(find(caller.namespace()))
@@ -156,8 +157,8 @@ public final class TrustPolicies {
     }
 
     /**
-     * Returns the policies of the namespaces that have their own CA. The cost does not depend on the number of managed
-     * namespaces.
+     * Returns the policies of the namespaces that use an external CA, which are those that are not managed. These
+     * namespaces are indexed separately, so this method stays fast even if there are many managed namespaces.
      */
     public Stream<TrustPolicy> external() {
         return external.stream().flatMap(name -> Stream.ofNullable(find(name)));

@@ -37,9 +37,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TrustPolicyLoader {
     /**
-     * The time that stands in for "now" when stored CRLs are loaded. A CRL that is dated in the future is normally
-     * refused, but the gateway that stored the CRL has already checked its date. With this value, a gateway whose clock
-     * is behind accepts the CRL too.
+     * A time in the far future, which is passed as the current time when a CRL is loaded from the store. This disables
+     * the check that refuses a CRL whose issue date is in the future. The gateway that stored the CRL has already made
+     * that check, and repeating it could make a gateway whose clock is behind refuse the CRL.
      */
     private static final Instant END_OF_TIME = Instant.ofEpochMilli(Long.MAX_VALUE);
 
@@ -54,8 +54,8 @@ public final class TrustPolicyLoader {
     private final Map<NamespaceName, RemoteJwks> activeSources = new ConcurrentHashMap<>();
 
     /**
-     * The running and finished trial fetches of JWKS URLs. A caller of {@link #probeKeys} that must not block starts a
-     * fetch and returns. Its next call finds the result here.
+     * The trial fetches that {@link #probeKeys} has started, by JWKS URL. If its caller must not block, that method
+     * returns before the fetch has finished. When the caller retries, the method finds the result here.
      */
     private final AsyncCache<RemoteJwks.Endpoint, Optional<String>> probes =
             Caffeine.newBuilder().expireAfterWrite(Duration.ofMinutes(1)).buildAsync();
@@ -85,14 +85,16 @@ public final class TrustPolicyLoader {
     }
 
     /**
-     * Checks the files of a namespace before they are stored. Activates nothing.
+     * Checks a namespace's trust bundle, CRLs and signing keys before they are stored. Does not change the active
+     * policy.
      *
      * @throws IllegalArgumentException if a file is invalid. The message names the file and suggests a fix.
-     * @throws StartRefusedException if the bundle contains a development CA outside development mode
+     * @throws StartRefusedException if the bundle contains a development CA, and the gateway is not in development mode
      */
     public TrustMaterial validate(IdentityConfig config, ExternalTrust trust) {
-        // Load the trust bundle first. A development CA in it must abort startup, and an error in the signing keys
-        // would hide that problem.
+        // Check the trust bundle before the signing keys, because only the first error is thrown. If the bundle
+        // contains a development CA, the gateway must refuse to start, and a less serious error in the keys must not
+        // hide that.
         TrustMaterial material = TrustMaterial.ofNamespace(config.dev(), trust, clock.instant());
         keys(config, trust);
         return material;
@@ -141,11 +143,11 @@ public final class TrustPolicyLoader {
     /**
      * Activates a namespace's stored CAs, CRLs and signing keys.
      *
-     * <p>If the keys come from a URL, this method does not wait for them, because a slow server must not delay a new
-     * CRL. The previous keys apply until the first fetch succeeds. If there are no previous keys, tokens are refused
-     * with KEYS_UNAVAILABLE.
+     * <p>If the keys come from a URL, this method does not wait for the download, because a slow JWKS server must not
+     * delay the activation of a new CRL. The previous keys apply until the first fetch succeeds. If there are no
+     * previous keys, tokens are refused with KEYS_UNAVAILABLE.
      *
-     * @throws IllegalArgumentException if this gateway cannot use the trust
+     * @throws IllegalArgumentException if this gateway cannot use the CAs, CRLs or keys in {@code trust}
      */
     public synchronized void apply(IdentityConfig config, ExternalTrust trust) {
         NamespaceName name = trust.name();
@@ -205,9 +207,9 @@ public final class TrustPolicyLoader {
         Set<NamespaceName> unserved = new TreeSet<>();
         if (policies.isEmpty()) {
             unserved.addAll(configured);
-            // Also list the stored namespaces that are not served because their data or trust files are unusable. Each
-            // of them has an alarm of its own, so find them through those alarms. On a new gateway without any
-            // namespace, the set stays empty and no alarm is raised.
+            // The alarm should also name the namespaces that are not served because their stored data or trust files
+            // are unusable. Each of those already has an alarm of its own, so collect their names from the active
+            // alarms. A new gateway without any namespace finds no names, and so raises no alarm.
             alarms.all().stream()
                     .map(Alarm::subject)
                     .filter(alarm ->

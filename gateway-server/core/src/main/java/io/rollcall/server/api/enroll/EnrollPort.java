@@ -22,9 +22,9 @@ import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 
 /**
- * Opens {@code enroll-port} if the gateway has a master key. All clients of this port are unauthenticated, so they have
- * the same connection limits as visitors of the console's sign-in page. The port serves only HTTP/1.1, so that a
- * connection has one request at a time.
+ * The HTTPS server on {@code enroll-port}, which is opened only if the gateway has a master key. All clients of this
+ * port are unauthenticated, so they have the same connection limits as visitors of the console's sign-in page. The port
+ * serves only HTTP/1.1, so that a client cannot send concurrent requests on one connection.
  */
 public final class EnrollPort implements AutoCloseable {
     private static final int MAX_REQUEST_BYTES = 16 * 1024;
@@ -65,11 +65,11 @@ public final class EnrollPort implements AutoCloseable {
     }
 
     /**
-     * Starts to serve requests. Until this call, the port closes each connection.
+     * Starts to serve requests. Until this method is called, the port closes every connection as soon as it is opened.
      *
-     * <p>Call this method only once the node port is open. If a node can reach the enrollment port but not the node
-     * port, it assumes that the gateway's address has changed, and renews its credentials to learn the new one. All
-     * nodes could otherwise do that while the gateway is starting.
+     * <p>Call this method only after the node port has opened. If a node can reach the enrollment port but not the node
+     * port, it assumes that the gateway's address has changed, and renews its credentials to learn the new address. If
+     * this port served requests first, all nodes could renew needlessly while the gateway is starting.
      */
     public void serve() {
         isServing = true;

@@ -27,8 +27,8 @@ public record HealthProbes(BooleanSupplier isLive, BooleanSupplier isReady, Bool
     private static final String READY = "/readyz";
 
     /**
-     * The query string for {@code /readyz?allow-stale}. With it, the readiness probe also passes at a gateway that has
-     * lost etcd but still serves reads from its possibly outdated copy.
+     * The query parameter in {@code /readyz?allow-stale}. With it, the readiness probe also passes if the gateway
+     * cannot reach etcd, but still serves reads from its local copy of the registry, which may be outdated.
      */
     private static final String ALLOW_STALE = "allow-stale";
 

@@ -26,8 +26,8 @@ public record Readiness(
 
     /**
      * Returns whether the gateway is ready, which is the result of {@code /readyz}. The gateway must be serving, be in
-     * contact with its gateway cluster, and be able to write to its store and its audit log. It must also not be known
-     * to lack a change that another gateway has.
+     * contact with its gateway cluster, and be able to write to its store and its audit log. A gateway is not ready if
+     * it knows that another gateway has newer state.
      */
     public boolean isReady() {
         return isServing()
@@ -38,9 +38,9 @@ public record Readiness(
     }
 
     /**
-     * Returns whether the gateway has lost etcd, but still serves reads because no other gateway is known to have newer
-     * state (R2). If etcd is down completely, no gateway is ready, and clients can then still read from the gateways
-     * for which this is true.
+     * Returns whether the gateway cannot reach etcd, but still serves reads from its local state. It does so as long as
+     * it knows of no other gateway with newer state (R2). When etcd is down completely, no gateway is ready, but
+     * clients can still read from any gateway for which this method returns true.
      */
     public boolean servesStaleReads() {
         return isServing() && isStale() && !isBehind() && !cluster.isOutdated();
@@ -56,10 +56,11 @@ public record Readiness(
      * the list omits, so an incomplete list is worse than none.
      */
     public boolean hasCompleteNodeList(NamespaceName namespace) {
-        // The list is withheld in two cases. First, it cannot be updated while the store is unwritable. A gateway that
-        // has lost etcd still serves its last list, however, and reports the list's age (R2). Second, an in-memory
-        // registry is empty after a restart, so its list is incomplete until the running nodes have had time to
-        // register again.
+        // The list may be incomplete in two cases:
+        // - The store is unwritable, so the list cannot be updated. As an exception, a gateway that cannot reach etcd
+        //   still serves its last list, and reports the list's age (R2).
+        // - The registry is kept only in memory, and the gateway has just restarted. The list is then incomplete until
+        //   the running nodes have had time to register again.
         return isServing()
                 && (isStale() || registry.storeHealth().isWritable())
                 && (cluster.storage().isDurable() || sweeper.hasCompleteNodeList(namespace));

@@ -75,7 +75,10 @@ public final class ServingState implements Watchdog.Listener {
         hasStarted = true;
     }
 
-    /** Sets the gRPC health status of the empty service name, which shows whether the gateway serves reads. */
+    /**
+     * Sets the gRPC health status of the server as a whole, which clients query with an empty service name. This status
+     * shows whether the gateway serves reads.
+     */
     void setServerStatus(boolean isServed) {
         health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, status(isServed));
     }

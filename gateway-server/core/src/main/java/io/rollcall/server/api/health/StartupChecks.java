@@ -19,10 +19,11 @@ public final class StartupChecks {
     private StartupChecks() {}
 
     /**
-     * Limits the network buffers to what the memory budget needs, and returns the warnings for this
-     * process. Must be called before any Netty class is used.
+     * Limits the direct memory that network buffers may use, and checks the process environment. The limit is derived
+     * from the heap size. Must be called before any Netty class is used.
      *
      * @param isHangUpIgnored whether the process was started with SIGHUP ignored
+     * @return a warning for each problem found, such as a low limit on open files
      */
     public static List<String> applyLimits(GatewayConfig config, boolean isHangUpIgnored) {
         JvmMemory memory = JvmMemory.current();

@@ -11,8 +11,9 @@ import io.rollcall.server.base.config.GatewayConfig;
 import java.io.IOException;
 
 /**
- * Serves the console port while the gateway waits for its store, without which the console cannot start. The liveness
- * probe gets status 200, so that an orchestrator does not restart the gateway. Every other request gets status 503.
+ * A temporary server that listens on the console port during startup. The real console cannot start until the store is
+ * available. While the gateway waits for the store, this server answers the liveness probe with status 200, so that an
+ * orchestrator does not restart the gateway. Every other request gets status 503.
  */
 final class StartupProbes implements AutoCloseable {
     private static final int NO_BODY = 0;

@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repeats a startup that has failed because etcd is unavailable. Startup calls etcd in many places, so the whole
- * startup is repeated instead of each call. That is as safe as restarting the process. Used by one thread.
+ * Retries the gateway's startup if it has failed because etcd is unavailable. Startup calls etcd in many places, so
+ * this class repeats the whole startup instead of retrying each call. A failed attempt leaves nothing open, so
+ * repeating it is as safe as restarting the process. Must be used by only one thread.
  */
 public final class StartupRetry {
     private static final Logger log = LoggerFactory.getLogger(StartupRetry.class);

@@ -19,8 +19,9 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the replies to heartbeats. An acknowledgment depends only on the revision and the session's timing, so
- * it is built once per revision and shared. As a result, a heartbeat allocates almost nothing. Thread-safe.
+ * Builds the replies to heartbeats. The reply that acknowledges a heartbeat depends only on the namespace's revision,
+ * and on the session's heartbeat interval and timeout. One cached reply can therefore be sent to many nodes until the
+ * revision changes, so a heartbeat allocates almost nothing. Thread-safe.
  *
  * @param duplicates the detector that is notified when a heartbeat arrives for a session that has been replaced
  */
@@ -32,13 +33,17 @@ public record HeartbeatMessages(Registry registry, DuplicateNodeDetector duplica
         private volatile @Nullable HeartbeatResponse latest;
 
         /**
-         * A second cached reply. Legacy clients can have another heartbeat interval and timeout than the other nodes,
-         * and with only one cached reply, the two kinds of nodes would keep replacing each other's.
+         * The reply that was cached before {@code latest}. A reply contains the heartbeat interval and timeout, which
+         * can differ between legacy clients and other nodes. With only one cached reply, each kind of node would keep
+         * evicting the reply that the other kind needs.
          */
         private volatile @Nullable HeartbeatResponse previous;
     }
 
-    /** Returns the request's node id. A node's own id is taken from its identity, which avoids an allocation. */
+    /**
+     * Returns the node ID in the request. If the caller is that same node, reuses the {@code NodeId} object from the
+     * caller's identity, which avoids an allocation.
+     */
     static NodeId nodeId(HeartbeatRequest request, Caller caller) {
         return caller instanceof Caller.NodeCaller self && self.node().value() == request.getNodeId()
                 ? self.node()
@@ -85,7 +90,10 @@ public record HeartbeatMessages(Registry registry, DuplicateNodeDetector duplica
                 .build();
     }
 
-    /** Returns the number of the namespace's heartbeats that were acknowledged since the previous call. */
+    /**
+     * Returns how many of the namespace's heartbeats were acknowledged since this method was last called for that
+     * namespace.
+     */
     long takeHeartbeatCount(NamespaceName namespace) {
         return registry.runtime(namespace)
                 .get(Acknowledgements.class, Acknowledgements::new)

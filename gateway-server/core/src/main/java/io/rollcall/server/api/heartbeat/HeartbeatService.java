@@ -21,7 +21,8 @@ import java.util.concurrent.Executor;
  *
  * @param retry retries heartbeats from a KeepAlive stream while no gateway owns the namespace. Unary heartbeats are
  *     retried by an interceptor instead
- * @param deferredExecutor the executor that fails a stream whose heartbeat is refused after a delay
+ * @param deferredExecutor sends the error that ends a KeepAlive stream, if a heartbeat had to wait for its result and
+ *     was then refused
  */
 public record HeartbeatService(
         LeaseRenewer renewer,
@@ -48,7 +49,10 @@ public record HeartbeatService(
                         : messages.notFound(namespace, id, incarnation));
     }
 
-    /** Returns the number of the namespace's heartbeats that were acknowledged since the previous call. */
+    /**
+     * Returns how many of the namespace's heartbeats were acknowledged since this method was last called for that
+     * namespace.
+     */
     public long takeHeartbeatCount(NamespaceName namespace) {
         return messages.takeHeartbeatCount(namespace);
     }

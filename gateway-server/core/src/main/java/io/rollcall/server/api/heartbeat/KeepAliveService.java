@@ -40,8 +40,9 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
     private long lastRenewedAt;
     private boolean isReplyQueued;
     /**
-     * Whether the reply to a heartbeat is deferred because its outcome is not known yet. While a reply is deferred,
-     * this field and the following fields are guarded by {@code this}.
+     * Whether a heartbeat is still waiting for the result of its lease renewal, for example because it was forwarded to
+     * the namespace's owner. Another thread will then send the reply. During that time, this field and the following
+     * fields are guarded by {@code this}.
      */
     private boolean isOutcomePending;
 
@@ -76,8 +77,9 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
         isOutcomePending = true;
         CompletableFuture<Optional<Renewal>> outcome =
                 service.retry().execute(() -> renewIfOpen(id, request.getIncarnation()));
-        // If the outcome is not known yet, another thread will complete the future. That thread may hold another
-        // stream's lock, so use the executor to send the error if the heartbeat is refused.
+        // If the renewal has not finished yet, the callback below will run on another thread, which may hold the lock
+        // of a different stream. If the heartbeat is refused, send the error from an executor, so that it is not sent
+        // under that lock.
         Executor refusalExecutor = outcome.isDone() ? Runnable::run : service.deferredExecutor();
         outcome.whenComplete((renewal, failure) -> {
             if (failure != null) {
@@ -89,8 +91,9 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
     }
 
     /**
-     * Makes one attempt to renew the lease, unless the stream has closed. The caller's credentials may have been
-     * revoked while this heartbeat was waiting to be retried (I2).
+     * Makes one attempt to renew the lease, unless the stream has closed. While this heartbeat was waiting to be
+     * retried, the gateway may have closed the stream because the caller's credentials were revoked. The heartbeat must
+     * then not renew the lease (I2).
      */
     private CompletableFuture<Optional<Renewal>> renewIfOpen(NodeId id, long incarnationNumber) {
         return isClosed
@@ -115,8 +118,8 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
     }
 
     /**
-     * Sends a heartbeat reply whose outcome was not known immediately. If the stream has closed in the meantime, sends
-     * nothing and records in the node's lease that the stream is broken.
+     * Replies to a heartbeat that had to wait for the result of its lease renewal. If the stream has closed in the
+     * meantime, sends nothing and records in the node's lease that the stream is broken.
      */
     private synchronized void sendDeferredReply(@Nullable Renewal renewal, NodeId id, long incarnationNumber) {
         isOutcomePending = false;
@@ -183,9 +186,9 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
         isClosed = true;
         RenewableSession session = lastSession;
         lastSession = null;
-        // Do not record the stream as broken if this gateway has closed it because the gateway has missed changes (R2).
-        // The node is healthy and needs time to move to another gateway, and a broken stream would soon make it
-        // suspected.
+        // A gateway that has fallen behind the other gateways closes its streams (R2). In that case, do not record the
+        // stream as broken, because the node would soon be marked as suspected. The node is healthy, and only needs
+        // time to move to another gateway.
         if (session != null && !service.freshness().isBehind()) {
             session.recordBrokenStream(lastRenewedAt, service.renewer().now());
         }

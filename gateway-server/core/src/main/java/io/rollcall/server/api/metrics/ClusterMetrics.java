@@ -12,7 +12,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Registers the metrics that exist only in a gateway cluster. No label names a namespace or a gateway. */
+/**
+ * Registers the metrics that exist only in a gateway cluster. These metrics have no labels for individual namespaces or
+ * gateways.
+ */
 final class ClusterMetrics {
     private ClusterMetrics() {}
 

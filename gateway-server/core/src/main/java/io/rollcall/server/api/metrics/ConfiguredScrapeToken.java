@@ -66,7 +66,7 @@ public final class ConfiguredScrapeToken {
         return Outcome.APPLIED;
     }
 
-    /** Returns a token that follows the changes of the file. */
+    /** Returns a {@code ScrapeToken} that always uses the value that was most recently loaded from the file. */
     public ScrapeToken scrapeToken() {
         return new ScrapeToken(() -> token);
     }

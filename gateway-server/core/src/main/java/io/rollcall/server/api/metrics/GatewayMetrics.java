@@ -236,12 +236,18 @@ public final class GatewayMetrics implements AutoCloseable {
                 .register(meters);
     }
 
-    /** Adds the metrics for the expiry of the gateway's files and of the nodes' credentials. */
+    /**
+     * Adds the metrics that show when the gateway's certificates, CAs and CRLs expire, and when the nodes' credentials
+     * expire.
+     */
     public void addExpiryMetrics(FileExpiry files, NodeCredentialMonitor nodes, Clock clock) {
         expiry = new ExpiryMetrics(meters, files, nodes, clock);
     }
 
-    /** Adds the metric of the enrollment port, which stays at 0 if the gateway has no master key. */
+    /**
+     * Adds the counters of enrollment and renewal requests, by result. They stay at 0 if the gateway has no master key,
+     * because the enrollment port is then closed.
+     */
     public void addEnrollmentMetrics(Enrollment enrollment) {
         List<String> results = new ArrayList<>(List.of(Enrollment.ISSUED));
         Arrays.stream(EnrollmentRefusedException.Reason.values()).forEach(reason -> results.add(reason.code()));
@@ -254,8 +260,8 @@ public final class GatewayMetrics implements AutoCloseable {
     }
 
     /**
-     * Adds the metric that alert rules use to skip muted clusters. The metric has the label {@code namespace}, so that
-     * it also reaches a team whose API token can read only the series of its own namespaces.
+     * Adds the metric that alert rules use to skip muted clusters. The metric has the label {@code namespace}, because
+     * a team's API token can read only the series that are labeled with one of the team's namespaces.
      */
     public void addMuteMetrics(Mutes mutes) {
         addNamespaceGauge(

@@ -7,8 +7,9 @@ import io.micrometer.core.instrument.Tags;
 import java.util.Map;
 
 /**
- * A gauge with labels, whose series are all replaced before each scrape. Registering a series with Micrometer is
- * expensive, so that happens only when the set of labels changes.
+ * A gauge that has one series for each combination of label values. The caller supplies all series anew before each
+ * scrape. Registering series with Micrometer is expensive, so this class registers them again only if a series was
+ * added or removed.
  */
 final class LabeledGauge {
 

@@ -15,9 +15,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code /metrics} on the console port, in the Prometheus text format. Requests must send either the
- * {@link ScrapeToken}, for which the port reserves capacity, or an API token, whose requests count against its user's
- * rate limits. Session cookies are not accepted, so even signed-in administrators need a token.
+ * Serves {@code /metrics} on the console port, in the Prometheus text format. A request must send either the
+ * {@link ScrapeToken} or an API token. The port reserves capacity for requests with the scrape token. Requests with an
+ * API token count against the rate limits of the token's user. Session cookies are not accepted, so even signed-in
+ * administrators need a token.
  *
  * @param metrics returns all metrics
  * @param apiTokens returns the metrics that an API token may read, or empty if the token is invalid

@@ -13,11 +13,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the series of a user's namespaces from the gateway's metrics. A series without a namespace describes all
- * tenants together, so it is never selected (I1).
+ * Filters the gateway's metrics down to the series of the namespaces that a user may view. A series without a
+ * {@code namespace} label describes all tenants together, so the filter always removes it (I1).
  *
- * <p>Collecting the metrics takes time for every namespace, and delays other scrapes. All users therefore share one
- * snapshot, which is replaced at most once per second (I4). Thread-safe.
+ * <p>Collecting the metrics takes longer the more namespaces there are, and other scrapes must wait in the meantime.
+ * All users are therefore served from one shared snapshot of the metrics, which is replaced at most once per second
+ * (I4). Thread-safe.
  */
 public final class NamespaceSeries {
     static final Duration MAX_AGE = Duration.ofSeconds(1);
@@ -35,7 +36,7 @@ public final class NamespaceSeries {
 
     private record Snapshot(Map<String, String> namespaceIds, String text, List<Family> families, long takenAt) {}
 
-    /** A metric's comment lines, and the lines of its series by namespace. */
+    /** One metric in the scraped text: its HELP and TYPE lines, and its sample lines grouped by namespace. */
     private record Family(StringBuilder header, Map<String, String> series) {}
 
     /**

@@ -69,7 +69,11 @@ public final class ScrapeToken {
         return token;
     }
 
-    /** Returns the token to use, after storing it. Retries if another gateway stores a token at the same time. */
+    /**
+     * Chooses the token, saves it in the store, and returns it. The token from the file takes precedence over the one
+     * in the store. If there is neither, a new one is generated. Retries if another gateway stores a token at the same
+     * time.
+     */
     private static String synchronize(RecordStore store, @Nullable String fromFile, SecureRandom random)
             throws IOException {
         while (true) {

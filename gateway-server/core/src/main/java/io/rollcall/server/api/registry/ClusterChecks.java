@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically clears the leader conflicts that are over, in clusters without terms (L5). Such a conflict ends when one
- * of the two nodes stops reporting itself as the leader. No request announces that, so the gateway has to poll for it.
- * Must be used by one thread at a time.
+ * Periodically clears leader conflicts that have ended, in clusters whose protocol has no terms (L5). A conflict means
+ * that two nodes both report themselves as the leader. It ends when one of them stops doing so. The gateway receives no
+ * request at that moment, so it has to check periodically. Must be used by one thread at a time.
  */
 public final class ClusterChecks {
     public static final Duration INTERVAL = Duration.ofMillis(250);
@@ -26,8 +26,8 @@ public final class ClusterChecks {
     private final SplitDetector splits;
 
     /**
-     * The namespaces for which the command that clears the conflict is still being committed. They are skipped, to
-     * avoid adding load to a slow store.
+     * The namespaces for which a {@code ClearConflict} command has been submitted, but has not completed yet. The check
+     * skips them, so that it does not pile up further commands on a slow store.
      */
     private final Set<NamespaceName> pending = ConcurrentHashMap.newKeySet();
 

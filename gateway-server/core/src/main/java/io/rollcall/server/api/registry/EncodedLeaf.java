@@ -19,11 +19,10 @@ import org.jspecify.annotations.Nullable;
  * The cached protobuf encoding of one {@link NodeMap.Leaf} (a small group of nodes), with one entry per node. A node is
  * encoded again only when it changes. A node's {@code last_seen} time is handled separately, because every heartbeat
  * changes that time. The time occupies the last eight bytes of the entry, and is refreshed by copying the encoding and
- * overwriting those bytes. The layout of an entry is:
+ * overwriting those bytes. An entry thus has three parts:
  *
  * <pre>
- *   tag and length     all fields except last_seen           last_seen
- *   0a 7b              08 01 12 08 31 30 2e 30 2e 30 2e 37   31 00 00 80 9a 4f 6d da 41
+ *   [tag and length of the entry] [all fields except last_seen] [last_seen]
  * </pre>
  *
  * Effectively immutable and thread-safe.
@@ -140,8 +139,8 @@ final class EncodedLeaf {
     }
 
     /**
-     * Returns the exclusive end index of the longest range of entries that starts at index {@code first} and fits into
-     * {@code maxBytes}.
+     * Finds how many consecutive entries, starting at index {@code first}, fit into {@code maxBytes}. Returns the index
+     * of the first entry that does not fit, or the number of entries in the leaf if all of them fit.
      */
     int endOfRangeWithin(int first, int maxBytes) {
         int end = first;

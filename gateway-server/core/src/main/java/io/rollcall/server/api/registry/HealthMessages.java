@@ -10,7 +10,10 @@ import java.util.Locale;
 /** Converts a cluster's health to its protobuf message. */
 final class HealthMessages {
 
-    /** The maximum number of nodes in a reply, which keeps it below the default message size limit of gRPC clients. */
+    /**
+     * The maximum number of nodes that a health summary lists as not ready. The limit keeps the reply below the default
+     * maximum message size of gRPC clients.
+     */
     private static final int MAX_NODES = 1_000;
 
     private HealthMessages() {}

@@ -28,7 +28,8 @@ import java.util.concurrent.Executor;
  * Implements GetLeader and UpdateLeader. The caller's identity comes from the current gRPC context. Thread-safe.
  *
  * @param claims records each node's most recent leader report
- * @param deferredExecutor sends the replies of reads that had to wait for a revision
+ * @param deferredExecutor sends the reply to a read that had to wait until this gateway reached the revision that the
+ *     caller required
  */
 public record LeaderService(
         Registry registry,

@@ -61,7 +61,10 @@ final class NodeFields {
         return new NodeDetails(host, port, capabilities, metadata, version.isEmpty() ? null : version, null, null);
     }
 
-    /** Returns the name of a registration's run, or null for the unnamed run (B10). */
+    /**
+     * Validates the run name with which a node registers, and returns it. Returns null if the name is empty, which
+     * means that the node names no run (B10).
+     */
     static @Nullable String run(String name, boolean hasDisk, boolean usesReadyStep) {
         if (name.isEmpty()) {
             return null;

@@ -31,7 +31,8 @@ public record NodeLists(RegistryMessages messages, Ticker ticker) {
      * One part of a node list that is sent in several messages.
      *
      * @param entries the nodes, encoded with the field number {@link EncodedLeaf#FIELD}
-     * @param lastId the node id after which the next part starts; normally the highest id in this part
+     * @param lastId the node ID after which the next part starts. This is the highest ID in this part or, if this part
+     *     is empty, the ID after which it started.
      * @param isComplete whether this is the last part
      */
     public record Part(EncodedEntries entries, int lastId, boolean isComplete) {}

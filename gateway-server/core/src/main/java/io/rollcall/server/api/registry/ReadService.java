@@ -23,12 +23,14 @@ public final class ReadService {
     private ReadService() {}
 
     /**
-     * Returns the revision that a request's {@code not_before} requires the read to include. Returns 0 if
-     * {@code not_before} has another registry ID, because its revision is then not comparable with this registry's.
+     * Returns the minimum revision that a read must reflect, as given in the request's {@code not_before} field.
+     * Returns 0 if {@code not_before} has another registry ID, because revisions of different registries cannot be
+     * compared.
      *
-     * <p>The branch in {@code not_before} is ignored. If this gateway does not know the branch, either a restore has
-     * lost it, or it belongs to a new owner whose changes have not arrived yet. Only a read of the store can
-     * distinguish these cases, and {@link ReadBarrier#verifyPositions} performs that read.
+     * <p>{@code not_before} also names the branch of the history that wrote the revision, but this method ignores the
+     * branch, because an unknown branch is ambiguous. It may have been lost when a backup was restored. It may also
+     * belong to a new owner of the namespace, whose changes have not reached this gateway yet. Only a read of the store
+     * can distinguish these cases, and {@link ReadBarrier#verifyPositions} performs that read.
      *
      * @throws io.rollcall.server.base.error.RefusedException if the revision is negative
      */
@@ -41,9 +43,10 @@ public final class ReadService {
     }
 
     /**
-     * Returns the state for the current call, as {@link ReadBarrier#read} does. If the call is canceled, the wait ends
-     * and the future never completes. Every wait thus belongs to an open call, and the namespace's quota on open calls
-     * bounds the waits (I4).
+     * Returns a future with the namespace's state once that state has reached {@code seenRevision}, as
+     * {@link ReadBarrier#read} does. If the current gRPC call is canceled, the gateway stops waiting, and the future
+     * never completes. A client therefore cannot accumulate waiting reads by canceling calls: their number is limited
+     * by the namespace's quota on open calls (I4).
      */
     public static CompletableFuture<NamespaceState> await(NamespaceRegistry namespace, long seenRevision) {
         CompletableFuture<NamespaceState> state = namespace.barrier().read(seenRevision);

@@ -15,8 +15,8 @@ import io.rollcall.v1.RecoverClusterResponse;
 import java.time.Clock;
 
 /**
- * Implements the RecoverCluster method (S4). This class checks that the caller is not an ephemeral node, and the
- * {@link RecoverCluster} command checks that it has been a member. Thread-safe.
+ * Implements the RecoverCluster method (S4). The caller must not be an ephemeral node, which this class checks. The
+ * caller must also have been a member of the cluster, which the {@link RecoverCluster} command checks. Thread-safe.
  */
 public final class RecoveryService {
     private final Registry registry;
@@ -44,8 +44,9 @@ public final class RecoveryService {
     }
 
     /**
-     * Refuses a recovery by an ephemeral node. A recovered cluster keeps its data on disk, and an ephemeral node cannot
-     * be a member with a disk, so the node could not join the cluster that it had recovered.
+     * Refuses the call if the node that asks to recover the cluster is ephemeral. A recovered cluster keeps its data on
+     * disk, and an ephemeral node cannot be a member with a disk. The node would therefore be unable to join the
+     * cluster that it had recovered.
      */
     private void requireNotEphemeral(Caller.NodeCaller caller) {
         String namespace = caller.namespace().value();

@@ -59,7 +59,7 @@ public record RegistryMessages(Leases leases, Clock clock) {
                 .build());
     }
 
-    /** Converts a namespace's leader, term and any conflict between claims. */
+    /** Converts a namespace's leader, term and leader conflict, if there is one, to a protobuf message. */
     public LeaderState leader(LeaderRegister leader) {
         LeaderState.Builder state = LeaderState.newBuilder().setTerm(leader.term());
         idOf(leader.leader()).ifPresent(state::setLeaderId);
@@ -174,8 +174,9 @@ public record RegistryMessages(Leases leases, Clock clock) {
     }
 
     /**
-     * Returns the ID of the node to omit from a list, or {@link NodeId#NONE}. In the legacy field
-     * {@code requesting_node_id}, 0 means no node, so only {@code excluded_node_id} can exclude node 0.
+     * Returns the ID of the node that a GetNodes request wants omitted from the list, or {@link NodeId#NONE}. The
+     * request can name that node in {@code excluded_node_id} or in the legacy field {@code requesting_node_id}. In the
+     * legacy field, 0 means "no node", so only {@code excluded_node_id} can exclude node 0.
      */
     static int excludedId(GetNodesRequest request) {
         int requesting = (int) NodeFields.atLeast("requesting_node_id", request.getRequestingNodeId(), 0);
@@ -192,8 +193,9 @@ public record RegistryMessages(Leases leases, Clock clock) {
     }
 
     /**
-     * Returns the node that a RemoveNode request names. An operator who forgets to set {@code node_id} sends 0, and
-     * must not remove node 0 by accident. A node can remove only itself, so its request is never ambiguous.
+     * Returns the node that a RemoveNode request names. An unset {@code node_id} reads as 0, so an operator who forgets
+     * that field could remove node 0 by accident. To remove node 0, an operator must therefore also set
+     * {@code explicit_node_id}. A node does not need that field, because it can remove only itself.
      */
     static NodeId removedId(RemoveNodeRequest request, boolean isOperator) {
         int id = request.getNodeId();

@@ -156,8 +156,8 @@ public record RegistryService(
     }
 
     /**
-     * Refuses a repeated registration if the node's session expired, was replaced or was removed while the call was in
-     * progress.
+     * Refuses a registration that repeats an existing session, if that session ended while the call was in progress.
+     * The session may have expired, or it may have been replaced or removed.
      */
     private static Renewed requireLive(RegisterNode.Registration registration, Optional<LeaseRenewer.Renewal> renewal) {
         if (renewal.isEmpty() && !registration.isNew()) {
@@ -225,9 +225,9 @@ public record RegistryService(
     }
 
     /**
-     * Refuses the call immediately if the caller has exceeded its write rate. Most commands of such a caller still run,
-     * and are refused only if they would change something. Use this stricter check for a command that scans all nodes
-     * on the shared writer thread, because it is expensive even if it changes nothing.
+     * Refuses the call immediately if the caller has exceeded its write rate limit. Normally, such a caller's command
+     * still runs, and is refused only if it would change something. Use this stricter check for a command that scans
+     * all nodes on the shared writer thread, because that command is expensive even if it changes nothing.
      */
     static void requireWithinRate() {
         DeferredRefusal.current().ifPresent(refusal -> {

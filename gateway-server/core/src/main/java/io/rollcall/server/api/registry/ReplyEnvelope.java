@@ -10,15 +10,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets the fields that all replies have in common. These fields identify the registry and the version of its state that
- * the reply describes.
+ * Sets the fields that replies have in common. These fields identify the registry and the version of its state that the
+ * reply describes.
  *
- * <pre>
- *   revision, epoch, registry_id, branch   in every reply and watch message (the branch identifies a line of history)
- *   registry_version                       in legacy replies: the revision, capped at 2147483647
- *   term                                   in replies that involve the leader: the current term, or 0 if there is none
- *   state_age_ms                           in replies to reads: the age of the gateway's state, or 0 if current (R2)
- * </pre>
+ * <ul>
+ *   <li>Every reply and watch message has {@code revision}, {@code epoch}, {@code registry_id} and {@code branch}.
+ *   <li>Legacy replies also have {@code registry_version}, which is the revision, capped at 2147483647.
+ *   <li>Replies that involve the leader have {@code term}, which is the current term, or 0 if there is none.
+ *   <li>Replies to reads have {@code state_age_ms}: the age of the gateway's state, or 0 if it is current (R2).
+ * </ul>
  *
  * The generated protobuf builders have no common interface for these fields, so this class looks the fields up by name
  * in each message's descriptor. Thread-safe.

@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChangeMessages {
     /**
-     * The number of cached encodings, which equals the number of changes that a namespace retains for its watchers.
-     * Watchers that have fallen behind read different parts of those changes, and would evict each other's entries from
-     * a smaller cache.
+     * The maximum number of cached encodings, which equals the number of recent changes that a namespace retains for
+     * its watchers. Watchers that have fallen behind may each be reading a different one of those changes. With a
+     * smaller cache, they would keep evicting each other's entries.
      */
     private static final int CACHE_SIZE = RegistryStore.RETAINED_ENTRIES;
 
-    // A change that is larger than LARGE_BYTES is cached only in the first MAX_LARGE_ENTRIES elements of the array.
-    // This keeps large changes from filling the whole cache, and so bounds its memory.
+    // The cache is an array. Changes that are larger than LARGE_BYTES may use only its first MAX_LARGE_ENTRIES
+    // elements, so that they cannot fill the whole cache. This bounds the cache's memory.
     private static final int MAX_LARGE_ENTRIES = 1 << 10;
     private static final long LARGE_BYTES = RegistryStore.RETAINED_BYTES / RegistryStore.RETAINED_ENTRIES;
 

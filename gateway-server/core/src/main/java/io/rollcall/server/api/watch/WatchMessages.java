@@ -29,7 +29,10 @@ final class WatchMessages implements WatchSink {
     private static final int MAX_MESSAGE_BYTES = 16 << 10;
     private static final int MAX_FIRST_MESSAGE_BYTES = 2 << 10;
 
-    /** An upper bound on the size of the fields around a message's changes or snapshot. */
+    /**
+     * The maximum number of bytes that a watch message needs in addition to the changes or the snapshot that it
+     * carries.
+     */
     private static final int ENVELOPE_BYTES = 128;
 
     private final ServerCallStreamObserver<EncodedReply> stream;
@@ -106,9 +109,10 @@ final class WatchMessages implements WatchSink {
     }
 
     /**
-     * Returns the number of bytes that are available for nodes or changes in the next message. The result shrinks as
-     * the namespace approaches its quota of buffered reply bytes. All of its watchers receive a batch of changes at the
-     * same time, so full-size messages could exceed that quota, and the gateway would then close their streams.
+     * Returns the number of bytes that are available for nodes or changes in the next message. Messages get smaller as
+     * the namespace approaches its quota of buffered reply bytes. All watchers of a namespace are sent the same changes
+     * at the same time. If each got a full-size message, together they could exceed the quota, and the gateway would
+     * close their streams.
      */
     private int maxEntryBytes(int otherBytes) {
         return memory.messageLimit(maxBytes() + otherBytes) - otherBytes;
@@ -132,9 +136,9 @@ final class WatchMessages implements WatchSink {
     }
 
     /**
-     * Returns the id of the branch of the revision history (like a PostgreSQL timeline) to which a revision belongs.
-     * The registry's current state always includes the revision, because a change is applied to the state before it is
-     * sent to watchers.
+     * Returns the ID of the branch of the revision history (like a PostgreSQL timeline) to which a revision belongs.
+     * The branch is looked up in the namespace's current state. That state is never older than {@code revision},
+     * because a change is applied to the state before it is sent to watchers.
      */
     private long branchOf(long revision) {
         return service.registry()

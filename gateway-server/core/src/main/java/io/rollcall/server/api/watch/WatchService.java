@@ -60,9 +60,9 @@ public record WatchService(
     }
 
     private CompletableFuture<NamespaceState> awaitState(WatchNodesRequest request, NamespaceRegistry namespace) {
-        // Also wait until the watch feed has the namespace's current revision. A new state becomes visible to ordinary
-        // reads slightly before it reaches the feed. Without this wait, a watch could start from an older state than a
-        // read has already returned.
+        // Wait for the revisions that the request names, and also for the namespace's current revision, to reach the
+        // watch feed. A change becomes visible to ordinary reads slightly before it reaches the feed. Without the wait
+        // for the current revision, a watch could start from an older state than a read has already returned.
         return ReadService.await(
                 namespace,
                 Longs.max(

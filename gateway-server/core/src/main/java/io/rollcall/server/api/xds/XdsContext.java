@@ -15,9 +15,10 @@ import java.util.function.ToLongFunction;
  * The gateway components that an {@link XdsApi} depends on.
  *
  * @param feed notifies the xDS streams of changes to each namespace's nodes and leader
- * @param requireAnsweredWrites throws a refusal if this gateway has acknowledged a write that it has not yet passed to
- *     {@code feed}. A new stream could otherwise start without that write (R1)
- * @param nacks the listener for responses that clients reject
+ * @param requireAnsweredWrites a check to run before a new stream starts. It throws a refusal if this gateway has
+ *     acknowledged a write, but has not yet passed that write to {@code feed}. Without the check, the stream's first
+ *     response could lack the write (R1)
+ * @param nacks is notified when an xDS client rejects a response
  * @param maxBufferedBytes returns the maximum number of response bytes that may be buffered for a namespace
  * @param timers a scheduler whose tasks must not block
  * @param clock the wall clock, used for displayed timestamps

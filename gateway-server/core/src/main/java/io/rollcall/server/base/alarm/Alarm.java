@@ -38,11 +38,11 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         CONFIGURATION,
         /**
-         * The new server certificate or key is unusable, or nodes would not trust the certificate, so the previous one
-         * stays in use. Install a valid certificate and key.
+         * The server certificate or key has changed, but the new one is unusable, or nodes would not trust it. The
+         * previous certificate stays in use. Install a valid certificate and key.
          */
         CERTIFICATE,
-        /** console-certificate or console-key-file is unusable, which does not affect nodes. Fix the files. */
+        /** The file in console-certificate or console-key-file is unusable. Nodes are not affected. Fix the file. */
         CONSOLE_CERTIFICATE,
         /**
          * The gateway cannot renew its own certificates. Repair tls-ca and tls-ca-key-file, or make the data directory
@@ -53,7 +53,10 @@ public record Alarm(Subject subject, String problem, String consequence, String 
         CERTIFICATE_EXPIRED,
         /** The changed metrics-token-file is unusable. Write a token of at least 32 characters to it. */
         METRICS_TOKEN,
-        /** A gateway certificate, a CRL or the last valid CA in a file expires soon. Renew it, or rotate the CA. */
+        /**
+         * A gateway certificate or a CRL expires soon, or a CA file will soon contain no valid CA. Renew the
+         * certificate or CRL, or rotate the CA.
+         */
         EXPIRES_SOON,
         /**
          * An API token expires soon. Replace it. If it is the token in admin.json, run
@@ -65,8 +68,9 @@ public record Alarm(Subject subject, String problem, String consequence, String 
         /** The changed peer-certificate, peer-key-file, peer-ca or peer-crl is unusable. Fix the file. */
         PEERS,
         /**
-         * A namespace's trust bundle, CRL or key set is unusable or exceeds the memory budget. The previous valid
-         * version stays in use, and without one, the namespace is not served. Fix the file, or add memory.
+         * A namespace's trust bundle, CRL or token signing keys are unusable or exceed the memory budget. The previous
+         * valid version stays in use. If there is no such version, the namespace is not served. Fix the file, or add
+         * memory.
          */
         TRUST_POLICY,
         /**
@@ -91,8 +95,8 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         KUBERNETES_KEYS,
         /**
-         * A namespace's key set has no usable key, or contains a secret key. Publish a valid set, and replace any
-         * exposed key.
+         * A namespace's JWKS has no usable key, or exposes a private or symmetric key. Publish a valid JWKS, and
+         * replace any exposed key.
          */
         KEY_SET,
         /**
@@ -111,7 +115,8 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         AUDIT_BROKEN,
         /**
-         * Audit records are being deleted early for lack of space. Stop the flood of events, or raise audit-max-size.
+         * Old audit records are deleted before audit-retention has passed, because the audit log lacks space. Find and
+         * stop the caller that generates the most events, or raise audit-max-size.
          */
         AUDIT_SHARE,
         /**
@@ -126,19 +131,20 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         RECORD_DAMAGED,
         /**
-         * A client has seen a revision or an epoch that the store does not have, so the store may have been restored
-         * from an older copy. If it was, repeat the changes that were lost, especially revocations, and check whether a
-         * second cluster has formed.
+         * A client has seen a newer revision or epoch than the store has, so the store may have been restored from an
+         * older copy. If so, repeat the changes that were made after that copy, especially revocations. Also check
+         * whether the namespace's nodes have formed a second cluster.
          */
         ROLLED_BACK,
         /**
-         * etcd has lost changes, so writes are refused. If it was restored on purpose, stop all gateways and run {@code
-         * rollcall-gateway adopt-restore}.
+         * etcd has been rolled back to an earlier state, so the gateway refuses writes. If you restored etcd on
+         * purpose, stop all gateways and run {@code rollcall-gateway adopt-restore}.
          */
         ETCD_ROLLED_BACK,
         /**
-         * An etcd endpoint belongs to another etcd cluster. Correct etcd-endpoints or DNS before the next restart. If
-         * etcd was restored, stop all gateways and run {@code rollcall-gateway adopt-restore}.
+         * An etcd endpoint leads to a different etcd cluster than the one that this gateway has been using. Correct
+         * etcd-endpoints or DNS before the gateway restarts. If the cause is a restore of etcd, stop all gateways and
+         * run {@code rollcall-gateway adopt-restore}.
          */
         ETCD_CLUSTER_MISMATCH,
         /**
@@ -168,8 +174,9 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         SETTINGS_MISMATCH,
         /**
-         * A gateway has disappeared, or the only other gateway has been stopped for ten minutes. Start that gateway
-         * again. If it will not return, dismiss it on the console's Gateways page, and keep its audit log.
+         * A gateway has disappeared from the gateway cluster, or has been stopped for ten minutes while only one
+         * gateway remains. Start the missing gateway again. If it will not return, dismiss it on the console's Gateways
+         * page, and keep its audit log.
          */
         GATEWAY_MISSING,
         /**
@@ -178,7 +185,7 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         PEER_UNREACHABLE,
         /**
-         * The address that one gateway advertises to the others leads to a different gateway. Correct advertise-host,
+         * Connections to a gateway's advertised address reach a different gateway. Correct advertise-host,
          * advertise-ports, DNS or NAT.
          */
         PEER_ADDRESS,
@@ -193,9 +200,9 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         GATEWAY_OUTDATED,
         /**
-         * Another gateway runs with a copy of this gateway's data directory, so both have the same ID, and this one is
-         * not ready. Stop the gateway that uses the copy, keep its audit log, and restart it with an empty data
-         * directory.
+         * Two gateways have the same ID, because one uses a copy of the other's data directory. The gateway that raises
+         * this alarm is not ready. Stop the gateway that uses the copy, keep its audit log, and restart it with an
+         * empty data directory.
          */
         DUPLICATE_GATEWAY_ID,
         /**
@@ -223,8 +230,8 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         DIRECT_MEMORY,
         /**
-         * The JVM may not exit when it runs out of memory. Start it with -XX:+ExitOnOutOfMemoryError, as
-         * rollcall-gateway does.
+         * The JVM was started without -XX:+ExitOnOutOfMemoryError, so it might keep running after it has run out of
+         * memory. Add that option, or start the gateway with rollcall-gateway, which sets it.
          */
         JVM_OPTIONS,
         /**

@@ -114,7 +114,7 @@ public final class Alarms {
         }
     }
 
-    /** Clears the alarms of a type, except those that still apply. */
+    /** Clears every active alarm of the given type for which {@code applies} returns false. */
     public void retain(Alarm.AlarmType type, Predicate<Alarm.Subject> applies) {
         current.keySet().stream()
                 .filter(subject -> subject.type() == type && !applies.test(subject))

@@ -54,8 +54,9 @@ public final class OpenFilesAlarm {
     /**
      * Raises the alarm and returns true if {@code thrown} or one of its causes has a "Too many open files" message.
      *
-     * <p>Use this method for arbitrary exceptions from the log. {@link #raiseIfExhausted} also blames other I/O errors
-     * on a shortage of file descriptors that exists at that moment, and so could hide an unrelated error.
+     * <p>Use this method for exceptions of unknown origin, such as those that libraries log. {@link #raiseIfExhausted}
+     * is less strict: while no file descriptor is free, it assumes that other I/O errors have the same cause. It could
+     * therefore hide an unrelated error behind this alarm.
      */
     public static boolean raiseIfReportedBy(Alarms alarms, Throwable thrown) {
         boolean isReported = OpenFiles.isReportedBy(thrown);

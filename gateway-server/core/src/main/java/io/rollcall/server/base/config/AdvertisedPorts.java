@@ -17,7 +17,11 @@ public record AdvertisedPorts(Optional<Integer> node, Optional<Integer> peer) {
     private static final Pattern ENTRY = Pattern.compile("(?<name>node|peer)=(?<port>[1-9][0-9]{0,4})");
     private static final int MAX_PORT = 65535;
 
-    /** @throws IllegalArgumentException if an entry is invalid or names the same port as another entry */
+    /**
+     * Parses entries of the form {@code node=PORT} and {@code peer=PORT}.
+     *
+     * @throws IllegalArgumentException if an entry is invalid, or if two entries have the same name or port number
+     */
     static AdvertisedPorts parse(List<String> entries) {
         Map<String, Integer> ports = new HashMap<>();
         for (String entry : entries) {

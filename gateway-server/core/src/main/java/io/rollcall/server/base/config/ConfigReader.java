@@ -47,7 +47,11 @@ public final class ConfigReader {
         return new ConfigReader(file == null ? ConfigFile.none() : ConfigFile.read(file), options).read();
     }
 
-    /** @throws ConfigException if the file is not valid YAML */
+    /**
+     * Returns whether the configuration file gives the setting exactly the value {@code text}.
+     *
+     * @throws ConfigException if the file is not valid YAML
+     */
     public static boolean hasValue(Path file, Setting<?> setting, String text) {
         return ConfigFile.read(file).root().path(setting.name()).asText().equals(text);
     }
@@ -73,9 +77,9 @@ public final class ConfigReader {
     }
 
     /**
-     * If the gateway issues its own server or peer certificate, sets {@code tls-certificate} or
-     * {@code peer-certificate}, and the matching key setting, to the file that the gateway writes in its data
-     * directory.
+     * Fills in the certificate settings for the certificates that the gateway issues to itself. The gateway writes each
+     * such certificate, together with its key, to one file in its data directory. This method sets
+     * {@code tls-certificate} or {@code peer-certificate}, and the matching key setting, to that file.
      */
     private void useIssuedCertificates() {
         if (isPresent(Setting.TLS_CA_KEY_FILE) && isEmpty(Setting.TLS_CA)) {
@@ -91,8 +95,9 @@ public final class ConfigReader {
         if (isOnEtcd() && isIssued(Setting.PEER_CERTIFICATE, Setting.PEER_KEY_FILE)) {
             Optional<Path> peer = Optional.of(dataDir.resolve(GatewayConfig.ISSUED_PEER_FILE));
             values.putAll(Map.of(Setting.PEER_CERTIFICATE, peer, Setting.PEER_KEY_FILE, peer));
-            // Default peer-ca to tls-ca only if the gateway also issues its server certificate. If that certificate
-            // comes from elsewhere, tls-ca may contain a public CA, which must not be able to admit gateways.
+            // Any certificate from peer-ca can identify its holder as a gateway, so peer-ca must not be a public CA. If
+            // the server certificate comes from elsewhere, tls-ca may contain a public CA. Therefore use tls-ca as the
+            // default for peer-ca only if the gateway also issues its own server certificate.
             if (!isSet(Setting.PEER_CA) && isIssued(Setting.TLS_CERTIFICATE, Setting.TLS_KEY_FILE)) {
                 values.put(Setting.PEER_CA, values.getOrDefault(Setting.TLS_CA, Optional.empty()));
             }
@@ -237,9 +242,9 @@ public final class ConfigReader {
                 problems.add(
                         "advertise-ports: has a peer port (allowed only if store is etcd, but store is " + store + ")");
             }
-            // A gateway that listens only on a loopback address normally cannot be reached at another address. Skip
-            // that check if advertise-ports has a peer port, because a proxy on this machine may then forward the
-            // connections.
+            // Refuse an advertise-host that other gateways cannot reach because this gateway listens only on a loopback
+            // address. Allow that combination if advertise-ports has a peer port, because a proxy on this machine may
+            // then forward the connections to the loopback address.
             if (ports.peer().isEmpty() && isOnEtcd()) {
                 checkIfParsed(Setting.HOST, Setting.ADVERTISE_HOST, (host, advertised) -> {
                     if (Host.isLoopback(host) && advertised.isPresent() && !Host.isLoopback(advertised.get())) {
@@ -273,8 +278,8 @@ public final class ConfigReader {
             }
             return found;
         }
-        // The section may be omitted if master-key-file is set, because all of the gateway's namespaces may then be
-        // managed ones, which are not declared in this file.
+        // The "namespaces" section may be omitted if master-key-file is set. That setting enables managed namespaces,
+        // which are not declared in the configuration file, and the gateway may have no others.
         if (!tree.isObject() && !(tree.isMissingNode() && isPresent(Setting.MASTER_KEY_FILE))) {
             problems.add("namespaces: missing (expected: a map of namespace names, each with trust-bundle, jwks and"
                     + " issuer; use {} for no namespaces)");

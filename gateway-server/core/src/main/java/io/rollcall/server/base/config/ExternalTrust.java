@@ -13,8 +13,10 @@ import java.util.Set;
 /**
  * The CAs, CRLs, signing keys and token rules of a namespace that has its own CA and token issuer.
  *
- * <p>Both maps use the keys of the namespace's section in the configuration file. The key {@code jwks} is in
- * {@code options} if its value is a URL, and in {@code files} if its value is a path.
+ * <p>The values come from the namespace's section in the configuration file, and are stored under their YAML keys.
+ * {@code files} has the keys that name a file, such as {@code trust-bundle}, and {@code options} has the others, such
+ * as {@code issuer}. The key {@code jwks} is in {@code files} if its value is a path, and in {@code options} if its
+ * value is a URL.
  */
 public record ExternalTrust(NamespaceName name, Map<String, String> options, Map<String, InputFile> files) {
     public static final String JWKS = "jwks";
@@ -42,7 +44,10 @@ public record ExternalTrust(NamespaceName name, Map<String, String> options, Map
         return Objects.requireNonNull(files.get(BUNDLE));
     }
 
-    /** Returns the PEM or DER file with the revocation lists of these CAs (RFC 5280 §5). */
+    /**
+     * Returns the PEM or DER file with the revocation lists of the CAs in the trust bundle (RFC 5280 §5), or empty if
+     * there is no such file.
+     */
     public Optional<InputFile> crl() {
         return Optional.ofNullable(files.get(CRL));
     }
@@ -56,12 +61,15 @@ public record ExternalTrust(NamespaceName name, Map<String, String> options, Map
         return Objects.requireNonNull(files.get(JWKS));
     }
 
-    /** Returns the CAs that verify the server at {@link #jwksUrl}, or empty for the JVM's trust store. */
+    /**
+     * Returns the file with the CAs that verify the HTTPS server at {@link #jwksUrl}, or empty if the JVM's trust store
+     * is used instead.
+     */
     public Optional<InputFile> jwksCa() {
         return Optional.ofNullable(files.get(JWKS_CA));
     }
 
-    /** Returns the algorithm of the RSA keys that have no {@code alg} parameter. */
+    /** Returns the signature algorithm to assume for an RSA key in the JWKS that has no {@code alg} parameter. */
     public String rsaAlgorithm() {
         return options.getOrDefault(RSA_ALGORITHM, DEFAULT_RSA_ALGORITHM);
     }
@@ -75,8 +83,10 @@ public record ExternalTrust(NamespaceName name, Map<String, String> options, Map
     }
 
     /**
-     * Returns an error message for each security check that the active definition of the namespace enables, and that
-     * this new definition would turn off by omitting a key such as {@code issuer}.
+     * Finds the security checks that an update of the namespace would turn off by omitting a key such as
+     * {@code issuer}, and returns an error message for each. This object is the updated definition.
+     *
+     * @param active the definition that the namespace uses now
      */
     public List<String> omittedChecks(ExternalTrust active) {
         List<String> omitted = new ArrayList<>();

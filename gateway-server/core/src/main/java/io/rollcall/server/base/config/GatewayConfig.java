@@ -16,8 +16,9 @@ import java.util.stream.Stream;
  *
  * @param settings the gateway-wide settings
  * @param ownSettings the quotas, bootstrap policy and lease timing of each namespace in the configuration file
- * @param explicitTimeouts {@code heartbeat-interval} and {@code node-timeout}, but only those that the configuration
- *     sets explicitly. New managed namespaces copy these instead of using their shorter defaults.
+ * @param explicitTimeouts the gateway-wide {@code heartbeat-interval} and {@code node-timeout}, each present only if
+ *     the configuration sets it explicitly. A new managed namespace copies the values that are present. Otherwise it
+ *     uses the defaults for managed namespaces, which are shorter than the gateway-wide defaults.
  */
 public record GatewayConfig(
         Settings settings,
@@ -55,13 +56,19 @@ public record GatewayConfig(
         return get(Setting.STORE).equals("etcd");
     }
 
-    /** Returns whether the gateway writes the file of {@code tls-certificate} and {@code tls-key-file} itself. */
+    /**
+     * Returns whether the gateway issues its own server certificate. If so, {@code tls-certificate} and
+     * {@code tls-key-file} both name a file that the gateway writes.
+     */
     public boolean issuesServerCertificate() {
         return get(Setting.TLS_CA_KEY_FILE).isPresent()
                 && get(Setting.TLS_CERTIFICATE).equals(get(Setting.DATA_DIR).resolve(ISSUED_SERVER_FILE));
     }
 
-    /** Returns whether the gateway writes the file of {@code peer-certificate} and {@code peer-key-file} itself. */
+    /**
+     * Returns whether the gateway issues its own peer certificate. If so, {@code peer-certificate} and
+     * {@code peer-key-file} both name a file that the gateway writes.
+     */
     public boolean issuesPeerCertificate() {
         return get(Setting.TLS_CA_KEY_FILE).isPresent()
                 && get(Setting.PEER_CERTIFICATE)
@@ -99,12 +106,12 @@ public record GatewayConfig(
     }
 
     /**
-     * Returns the settings that must be the same on all gateways in a gateway cluster, so that the gateways can compare
-     * them. The map has a hash of each setting's active value, by the setting's name. Hashes keep the record small that
-     * each gateway publishes in etcd.
+     * Returns a hash of the active value of each setting that must be the same on all gateways, by the setting's name.
+     * Each gateway publishes this map in etcd, so that the gateways can detect differences. The map has hashes instead
+     * of values to keep it small.
      *
-     * <p>Call this method on the configuration that the gateway started with, because its values remain active for the
-     * settings that cannot be reloaded.
+     * <p>Call this method on the configuration that the gateway started with. For a setting that cannot be reloaded,
+     * the value from startup is still the active one.
      *
      * @param reloaded the most recently loaded configuration, which supplies the values of reloadable settings
      */

@@ -8,12 +8,12 @@ import java.util.function.Function;
 /**
  * The settings of heartbeats and leases. Thread-safe.
  *
- * @param defaults the gateway-wide timing
+ * @param defaults the gateway-wide heartbeat interval and node timeout
  * @param overrides returns a namespace's own heartbeat interval and node timeout, or empty if it uses the defaults;
  *     must not block
  * @param suspectAfter the time without heartbeats after which a node is suspected, if it uses the default heartbeat
  *     interval. For a node with another interval, the time is scaled in proportion.
- * @param streamGrace the time after a broken heartbeat stream within which a node must reconnect to avoid suspicion
+ * @param streamGrace how long a node has to reconnect after its heartbeat stream breaks, before it is suspected
  * @param failedRetention how long a failed node stays in the node list
  */
 public record LeaseSettings(

@@ -28,11 +28,13 @@ public record LeaseTiming(long intervalMillis, long timeoutMillis) {
     /**
      * Checks that a namespace's own heartbeat interval and node timeout are within the allowed range.
      *
-     * <p>The interval must be at least one second, to limit the load that a tenant causes. The timeout must be at least
-     * two intervals plus three seconds, so that a lease survives a lost heartbeat together with a two-second pause of
-     * the gateway. The gateway may not notice so short a pause, and then counts it against the lease (T4).
+     * <p>The interval must be at least one second, to limit the load that a tenant causes.
      *
-     * @param gatewayInterval the gateway-wide interval, which is allowed even if it is below the minimum
+     * <p>The timeout must be at least two intervals plus three seconds. A lease then survives even if one heartbeat is
+     * lost and the gateway also pauses for two seconds. The gateway normally does not count its own pauses against a
+     * lease (T4), but it may not notice a pause that is this short.
+     *
+     * @param gatewayInterval the gateway-wide interval, which a namespace may use even if it is below the minimum
      */
     static void requireNamespaceBounds(Duration interval, Duration timeout, Duration gatewayInterval) {
         if (!interval.equals(gatewayInterval)) {

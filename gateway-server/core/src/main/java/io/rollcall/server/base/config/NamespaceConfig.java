@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 
 /**
- * The token options and the paths of the trust files in a namespace's section, before the files are read.
- * {@link ExternalTrust} describes the keys of both maps.
+ * The configuration of a namespace that has its own CA and token issuer. It holds the same values as
+ * {@link ExternalTrust}, under the same keys, but has only the path of each file instead of the file itself.
  */
 public record NamespaceConfig(NamespaceName name, Map<String, String> options, Map<String, Path> paths) {
     public NamespaceConfig {
@@ -36,8 +36,8 @@ public record NamespaceConfig(NamespaceName name, Map<String, String> options, M
     /**
      * Returns the namespace's token options and trust files.
      *
-     * @param lookup returns the file for a configuration key, such as {@code trust-bundle}, and the path that the key
-     *     has as its value
+     * @param lookup supplies each file. It receives a configuration key, such as {@code trust-bundle}, and the path
+     *     that is configured under that key.
      */
     ExternalTrust trust(BiFunction<String, Path, InputFile> lookup) {
         return new ExternalTrust(name, options, new TreeMap<>(Maps.transformEntries(paths, lookup::apply)));

@@ -33,10 +33,12 @@ public sealed interface NamespaceDefinition {
     }
 
     /**
-     * A namespace whose credentials the gateway issues. An optional value is empty if the section omits it.
+     * A namespace whose credentials the gateway issues. An optional value is empty if the namespace's YAML section
+     * omits it.
      *
-     * @param kubernetes the rule under which Kubernetes pods may enroll, as a map from each key to its value. The value
-     *     of {@code jwks-ca} is the file's content instead of its path. An empty map removes the rule.
+     * @param kubernetes the rule that determines which Kubernetes pods may enroll, as the rule's YAML keys and their
+     *     values. For the key {@code jwks-ca}, the map has the content of the file instead of its path. An empty map
+     *     means that the namespace's existing rule is to be removed.
      */
     record Managed(
             NamespaceName name,

@@ -70,8 +70,8 @@ final class NamespaceReader {
     }
 
     /**
-     * Parses the namespace's section and reports every invalid configuration key. Returns empty if a required value is
-     * missing or invalid.
+     * Parses the section of a namespace that has its own CA and token issuer. If any key is missing or invalid, reports
+     * every such error and returns empty.
      */
     Optional<NamespaceConfig> trust() {
         int earlierProblems = problems.all().size();

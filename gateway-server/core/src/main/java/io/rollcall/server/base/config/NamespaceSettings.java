@@ -20,8 +20,8 @@ public record NamespaceSettings(Map<String, String> values) {
     public static final NamespaceSettings NONE = new NamespaceSettings(Map.of());
 
     /**
-     * The value that requests a reset when this record describes changes. The setting then gets the value that a new
-     * namespace would have, which can differ between managed and other namespaces.
+     * In a set of changes, the value that resets a setting. The setting then gets the value that it would have in a new
+     * namespace. That value can differ between managed and other namespaces.
      */
     public static final String DEFAULT = "default";
 
@@ -61,8 +61,9 @@ public record NamespaceSettings(Map<String, String> values) {
         if (ownInterval.isEmpty()
                 && ownTimeout.isEmpty()
                 && timeout.compareTo(LeaseTiming.minNamespaceTimeout(interval)) < 0) {
-            // The gateway's timeout is shorter than a namespace may set for itself. Set no values, so that the
-            // namespace keeps following the gateway's configuration.
+            // Both values come from the gateway's configuration or from defaults, and the timeout is below the minimum
+            // for a namespace's own timeout. Copy neither value, so that the namespace keeps following the gateway's
+            // configuration.
             return this;
         }
         return with(Setting.HEARTBEAT_INTERVAL, Durations.format(interval))
@@ -101,14 +102,16 @@ public record NamespaceSettings(Map<String, String> values) {
     /**
      * Applies changes, and validates the result.
      *
-     * <p>The result always includes a bootstrap policy, copied from the gateway's if necessary. If the namespace kept
-     * following the gateway-wide policy, a later change of that policy could destroy its cluster.
+     * <p>The result always includes a bootstrap policy. If the namespace has none of its own, the current gateway-wide
+     * policy is copied. Otherwise, a later change of the gateway-wide policy, such as from {@code once} to
+     * {@code when-empty}, could let a new cluster replace the namespace's existing one.
      *
      * <p>The result has either both {@code heartbeat-interval} and {@code node-timeout} or neither, because the allowed
      * range of the timeout depends on the interval.
      *
      * @param defaults the gateway-wide settings
-     * @throws IllegalArgumentException if a timeout is out of bounds; the message starts with its name
+     * @throws IllegalArgumentException if the interval or the timeout is out of bounds; the message starts with the
+     *     name of that setting
      */
     public NamespaceSettings merge(NamespaceSettings changes, Settings defaults) {
         NamespaceSettings result =

@@ -121,7 +121,7 @@ public final class Setting<T> {
             "tls-ca",
             "PEM file with the CAs that verify the gateway's certificate. Nodes receive them when they enroll. The"
                     + " file is reloaded when it changes. Required if master-key-file is set.");
-    /** The value is empty if the gateway issues none of its own certificates. */
+    /** The CA key with which the gateway issues its own certificates, or empty if it does not issue them. */
     public static final Setting<Optional<Path>> TLS_CA_KEY_FILE = optionalPath(
             "tls-ca-key-file",
             "PEM file with the private key of the first certificate in tls-ca. With this key, the gateway issues and"
@@ -172,7 +172,7 @@ public final class Setting<T> {
 
     // Enrollment
 
-    /** The value is empty if the gateway issues no credentials. */
+    /** The key that encrypts the CAs of managed namespaces. If the value is empty, enrollment is disabled. */
     public static final Setting<Optional<Path>> MASTER_KEY_FILE = optionalPath(
             "master-key-file",
             "File with the key that encrypts the CAs of managed namespaces. All gateways need the same key."
@@ -354,7 +354,10 @@ public final class Setting<T> {
             "console-admin-password-file",
             "File with the initial password of the first console user, admin. Applies only if there are no accounts"
                     + " yet. If not set, the gateway writes a one-time password to data-dir.");
-    /** The hash is converted to lowercase. The value is empty if no token is to be imported. */
+    /**
+     * The hash, converted to lowercase, of an API token that the gateway imports as an administrator's token. The value
+     * is empty if there is no token to import.
+     */
     public static final Setting<Optional<String>> ADMIN_TOKEN_SHA256 = optional(
                     "admin-token-sha256",
                     "HASH",
@@ -362,7 +365,7 @@ public final class Setting<T> {
                     "SHA-256 hash of an API token, in hexadecimal. The gateway imports the token once, as an administrator of"
                             + " all namespaces for 366 days, and removes the token that it imported before.")
             .reloadable();
-    /** If the value is empty, the gateway generates a token. */
+    /** If this setting is not set, the gateway generates the token for {@code /metrics} in its data directory. */
     public static final Setting<Optional<Path>> METRICS_TOKEN_FILE = optionalPath(
             "metrics-token-file",
             "File with the bearer token for /metrics, which needs at least 32 characters. Changes are reloaded. If"
@@ -471,7 +474,10 @@ public final class Setting<T> {
                     "Lifetime of a gateway's etcd lease, in whole seconds. If a gateway does not renew its lease"
                             + " within this time, other gateways take over its namespaces.")
             .clusterWide();
-    /** If the value is empty, the grace period is one heartbeat interval, but at most five seconds. */
+    /**
+     * How much longer than {@code cluster-lease-ttl} a gateway keeps acknowledging heartbeats while etcd is
+     * unreachable. If the value is empty, this time is one heartbeat interval, but at most five seconds.
+     */
     public static final Setting<Optional<Duration>> CLUSTER_GRACE = optional(
                     "cluster-grace",
                     DURATION,
@@ -485,7 +491,10 @@ public final class Setting<T> {
             8092,
             "Port to which other gateways forward writes and heartbeats for the namespaces that this gateway owns."
                     + " Open only if store is etcd.");
-    /** If the value is empty, the gateway derives the host from {@link #HOST}. */
+    /**
+     * The host at which other gateways reach this gateway. If the value is empty, the gateway uses {@link #HOST}, or
+     * detects the machine's own name or address if {@code host} is a wildcard address.
+     */
     public static final Setting<Optional<String>> ADVERTISE_HOST = optional(
             "advertise-host",
             "HOST",
@@ -526,7 +535,10 @@ public final class Setting<T> {
      * during class initialization.
      */
     private boolean isClusterWide;
-    /** Only {@link #reloadable} assigns this field, during class initialization. */
+    /**
+     * Whether a change of this setting takes effect without a restart. Only {@link #reloadable} assigns this field,
+     * during class initialization.
+     */
     private boolean isReloadable;
     /**
      * A description of the allowed values, for the documentation. Only {@link #withRange} assigns this field, during
@@ -735,8 +747,8 @@ public final class Setting<T> {
      * Converts the value of a command-line option to the syntax of the configuration file.
      *
      * <p>Legacy start scripts give durations without a unit, so a plain number is taken as seconds. The exception is
-     * {@code audit-retention}, which always needs a unit: if an operator meant 90 days, reading "90" as seconds would
-     * delete the log.
+     * {@code audit-retention}, which always needs a unit. If an operator wrote "90" to mean 90 days, the gateway would
+     * otherwise delete all audit records that are older than 90 seconds.
      */
     String fromOption(String text) {
         boolean isSeconds = valueLabel.equals(DURATION) && !equals(AUDIT_RETENTION) && text.matches("[\\d.]+");

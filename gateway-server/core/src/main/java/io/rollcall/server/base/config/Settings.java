@@ -91,8 +91,8 @@ public record Settings(Map<Setting<?>, Object> values) {
     }
 
     /**
-     * Returns a copy with only the quotas and the bootstrap policy. These are the gateway-wide defaults for namespaces
-     * that can change without a restart.
+     * Returns a copy with only the quotas and the bootstrap policy. These are the settings that a namespace can
+     * override and whose gateway-wide values can change without a restart.
      */
     Settings perNamespace() {
         return new Settings(Maps.filterKeys(values, setting -> setting.isPerNamespace() && setting.isReloadable()));

@@ -4,10 +4,12 @@ import io.grpc.Context;
 import java.util.Optional;
 
 /**
- * Carries a rate limit refusal in the gRPC context until the effect of the call is known. A node that exceeds its own
- * write rate limit may still make calls that change little or nothing in the registry, such as a repeated registration.
- * A service that handles a write must therefore check {@link #current}. If a refusal is present and the write would
- * make a larger change, the service must throw the refusal.
+ * Holds a refusal in the gRPC context, so that the service can decide later whether to throw it.
+ *
+ * <p>A node that has exceeded its own write rate limit may still make calls that change little or nothing in the
+ * registry, such as a repeated registration. Only the service can determine how much a call changes, so the rate
+ * limiter stores its refusal here instead of throwing it. A service that handles a write must check {@link #current}.
+ * If a refusal is present and the write would make more than a minor change, the service must throw the refusal.
  */
 public final class DeferredRefusal {
     /**

@@ -40,13 +40,14 @@ public enum Refusal {
     /** The session has ended. Register with a new incarnation, unless another process has replaced the session. */
     SESSION_ENDED(Code.FAILED_PRECONDITION),
     /**
-     * The node registered with the option exclusive, but its ID still has an active session, for example from before a
-     * restart. Retry until that session has missed enough heartbeats to be suspected.
+     * The node registered with the option {@code exclusive}, which forbids replacing an active session, and its ID
+     * still has such a session, for example from before a restart. Retry until the old session has missed enough
+     * heartbeats to be suspected.
      */
     NODE_ID_IN_USE(Code.FAILED_PRECONDITION),
     /**
-     * The node registered with the option exclusive, but another process is sending heartbeats with the same node ID.
-     * Stop one of the two processes.
+     * Another process is sending heartbeats with the same node ID, and this node registered with the option
+     * {@code exclusive}, which forbids replacing that process. Stop one of the two processes.
      */
     DUPLICATE_NODE(Code.FAILED_PRECONDITION),
     /**
@@ -60,13 +61,14 @@ public enum Refusal {
      */
     EPOCH_MISMATCH(Code.FAILED_PRECONDITION),
     /**
-     * A node tried to recover the cluster from its data, but the gateway has no record that this node ID was ever a
-     * member. Recover with a member's ID, or stop all nodes, reset the cluster, and repeat the recovery.
+     * A node tried to recover the cluster from the node's own data, but the gateway has no record that its ID was ever
+     * a member. Either run the recovery under a member's ID, or stop all nodes, reset the cluster, and then repeat the
+     * recovery.
      */
     NEVER_A_MEMBER(Code.FAILED_PRECONDITION),
     /**
-     * An ephemeral node tried to recover the cluster, which is not allowed. Enroll a new volume with a join token for a
-     * member's ID, and recover there.
+     * An ephemeral node tried to recover the cluster, which is not allowed. Run the recovery on the volume of a member
+     * that is not ephemeral, or first enroll a volume under such a member's ID.
      */
     EPHEMERAL_NODE(Code.FAILED_PRECONDITION),
     /**
@@ -85,18 +87,21 @@ public enum Refusal {
      */
     BOOTSTRAP_PENDING(Code.FAILED_PRECONDITION),
     /**
-     * Either the node named a run, which requires the bootstrap policy when-empty and a cluster without disks, or
-     * another run is active and the node cannot wait for it, because the node has a disk or does not use the ready
-     * step. Set the policy to when-empty, or use a separate namespace.
+     * The node named a run although the namespace has the bootstrap policy once or a cluster with disks, or the node
+     * would have to wait for another run to end, which a node with a disk or without the ready step cannot do. Set the
+     * policy to when-empty, or use a separate namespace.
      */
     RUN_CONFLICT(Code.FAILED_PRECONDITION),
     /** The namespace has reached quota-nodes. */
     TOO_MANY_NODES(Code.RESOURCE_EXHAUSTED),
-    /** The namespace has reached quota-node-ids. Reuse an earlier ID. */
+    /**
+     * The namespace has used as many distinct node IDs as quota-node-ids allows. Register with an ID that has been used
+     * before.
+     */
     TOO_MANY_NODE_IDS(Code.RESOURCE_EXHAUSTED),
     /** The registration would exceed quota-metadata. */
     TOO_MUCH_METADATA(Code.RESOURCE_EXHAUSTED),
-    /** The namespace has reached quota-connections, or the port has no connections left. */
+    /** The namespace has reached quota-connections, or the gateway's port has reached its own connection limit. */
     TOO_MANY_CONNECTIONS(Code.RESOURCE_EXHAUSTED),
     /** The namespace has reached its limit of open calls, which quota-connections determines. */
     TOO_MANY_CALLS(Code.RESOURCE_EXHAUSTED),

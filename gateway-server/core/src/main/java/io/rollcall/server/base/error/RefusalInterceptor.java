@@ -22,7 +22,10 @@ import java.util.random.RandomGenerator;
 public record RefusalInterceptor(
         RandomGenerator incidents, RefusalThrottle throttle, RefusalListener listener, ReplyBudget replyBudget)
         implements ServerInterceptor {
-    /** The connection attribute that identifies an authenticated caller in the log entry of an incident. */
+    /**
+     * The connection attribute that identifies the authenticated caller. If a call fails with an unexpected error, this
+     * caller is named in the log entry with the stack trace.
+     */
     public static final Attributes.Key<LogSubject> CALLER = Attributes.Key.create("rollcall-logged-caller");
 
     @Override
@@ -38,12 +41,13 @@ public record RefusalInterceptor(
     }
 
     /**
-     * Refuses the call if a callback throws, and then stops delivering messages to the service. To let the service
-     * release its resources, this listener still notifies the service when the call completes or is canceled.
+     * Refuses the call if one of the service's callbacks throws, and then stops delivering messages to the service. To
+     * let the service release its resources, this listener still notifies the service when the call completes or is
+     * canceled.
      *
-     * <p>Like all listeners that handle heartbeats, this class calls its delegate directly instead of extending gRPC's
-     * forwarding listener. All subclasses of the forwarding listener share the same methods, so those methods call
-     * delegates of many different types. That prevents the JIT compiler from inlining the calls.
+     * <p>For speed, this class does not extend gRPC's forwarding listener, and neither does any other listener that
+     * heartbeats pass through. All subclasses of the forwarding listener share its methods, so each of those methods
+     * calls delegates of many different types. The JIT compiler cannot inline such calls.
      */
     private static final class ExceptionHandlingListener<Q> extends ServerCall.Listener<Q> {
         private final ServerCall.Listener<Q> service;

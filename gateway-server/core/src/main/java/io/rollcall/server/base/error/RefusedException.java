@@ -23,8 +23,8 @@ public final class RefusedException extends RuntimeException {
      * The specific cause behind a general refusal, such as why a credential counts as revoked. It is written to the
      * audit log, but not sent to the caller.
      *
-     * @param cause the specific reason, such as {@code CERTIFICATE_BLOCKED}. It is the reason that the gateway would
-     *     report if the caller presented the same certificate or token on a new connection.
+     * @param cause the specific reason, such as {@code CERTIFICATE_BLOCKED}. Use the reason with which authentication
+     *     would fail if the caller presented the same certificate or token on a new connection.
      */
     public record Diagnosis(Enum<?> cause, String detail) {}
 
@@ -70,9 +70,10 @@ public final class RefusedException extends RuntimeException {
     }
 
     /**
-     * The diagnosis for closing a connection whose namespace is no longer served. A new handshake for that namespace
-     * fails with {@code HandshakeFailure.Reason.NAMESPACE_UNKNOWN}. This constant has the same name, so that the audit
-     * log shows one cause for both events.
+     * The cause that the audit log shows when the gateway closes a connection because it no longer serves the
+     * connection's namespace. If the client connects again, its handshake fails with
+     * {@code HandshakeFailure.Reason.NAMESPACE_UNKNOWN}. This constant has the same name, so that the audit log shows
+     * the same cause for the closed connection and the failed handshake.
      */
     private enum Cause {
         NAMESPACE_UNKNOWN

@@ -20,19 +20,23 @@ public final class TokenBuckets {
         return Bucket.builder()
                 .addLimit(limit -> limit.capacity(capacity).refillGreedy(tokens, period))
                 .withCustomTimePrecision(new ElapsedTime(ticker, ticker.read()))
-                // The default, lock-free strategy copies the bucket's state on every call.
+                // Use a lock, because Bucket4j's default, lock-free strategy would copy the bucket's state on every
+                // call.
                 .withSynchronizationStrategy(SynchronizationStrategy.SYNCHRONIZED)
                 .build();
     }
 
-    /** Returns a bucket that allows one event per interval and no bursts, such as for a log message. */
+    /**
+     * Returns a bucket that allows one event per interval and no bursts. Use it, for example, to limit how often a
+     * message is logged.
+     */
     public static Bucket oncePer(Duration interval, Ticker ticker) {
         return of(1, 1, interval, ticker);
     }
 
     /**
-     * A clock that starts at zero. A ticker can start at any value, so it may overflow, and Bucket4j would then never
-     * refill the bucket again.
+     * A clock for Bucket4j that starts at zero. A ticker can start at any value, so its readings may overflow. If
+     * Bucket4j read the ticker directly, it would never refill the bucket after such an overflow.
      */
     private record ElapsedTime(Ticker ticker, long origin) implements TimeMeter {
         @Override

@@ -7,9 +7,9 @@ import java.security.cert.X509Certificate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A caller with its address and credential identifiers, as recorded in the audit log. Each connection has one instance
- * without a token id. Another instance is created each time a new token is accepted on the connection. Instances are
- * immutable and shared between calls.
+ * A caller with its address and credential identifiers, as recorded in the audit log. The gateway creates one instance
+ * per connection, without a token ID, and a copy with the token's ID each time it accepts a new token on that
+ * connection. Instances are immutable and shared between calls.
  *
  * @param caller the authenticated node, operator or reader, or null if the caller does not belong to a namespace
  * @param id the caller's SPIFFE ID. A caller without a namespace has a fixed name such as {@code "gateway"}, and an

@@ -3,7 +3,7 @@ package io.rollcall.server.base.identity;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Something that a log entry can be about, such as a caller. It adds structured fields to the entry that identify it.
+ * The subject of a log entry, such as a caller. A subject identifies itself by adding structured fields to the entry.
  */
 public interface LogSubject {
     /** A subject that adds no fields. */

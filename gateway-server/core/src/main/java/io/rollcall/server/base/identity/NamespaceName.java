@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 public record NamespaceName(String value) implements Comparable<NamespaceName> {
     private static final Pattern LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
 
-    /** The reserved name that refers to the gateway itself where the name of a namespace is expected. */
+    /** A name that no namespace may have, because it is reserved for the gateway itself. */
     public static final String GATEWAY = "gateway";
 
     /** @throws IllegalArgumentException if the value is not a valid name; the message describes the expected format */

@@ -1,9 +1,9 @@
 package io.rollcall.server.base.identity;
 
 /**
- * The unit among which the gateway divides shared resources: a team, or a namespace that has no team. Resources are
- * divided among the tenants first, and then among each tenant's namespaces, so a team cannot get more by creating more
- * namespaces (I4).
+ * A team, or a namespace that has no team. The gateway divides shared resources among the tenants first, and then
+ * divides each tenant's share among that tenant's namespaces. A team therefore cannot get more resources by creating
+ * more namespaces (I4).
  *
  * @param id the team's ID, or the namespace's name
  */

@@ -12,8 +12,8 @@ import java.util.Objects;
  * A queue that serves tenants in rotation, so that one tenant's items cannot delay those of the others for long (I4).
  * Not thread-safe.
  *
- * <p>The items of one tenant keep their order. So if each namespace adds its next item only after its previous one was
- * taken, the namespaces of a team are served in rotation as well.
+ * <p>The items of one tenant are served in the order in which they were added. To serve the namespaces of a team in
+ * rotation as well, let each namespace have at most one item in the queue at a time.
  */
 public final class TenantQueue<T> {
     /** The waiting items of each tenant that has any. The tenant whose turn is next comes first. */

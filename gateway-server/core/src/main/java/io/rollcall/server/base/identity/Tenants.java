@@ -26,13 +26,13 @@ public final class Tenants {
         return membership == null ? Tenant.single(namespace) : membership.tenant();
     }
 
-    /** Returns whether the name last belonged to a namespace that no longer exists. */
+    /** Returns whether the namespace with this name has been deleted, and has not been created again since. */
     public boolean isDeleted(String namespace) {
         Membership membership = memberships.get(namespace);
         return membership != null && membership.isDeleted();
     }
 
-    /** Records an existing namespace with its team's ID, or with null if it has no team. */
+    /** Records which team an existing namespace belongs to. {@code teamId} is null if the namespace has no team. */
     public void put(String namespace, @Nullable String teamId) {
         if (teamId == null) {
             memberships.remove(namespace);

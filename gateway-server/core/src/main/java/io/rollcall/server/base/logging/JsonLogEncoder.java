@@ -22,8 +22,9 @@ import net.logstash.logback.mask.MaskingJsonGeneratorDecorator;
 import org.slf4j.event.KeyValuePair;
 
 /**
- * Creates the encoder for {@code log-format: json}. JSON escapes line breaks and control characters, but a tool such as
- * {@code jq -r} restores them when it prints a value. Values are therefore sanitized as in {@link LogLayout}.
+ * Creates the encoder for {@code log-format: json}. Logged values may quote untrusted text, so the encoder sanitizes
+ * them as {@link LogLayout} does. JSON's own escaping is not enough: a tool such as {@code jq -r} restores line breaks
+ * and control characters when it prints a value to a terminal.
  */
 final class JsonLogEncoder {
     private static final String STACK_TRACE = "stack_trace";
@@ -66,8 +67,9 @@ final class JsonLogEncoder {
     }
 
     /**
-     * Writes SLF4J's key-value pairs, and omits null and empty values. The library's own provider would serialize all
-     * properties of a value, which could bypass a {@code toString} method that hides a secret.
+     * Writes each of SLF4J's key-value pairs as a JSON field, using the value's {@code toString}. Omits null and empty
+     * values. The JSON library's built-in provider would instead serialize all properties of a value, and could reveal
+     * a secret that {@code toString} hides.
      */
     private static final class KeyValuesAsStrings extends AbstractJsonProvider<ILoggingEvent> {
         @Override

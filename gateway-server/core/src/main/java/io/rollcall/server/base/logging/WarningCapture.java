@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Captures the current thread's log messages until {@link #close} is called. The messages are not logged, and the
- * warnings and errors among them are collected. A command can thus run the gateway's own code, and show the warnings
- * that a running gateway would log.
+ * warnings and errors among them are collected. The configuration check uses this class to run parts of the gateway's
+ * startup code, and then show the user the warnings that a real start would log.
  */
 public final class WarningCapture extends Filter<ILoggingEvent> implements AutoCloseable {
     private final Thread thread = Thread.currentThread();

@@ -68,8 +68,8 @@ public final class FileWatch {
                 .mapToObj(i -> check(files.get(i), seen.get(i)))
                 .toList();
         boolean hasChanged = !contents().equals(before);
-        // Wait one check after a change, so that the writer can finish. Never wait twice in a row, or a file that
-        // changes constantly would never be reloaded.
+        // After a change, postpone the reload by one check, so that the process that is writing the file can finish.
+        // Never postpone it twice in a row, or a file that changes constantly would never be reloaded.
         isChanging = hasChanged && !isChanging;
         return !isChanging && !contents().equals(loadedContents);
     }
@@ -160,8 +160,8 @@ public final class FileWatch {
     }
 
     /**
-     * Returns a marker that stands in for the content of an unreadable file. The code that loads the file reports the
-     * error.
+     * Returns a marker that stands in for the content of an unreadable file. The error is not reported here, because
+     * the code that later tries to load the file reports it.
      */
     private static String unreadable(IOException e) {
         return "unreadable: " + e.getClass().getSimpleName();

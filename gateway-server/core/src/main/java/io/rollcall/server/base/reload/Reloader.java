@@ -19,16 +19,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Applies changed configuration and credential files without a restart.
  *
- * <p>When the configuration file changes, each {@link Reloadable} component applies its new settings. The components
- * also watch groups of credential files, for example:
+ * <p>When the configuration file changes, each {@link Reloadable} component applies its new settings.
  *
- * <pre>
- *   group of files                                what a change updates
- *   a namespace's CA bundle, CRL, signing keys    how that namespace's callers are authenticated
- *   the server certificate and its key            TLS on the node port and the console
- * </pre>
- *
- * Each group is applied atomically. If a group is invalid, its previous version remains active and an alarm is raised.
+ * <p>The components also watch groups of credential files. For example, a namespace's CA bundle, CRL and signing keys
+ * form one group, which determines how that namespace's callers are authenticated. The server certificate and its key
+ * form another, which is used for TLS on the node port and the console. Each group is applied atomically. If a group is
+ * invalid, its previous version remains active and an alarm is raised.
  *
  * <p>Files are checked once a second. A change is applied within two checks, or about two seconds. SIGHUP reloads
  * everything immediately.

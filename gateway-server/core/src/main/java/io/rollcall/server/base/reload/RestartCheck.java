@@ -12,7 +12,10 @@ import io.rollcall.server.base.system.Problems;
  * @param startupConfig the configuration that the gateway started with
  */
 public record RestartCheck(GatewayConfig startupConfig, CredentialLoader loader) implements Reloadable {
-    /** Loads credential files as the startup does, discards the results, and opens no connection. */
+    /**
+     * Tests a configuration's credential files by loading them as a starting gateway would. It only reports the
+     * problems that it finds, and neither uses the credentials nor opens a connection.
+     */
     @FunctionalInterface
     public interface CredentialLoader {
         void load(GatewayConfig config, Problems problems);

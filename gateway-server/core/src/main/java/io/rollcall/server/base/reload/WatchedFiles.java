@@ -29,8 +29,8 @@ public final class WatchedFiles {
     private boolean isPending;
 
     /**
-     * The text of the alarm that is raised when a reload fails. An alarm states a problem, its consequence and a
-     * suggested remedy. The remedy is not stored here, because it is taken from the reload's error message.
+     * The text of the alarm that is raised when a reload fails. Every alarm also suggests a remedy, which in this case
+     * is taken from the error message of the failed reload.
      */
     public record AlarmText(String problem, String consequence) {}
 

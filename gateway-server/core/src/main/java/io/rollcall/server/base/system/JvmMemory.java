@@ -31,7 +31,7 @@ public record JvmMemory(long total, long heap) {
         return option("MaxDirectMemorySize").filter(bytes -> bytes > 0);
     }
 
-    /** Returns the value of a numeric option, unless the option has its built-in default or does not exist. */
+    /** Returns the value of a numeric JVM option, or empty if the option has its built-in default or does not exist. */
     private static Optional<Long> option(String name) {
         @Nullable HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         try {

@@ -54,8 +54,8 @@ public final class OpenFiles {
 
     /** Returns whether {@code thrown} was caused by exhausted file descriptors. */
     public static boolean causedByExhaustion(@Nullable Throwable thrown) {
-        // The exception message may be localized or omit the cause, so after an I/O error also test whether a file can
-        // be opened now.
+        // The message may not say "Too many open files", because it may be localized or omit the cause. So also blame
+        // an I/O error on exhausted descriptors if no file can be opened right now.
         return isReportedBy(thrown) || (isFailedAccess(thrown) && areExhausted());
     }
 

@@ -80,8 +80,8 @@ public final class OwnerOnly {
             Files.setPosixFilePermissions(file, Sets.intersection(before, OWNER));
             log.info("{} is now accessible only to its owner (was {})", file, PosixFilePermissions.toString(before));
         } catch (IOException e) {
-            // The permissions cannot be changed, because the file belongs to another user. This process may need the
-            // group's permissions to read it, so warn only if every user has access.
+            // The permissions cannot be changed, because the file belongs to another user. Group permissions cause no
+            // warning, because this process may need them to read the file. Warn only if every user has access.
             permissionWarning(file).ifPresent(warning -> log.warn("{} as the file's owner", warning, e));
         }
     }
@@ -105,8 +105,8 @@ public final class OwnerOnly {
 
     /**
      * Returns whether a directory looks like a volume that Kubernetes has prepared for a pod's {@code fsGroup}. Such a
-     * directory usually has mode 2775. It causes no warning, because the pod cannot change the mode, and other users
-     * can see only the names of the files.
+     * directory usually has mode 2775, so every user can list it. The gateway does not warn about that, because the pod
+     * cannot change the mode, and other users can see only the names of the files.
      */
     private static boolean isGroupVolume(Path file, Set<PosixFilePermission> permissions) throws IOException {
         return Files.isDirectory(file)

@@ -6,9 +6,11 @@ import java.util.concurrent.Callable;
 import java.util.function.Function;
 
 /**
- * Replaces {@code catch (Throwable)} on threads that serve the whole gateway and must survive a failed task. If the
- * task throws an {@link OutOfMemoryError} of any kind, or an exception that was caused by one, the process exits before
- * the caller can handle the failure.
+ * Runs a task and catches anything that it throws. Use this class instead of {@code catch (Throwable)} on threads that
+ * serve the whole gateway and must survive a failed task.
+ *
+ * <p>Running out of memory is the exception: if the task throws an {@link OutOfMemoryError} of any kind, or an
+ * exception that was caused by one, this class exits the process.
  */
 @CheckReturnValue
 public final class CatchAll {

@@ -11,22 +11,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides how to handle an {@link OutOfMemoryError}. Only the outermost code of a thread or a call uses this class: the
- * executors, the uncaught exception handler, the outer interceptor, and callbacks of libraries that would swallow the
- * error. Other code lets an {@code Error} propagate, or uses {@link CatchAll} if it must continue after one.
+ * Decides how to handle an {@link OutOfMemoryError}. If the heap or metaspace is exhausted, the process exits with code
+ * 3. If direct (off-heap) memory is exhausted while the gateway handles a single call, only that call is refused. If
+ * direct memory is exhausted on a thread that serves the whole gateway, the process also exits with code 3.
  *
- * <pre>
- *   exhausted memory    thrown while handling one call   thrown on a thread that serves the whole gateway
- *   heap or metaspace   exit with code 3                 exit with code 3
- *   direct (off-heap)   refuse the call                  exit with code 3
- * </pre>
+ * <p>Only the outermost code of a thread or a call uses this class: the executors, the uncaught exception handler, the
+ * outer interceptor, and callbacks of libraries that would swallow the error. Other code lets an {@code Error}
+ * propagate, or uses {@link CatchAll} if it must continue after one.
  *
- * With {@code -XX:+ExitOnOutOfMemoryError}, the JVM exits on its own when the heap or metaspace is exhausted. That
- * option does not cover errors from {@code java.nio.Bits}, Netty's {@code OutOfDirectMemoryError}, or the failure to
- * create a native thread.
+ * <p>The option {@code -XX:+ExitOnOutOfMemoryError} cannot replace this class. It makes the JVM exit when the heap or
+ * metaspace is exhausted, but does not cover errors from {@code java.nio.Bits}, Netty's {@code OutOfDirectMemoryError},
+ * or the failure to create a native thread.
  *
- * <p>The code that exits the process allocates no memory. The process never exits unless {@link #arm} has been called.
- * Thread-safe.
+ * <p>The code that exits the process allocates no memory. This class never exits the process unless {@link #arm} has
+ * been called. Thread-safe.
  */
 public final class OutOfMemory {
     /**
@@ -82,8 +80,9 @@ public final class OutOfMemory {
     }
 
     /**
-     * Formats the message that is printed before an out-of-memory exit as a JSON log entry. The entry has no timestamp,
-     * because it is encoded now, while memory is still available. Must be called after {@link #arm}.
+     * Switches the message that is printed before an out-of-memory exit from plain text to a JSON log entry. The entry
+     * is built now, while memory is still available, so it cannot include a timestamp. Must be called after
+     * {@link #arm}.
      */
     public static void reportAsJson() {
         OutOfMemory handler = armed;
@@ -162,7 +161,8 @@ public final class OutOfMemory {
 
     private static boolean isOffHeap(OutOfMemoryError error) {
         if (error.getClass() != OutOfMemoryError.class) {
-            // The JVM never throws a subclass of OutOfMemoryError, so this error comes from a library such as Netty.
+            // When the heap is full, the JVM throws OutOfMemoryError itself and never a subclass. A subclass comes from
+            // a library such as Netty, so treat it as an off-heap error.
             return true;
         }
         String message = error.getMessage();

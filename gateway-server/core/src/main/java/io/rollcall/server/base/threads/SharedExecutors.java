@@ -57,7 +57,10 @@ public final class SharedExecutors implements AutoCloseable {
         };
     }
 
-    /** Lets queued replies and watch events complete, and cancels all other tasks. Does not block. */
+    /**
+     * Shuts down all threads without blocking. The tasks that are already queued in {@code lists} and {@code watchers}
+     * still run, so that pending replies and watch events are sent. All other tasks are canceled.
+     */
     @Override
     public void close() {
         watchers.shutdown();

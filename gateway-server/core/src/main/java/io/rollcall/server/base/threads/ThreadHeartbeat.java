@@ -4,15 +4,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the progress of one thread, so that the {@link Watchdog} can detect a hang. The thread records heartbeats
- * while it works. The watchdog checks once a second (a tick) and counts the ticks since the last heartbeat.
+ * Tracks the progress of one thread, so that the {@link Watchdog} can detect a hang. The thread records heartbeats by
+ * calling {@code beat()} while it works. The watchdog checks once a second (a tick) and counts the ticks since the last
+ * heartbeat.
  *
- * <pre>
- *   state of the thread                            does this time count toward a hang?
- *   working, after beat()                          yes, until the next beat()
- *   waiting for work, after markIdle()             no
- *   waiting for I/O, inside whileWaiting()         no
- * </pre>
+ * <p>Ticks are not counted while the thread waits for work, after {@code markIdle()}, or while it waits for I/O, inside
+ * {@code whileWaiting()}.
  *
  * <p>One thread at a time records heartbeats, and any thread may read the state. Only the watchdog uses the tick
  * counts.

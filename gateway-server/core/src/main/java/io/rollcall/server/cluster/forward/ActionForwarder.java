@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards an administrator's action to the namespace's owner, and reports success only once this gateway's console
- * shows the change (R1). Thread-safe.
+ * Forwards an administrator's action to the namespace's owner. Reports success only after the resulting change has been
+ * replicated to this gateway, so that the administrator's next console page shows it (R1). Thread-safe.
  */
 record ActionForwarder(Registry registry, PeerLinks peers) implements ActionHandler {
     private static final ActionOutcome NOT_RECEIVED = ActionOutcome.newBuilder()
@@ -38,8 +38,8 @@ record ActionForwarder(Registry registry, PeerLinks peers) implements ActionHand
     }
 
     /**
-     * Returns the revision that the owner reported, or 0 if there are no trailers because the call failed before it was
-     * sent.
+     * Returns the namespace revision that the owner sent in the trailers of a forwarded action. Returns 0 if there are
+     * no trailers, which happens if the call failed before it was sent.
      */
     private static long revisionIn(@Nullable Metadata trailers) {
         return trailers == null ? 0 : OwnerRevisionInterceptor.revisionIn(trailers);

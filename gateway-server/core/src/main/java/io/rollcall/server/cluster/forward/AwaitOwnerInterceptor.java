@@ -101,8 +101,8 @@ public record AwaitOwnerInterceptor(NoOwnerRetry retryPolicy, Credentials creden
         }
 
         private void retry() {
-            // UNKNOWN is a placeholder. The server's outermost interceptor derives the real status from the attached
-            // exception.
+            // If the retry throws, close the call with the exception as the cause. The status UNKNOWN is only a
+            // placeholder, because RefusalInterceptor derives the real status from that cause.
             context.run(() -> CatchAll.failureOf(this::reauthenticateAndAttempt)
                     .ifPresent(e -> call.close(Status.UNKNOWN.withCause(e), new Metadata())));
         }

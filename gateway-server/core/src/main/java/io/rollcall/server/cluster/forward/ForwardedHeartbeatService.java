@@ -31,15 +31,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Receives batches of heartbeats that other gateways forward to this gateway, and renews the leases in the namespaces
- * that this gateway owns. Each batch is answered immediately with the outcomes that are already known. If a lease's
- * expiry is being committed, the outcome of its heartbeat is sent later in a separate message. Thread-safe.
+ * that this gateway owns. Thread-safe.
+ *
+ * <p>Each batch is answered immediately with the outcome of each heartbeat, as far as it is known. If a heartbeat
+ * arrives while the expiry of its lease is being written to the store, its outcome is not known yet, and is sent later
+ * in a separate message.
  */
 public final class ForwardedHeartbeatService extends PeerServiceImplBase {
     private static final Logger log = LoggerFactory.getLogger(ForwardedHeartbeatService.class);
 
     /**
-     * The maximum number of unresponsive nodes per namespace to report to peer gateways. The report gives the time
-     * since each node's last heartbeat. Peers only display these times, so an incomplete report is acceptable.
+     * The maximum number of nodes per namespace in a report of late heartbeats. Other gateways request this report from
+     * a namespace's owner to learn how long each unresponsive node has been silent. They only display these times, so
+     * an incomplete report is acceptable.
      */
     private static final int MAX_REPORTED_NODES = 1_000;
 
@@ -144,7 +148,10 @@ public final class ForwardedHeartbeatService extends PeerServiceImplBase {
         return reply.build();
     }
 
-    /** Stores the heartbeat ages with which a peer gateway replied to {@link #heartbeatAges}. */
+    /**
+     * Stores another gateway's reply to {@link #heartbeatAges}. For each unresponsive node in that gateway's
+     * namespaces, the reply gives the time since the node's last heartbeat.
+     */
     public static void storeHeartbeatAges(HeartbeatAgesReply reply, Leases leases) {
         for (NamespaceHeartbeatAges report : reply.getNamespacesList()) {
             Map<NodeId, Duration> ages = new HashMap<>();
@@ -155,7 +162,10 @@ public final class ForwardedHeartbeatService extends PeerServiceImplBase {
         }
     }
 
-    /** Renews a lease. If the renewal is refused, the outcome field is left unset, which makes the peer retry. */
+    /**
+     * Renews a node's lease for one forwarded heartbeat. If the renewal is refused, the result has no value in its
+     * {@code outcome} field, which tells the forwarding gateway to retry.
+     */
     private CompletableFuture<HeartbeatOutcome> renew(ForwardedHeartbeat heartbeat) {
         NamespaceName namespace = new NamespaceName(heartbeat.getNamespace());
         return renewer.renewAsOwner(namespace, NodeId.of(heartbeat.getNodeId()), heartbeat.getIncarnation())

@@ -24,7 +24,7 @@ import java.util.function.UnaryOperator;
  * Sends writes, heartbeats and administrators' actions to the gateway that owns their namespace, and receives those
  * that other gateways send here. Thread-safe.
  *
- * <p>The default methods describe {@link #NONE}.
+ * <p>The default methods implement {@link #NONE}, the behavior of a standalone gateway, which forwards nothing.
  */
 public interface Forwarding extends ActionHandler, AutoCloseable {
     /** The implementation for a standalone gateway, which owns every namespace and therefore forwards nothing. */
@@ -78,11 +78,11 @@ public interface Forwarding extends ActionHandler, AutoCloseable {
      * Opens the peer port, and starts to monitor the other gateways.
      *
      * @param interceptors the interceptors for every call on the port, outermost first
-     * @param writes serves the writes that other gateways forward
+     * @param writes the gRPC service that handles the writes that other gateways forward
      * @param renewer renews the leases for the heartbeats that other gateways forward
-     * @param actions carries out the actions that other gateways forward from their consoles
-     * @param interceptActions adds the interceptors to the service for those actions
-     * @throws IllegalArgumentException if the address cannot be bound or advertised
+     * @param actions carries out the administrators' actions that other gateways forward from their consoles
+     * @param interceptActions wraps the gRPC service that receives the forwarded actions in its own interceptors
+     * @throws IllegalArgumentException if the peer port's address cannot be bound or advertised
      */
     default void start(
             List<ServerInterceptor> interceptors,
@@ -101,11 +101,12 @@ public interface Forwarding extends ActionHandler, AutoCloseable {
     }
 
     /**
-     * Runs {@code disconnectNodes} at shutdown, but only if the nodes can continue their sessions at another gateway.
+     * Called at shutdown to move the connected nodes to other gateways. In a gateway cluster, runs
+     * {@code disconnectNodes}. On a standalone gateway, does nothing, because the nodes have no other gateway to use.
      */
     default void drain(Runnable disconnectNodes) {}
 
-    /** Returns the figures for the metrics, or empty for a standalone gateway. */
+    /** Returns the counts of forwarded calls and reachable peers for the metrics, or empty for a standalone gateway. */
     default Optional<PeerStatistics> statistics() {
         return Optional.empty();
     }

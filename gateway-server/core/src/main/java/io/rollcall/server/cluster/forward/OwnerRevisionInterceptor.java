@@ -21,9 +21,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the namespace's revision to the trailers of a forwarded write or console action, so that the forwarding gateway
- * can wait for that revision without parsing the reply (R1). A refusal also gets the revision, because it may reveal a
- * change, such as the end of a session.
+ * Adds the namespace's current revision to the trailers when this gateway, as the owner, responds to a forwarded write
+ * or console action. The forwarding gateway waits until it has received that revision, so that its client can read its
+ * own write (R1). With the revision in the trailers, that gateway does not have to parse the reply. A refusal also
+ * carries the revision, because it may reveal a change, such as the end of a session.
  *
  * <p>Attach this interceptor to a service, not to the whole port. It reads the request, and the port's interceptors run
  * before the request has been parsed.
@@ -68,9 +69,9 @@ public record OwnerRevisionInterceptor(Registry registry) implements ServerInter
                 super.close(status, withRevision(trailers));
             } else if (status.getCause() instanceof RefusedException refused
                     && refused.refusal().code() != Refusal.Code.UNAVAILABLE) {
-                // Convert the refusal to a status here, because RefusalInterceptor would discard the revision when it
-                // replaces the trailers. An UNAVAILABLE refusal is excluded: it reveals no change, and waiting for a
-                // revision would only delay its retry.
+                // Convert the refusal to a status and trailers here. If RefusalInterceptor did that, it would replace
+                // the trailers, and the revision would be lost. An UNAVAILABLE refusal gets no revision: it reveals no
+                // change, and the forwarding gateway would only delay the retry by waiting for the revision.
                 StatusRuntimeException converted = RefusalStatus.of(refused);
                 super.close(converted.getStatus(), withRevision(Objects.requireNonNull(converted.getTrailers())));
             } else {

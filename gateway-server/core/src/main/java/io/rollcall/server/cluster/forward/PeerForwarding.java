@@ -132,8 +132,9 @@ public final class PeerForwarding implements Forwarding {
     }
 
     private void checkPeers() {
-        // Check the links to the other gateways before comparing replicas with them. If this gateway has lost etcd, the
-        // other gateways close those links, and the check reopens them in time for the comparison.
+        // When this gateway has lost contact with etcd, it asks the other gateways for their latest revisions to learn
+        // whether it has missed a change. In that situation, however, they close their links to it. So check the links
+        // first, which reopens them in time for the comparison.
         network.checkPeers();
         replicas.compareIfOverdue(network.links());
     }

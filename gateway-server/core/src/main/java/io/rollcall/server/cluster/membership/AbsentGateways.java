@@ -18,18 +18,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Tracks the gateways that were members of the gateway cluster and no longer run, and raises an alarm about them. A
- * gateway's membership record disappears with its etcd lease. Each gateway therefore also writes a copy to a key
- * without a lease, from which all other gateways can determine that it is absent.
+ * Tracks the gateways that were members of the gateway cluster and no longer run, and raises an alarm about them.
+ * Thread-safe.
+ *
+ * <p>A gateway's membership record disappears when its etcd lease ends. Each gateway therefore also writes a copy of
+ * the record to a key without a lease. A gateway is absent if only the copy exists. There are two cases:
  *
  * <ul>
- * <li>A <b>lost</b> gateway disappeared without a graceful shutdown. It raises the alarm immediately.
- * <li>A <b>stopped</b> gateway ({@link Member#isLeaving}) has {@link #RESTART_TIMEOUT} to return. It then raises the
- *     alarm if only one gateway is left, and is forgotten otherwise.
+ * <li>A <b>lost</b> gateway disappeared without a graceful shutdown. The alarm is raised immediately.
+ * <li>A <b>stopped</b> gateway shut down gracefully ({@link Member#isLeaving}), and has {@link #RESTART_TIMEOUT} to
+ *     return. After that time, the alarm is raised if only one gateway is still running. If several are running, the
+ *     stopped gateway is forgotten, which means that the copy of its record is deleted.
  * </ul>
  *
- * A gateway is also forgotten when an administrator dismisses it, or when a new gateway starts at its address.
- * Thread-safe.
+ * <p>An absent gateway is also forgotten when an administrator dismisses it, or when a new gateway starts at its
+ * address.
  */
 public final class AbsentGateways {
     private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(10);
@@ -64,9 +67,10 @@ public final class AbsentGateways {
     }
 
     /**
-     * Forgets an absent gateway at all gateways. Blocks while it calls etcd.
+     * Deletes an absent gateway's last membership record from etcd, so that no gateway reports it as absent any more.
+     * Blocks while it calls etcd.
      *
-     * @return false if the gateway has returned or is already forgotten
+     * @return false if the gateway is running again, or its record has already been deleted
      */
     public boolean dismiss(String id) throws EtcdException {
         for (LastRecord record : notRunning()) {
@@ -106,9 +110,9 @@ public final class AbsentGateways {
     }
 
     private boolean isObsolete(Member absent) {
-        // An absent gateway counts as replaced if a running gateway has its address and started after it had stopped.
-        // The address alone is not enough, because two gateways that ran at the same time can have the same address,
-        // such as localhost behind a proxy on each host.
+        // An absent gateway counts as replaced if a running gateway has the same address, and started after the absent
+        // one had stopped. The address alone is not enough, because two gateways that run at the same time can have the
+        // same address, such as localhost behind a proxy on each host.
         boolean isReplaced = membership.all().stream()
                 .anyMatch(other ->
                         other.nodes().equals(absent.nodes()) && other.since().isAfter(absent.at()));
@@ -127,8 +131,9 @@ public final class AbsentGateways {
         ByteString key = keys.lastRecord(record.gateway().id());
         boolean isDeleted = etcd.writeIf(key, record.modRevision(), Requests.delete(key));
         if (isDeleted) {
-            // Update the local copy now, because the administrator's next page may be rendered before the watch reports
-            // the deletion.
+            // Remove the record from this gateway's cache now, instead of waiting for the etcd watch to report the
+            // deletion. Otherwise, an administrator who has just dismissed the gateway might still see it on the next
+            // console page.
             records.remove(key, record);
         }
         return isDeleted;
@@ -150,7 +155,10 @@ public final class AbsentGateways {
                 "start each missing gateway, or dismiss it on the Gateways page if it will not return");
     }
 
-    /** Returns the listener that must receive the watched keys. */
+    /**
+     * Returns the listener through which this object learns of changed membership records. The caller must register it
+     * with the gateway's etcd watch.
+     */
     public KeyListener listener() {
         return records;
     }

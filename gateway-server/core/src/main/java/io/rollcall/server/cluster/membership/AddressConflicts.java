@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Compares this gateway's peer address with those of the running gateways, and refuses it if they could not reach this
- * gateway there. That is the case if another gateway advertises the same address, or if the address is a loopback
- * address and another gateway runs on another machine.
+ * Checks that the other running gateways could reach this gateway at the peer address that it advertises. They could
+ * not if one of them advertises the same address, or if the address is a loopback address and one of them runs on
+ * another machine.
  *
  * <p>The methods may block, and throw {@link IllegalArgumentException} to refuse the address.
  */
@@ -31,7 +31,10 @@ public record AddressConflicts(Membership membership, LocalNetwork network, Tick
         }
     }
 
-    /** Checks the address that a restart with a changed configuration would advertise (I3). */
+    /**
+     * Checks the peer address that this gateway would advertise if it restarted with the changed configuration. A
+     * conflict is thus reported when the configuration is reloaded, instead of preventing the next start (I3).
+     */
     public void checkReload(GatewayConfig changed) {
         List<Conflict> conflicts = find(changed, AdvertisedHost.of(changed, network));
         if (!conflicts.isEmpty()) {
@@ -71,7 +74,12 @@ public record AddressConflicts(Membership membership, LocalNetwork network, Tick
                 .toList();
     }
 
-    /** @param port the advertised port, or 0 if the gateway picks a free port */
+    /**
+     * Describes why this gateway's peer address conflicts with the gateway {@code other}, or returns empty if it does
+     * not.
+     *
+     * @param port this gateway's advertised peer port, or 0 if the gateway picks a free port
+     */
     private Optional<String> problem(String host, int port, Member other) {
         HostPort theirs = other.peers();
         if (theirs.host().equalsIgnoreCase(host) && theirs.port() == port) {

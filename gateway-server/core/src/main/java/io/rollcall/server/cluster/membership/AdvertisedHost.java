@@ -15,13 +15,14 @@ import java.util.Optional;
  * The host and ports at which other machines connect to this gateway. The host is the first of these that applies:
  *
  * <ol>
- *   <li>The setting {@code advertise-host}.
- *   <li>The setting {@code host}, unless it is a wildcard address such as 0.0.0.0.
- *   <li>The machine's host name, if it is qualified with a domain. Other machines often cannot resolve a bare name,
- *       such as the name of a container.
- *   <li>The address from which the machine reaches etcd, because all gateways are connected to that network.
- *   <li>If etcd runs on this machine, the address of the machine's host name, or the name if that address is a loopback
- *       address.
+ * <li>The setting {@code advertise-host}.
+ * <li>The setting {@code host}, unless it is a wildcard address such as 0.0.0.0.
+ * <li>The machine's host name, if it is qualified with a domain. Other machines often cannot resolve a bare name, such
+ *     as the name of a container.
+ * <li>The local IP address from which the machine reaches etcd, because all gateways are connected to etcd's network. A
+ *     loopback address, as when etcd runs on this machine, is skipped.
+ * <li>The IP address to which the machine's host name resolves, unless that is a loopback address.
+ * <li>The machine's bare host name.
  * </ol>
  */
 public record AdvertisedHost(String name, AdvertisedPorts ports) {
@@ -44,8 +45,8 @@ public record AdvertisedHost(String name, AdvertisedPorts ports) {
     }
 
     /**
-     * Chooses the host without checking that other machines can connect to it, which a standalone gateway does not
-     * need. May block on DNS lookups.
+     * Chooses the host like {@link #of}, but does not check that other gateways could connect to it. A standalone
+     * gateway does not need that check. May block on DNS lookups.
      */
     public static String chooseName(GatewayConfig config, LocalNetwork network) {
         String listening = config.get(Setting.HOST);

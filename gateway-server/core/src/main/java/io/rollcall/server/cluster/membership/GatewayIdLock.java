@@ -33,7 +33,10 @@ public record GatewayIdLock(Etcd etcd, EtcdKeys keys, String gateway, String dir
     private static final Logger log = LoggerFactory.getLogger(GatewayIdLock.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    /** Attaches the lock to the lease, and returns false if another process uses the id. */
+    /**
+     * Acquires the lock by creating its etcd key, attached to the given etcd lease. Returns false if the key already
+     * exists, because another process uses this gateway ID.
+     */
     boolean tryAcquire(long lease) throws EtcdException {
         ByteString key = keys.idLock(gateway);
         return etcd.writeIf(key, 0, Requests.put(key, ByteString.copyFromUtf8(directory), lease));

@@ -29,8 +29,9 @@ public final class GatewayLease {
     private long lastRequestAt;
 
     /**
-     * An etcd lease that this gateway has been granted but does not use, or 0 if there is none. The attempt to attach
-     * the {@link GatewayIdLock} to it may have succeeded without a reply, so the lease must be revoked.
+     * An etcd lease that this gateway has been granted but does not use, or 0 if there is none. Such a lease is left
+     * over if the request to attach the {@link GatewayIdLock} to it got no reply. The request may have succeeded
+     * anyway, so the lease must be revoked to free the lock.
      */
     private volatile long unconfirmed;
 
@@ -83,7 +84,10 @@ public final class GatewayLease {
         return current;
     }
 
-    /** Returns whether etcd has acknowledged a keepalive recently (within the lease TTL plus the grace period). */
+    /**
+     * Returns whether etcd has acknowledged a keepalive recently, that is, within the lease's TTL plus
+     * {@code cluster-grace}.
+     */
     public boolean isRenewed() {
         return current.covers(ticker.read());
     }
@@ -144,8 +148,9 @@ public final class GatewayLease {
         long sent = ticker.read();
         long id = etcd.grant(ttl.toSeconds());
         unconfirmed = id;
-        // Clear isIdInUse before the call to etcd, which may throw even though it has attached the lock to the new
-        // lease. With the flag cleared, the next tick revokes that lease instead of waiting for it to expire.
+        // The next call may throw even though etcd has attached the lock to the new lease. If isIdInUse were still set,
+        // the next tick would assume that another process holds the lock, and would wait for the lease to expire. Clear
+        // the flag first, so that the next tick revokes the lease instead.
         isIdInUse = false;
         if (!idLock.tryAcquire(id)) {
             isIdInUse = true;

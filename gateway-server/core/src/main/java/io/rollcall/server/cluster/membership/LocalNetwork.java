@@ -39,7 +39,7 @@ public class LocalNetwork {
         return Route.sourceAddress(destination);
     }
 
-    /** Returns whether the address certainly belongs to another machine. */
+    /** Returns whether the address belongs to another machine. Returns false if that cannot be determined. */
     public boolean isRemote(InetAddress address) {
         try {
             return !address.isLoopbackAddress() && NetworkInterface.getByInetAddress(address) == null;

@@ -19,13 +19,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes this gateway's membership record ({@link Member}) in etcd, attached to this gateway's lease. A copy without
- * a lease remains for {@link AbsentGateways}.
+ * Publishes this gateway's membership record ({@link Member}) in etcd. The record is attached to this gateway's etcd
+ * lease, so it disappears when the gateway stops. This class also writes a copy without a lease, from which
+ * {@link AbsentGateways} can later tell that the gateway is missing.
  *
  * <p>Threading: {@link #publish} must be called from one thread. The other methods may be called from any thread.
  */
 public final class MemberPublisher {
-    /** The interval at which each gateway republishes its record. The record includes the gateway's replication lag. */
+    /**
+     * The interval at which each gateway republishes its membership record, which keeps values such as its replication
+     * lag up to date.
+     */
     static final Duration PUBLISH_INTERVAL = Duration.ofSeconds(5);
 
     private final Etcd etcd;

@@ -95,9 +95,10 @@ public final class Membership implements KeyListener {
     }
 
     /**
-     * Returns the newest storage format that all gateways can read. If this gateway's own membership record is missing
-     * from etcd, those of running gateways with an older version may be missing too. The method then returns the oldest
-     * format, which is always safe.
+     * Returns the newest storage format that all running gateways can read, according to their membership records.
+     *
+     * <p>If this gateway's own record is missing from etcd, the record of a gateway that runs an older version may be
+     * missing too. The method then returns the oldest format, which every version can read.
      */
     public int commonFormat() {
         int min = running.values().stream()

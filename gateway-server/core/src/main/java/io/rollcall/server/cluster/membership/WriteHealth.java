@@ -4,9 +4,10 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import java.time.Duration;
 
 /**
- * Decides whether this gateway reports that it can write ({@link Member#cannotWrite}). A failure counts immediately, but
- * a recovery counts only after a delay, so that a disk that fails intermittently does not move slots back and forth.
- * Not thread-safe.
+ * Decides whether this gateway tells the other gateways that it cannot write its audit log
+ * ({@link Member#cannotWrite}). Such a gateway hands its slots over to the others. A failure is reported immediately,
+ * but a recovery only after a delay, so that a disk that fails intermittently does not move slots back and forth. Not
+ * thread-safe.
  */
 public final class WriteHealth {
     public static final long INTERVAL_MILLIS = 200;
@@ -22,10 +23,12 @@ public final class WriteHealth {
     }
 
     /**
-     * Returns whether the gateway can write. Call this method every {@link #INTERVAL_MILLIS}.
+     * Returns whether the gateway can write its audit log, and has had no failed write recently. Call this method every
+     * {@link #INTERVAL_MILLIS} milliseconds.
      *
      * @param isWritable whether the last write to the audit log succeeded
-     * @param failures the number of failed writes since startup, which reveals a failure between two calls
+     * @param failures the number of failed writes since startup. If the number has grown since the previous call, a
+     *     write has failed in between, even if the last write succeeded
      */
     public boolean update(boolean isWritable, long failures) {
         long now = ticker.read();

@@ -56,8 +56,11 @@ public final class OwnershipLoop {
     }
 
     /**
-     * Renews the etcd lease until {@link #join} is called. Loading the registry can take longer than the lease's TTL.
-     * If the lease expired in that time, a gateway with a copy of this data directory could take this gateway's ID.
+     * Keeps renewing this gateway's etcd lease during startup, until {@link #join} is called. Startup includes loading
+     * the registry, which can take longer than the lease's TTL.
+     *
+     * <p>The lease reserves this gateway's ID. If the lease expired, another gateway that was started from a copy of
+     * this data directory could take the same ID.
      */
     public void keepLeaseUntilJoin() {
         startupRenewals = timer.scheduleWithFixedDelay(this::renewLease, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
@@ -95,8 +98,8 @@ public final class OwnershipLoop {
             slots.tick();
             store.format().raise(membership.commonFormat(), rules.rebalanceDelay());
         }
-        // Check again that this gateway may write to etcd. The watch may have detected that etcd was rolled back while
-        // the calls above were blocked.
+        // Check isReplicating() again. While the calls above were blocked, the etcd watch may have detected that etcd
+        // was rolled back to an earlier state. This gateway must then no longer write to etcd.
         if (store.isReplicating()) {
             publisher.publish(slots.hasSteppedDown(), store.appliedRevision());
         }
@@ -118,8 +121,9 @@ public final class OwnershipLoop {
     }
 
     /**
-     * Returns whether this gateway has stopped replicating, has lost its connection to etcd, or has given up its
-     * namespaces because it cannot reach other gateways.
+     * Returns whether this gateway is cut off from the gateway cluster. That is the case if it no longer applies the
+     * changes from etcd, cannot renew its etcd lease, or has given up its namespaces because it cannot reach other
+     * gateways.
      */
     public boolean isIsolated() {
         return !store.isReplicating() || !lease.isRenewed() || slots.hasSteppedDown();

@@ -12,7 +12,7 @@ import java.util.Comparator;
 final class Rendezvous {
     private Rendezvous() {}
 
-    /** Returns the order of preference among gateway ids for owning a slot. */
+    /** Returns a comparator that ranks gateway ids as owners of the given slot. The preferred owner sorts first. */
     static Comparator<String> order(int slot) {
         return Comparator.comparingLong(gateway -> weight(slot, gateway));
     }

@@ -15,28 +15,30 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A group of namespaces with a single owner. A gateway claims a slot by writing the gateway id to the slot's etcd key
- * and attaching the key to the gateway's etcd lease.
+ * and attaching the key to the gateway's etcd lease. From this gateway's point of view, the slot changes its state as
+ * follows:
  *
  * <pre>
- *   vacant  -> claimed   this gateway writes its claim
- *   claimed -> owned     this gateway's etcd watch delivers that claim
- *   owned   -> demoted   this gateway stops acting as the owner, in order to hand the slot over
- *   demoted -> vacant    this gateway releases its claim
- *   owned   -> vacant    this gateway loses its etcd lease or its claim; another gateway may then claim the slot
+ *   vacant  -> claimed:   this gateway writes its claim
+ *   claimed -> owned:     this gateway's etcd watch delivers that claim
+ *   owned   -> demoted:   this gateway stops acting as the owner, in order to hand the slot over
+ *   demoted -> vacant:    this gateway releases its claim
+ *   owned   -> vacant:    this gateway loses its etcd lease or its claim; another gateway may then claim the slot
  * </pre>
  *
- * A gateway becomes the owner only when its etcd watch delivers the gateway's own claim. At that point the gateway has
- * applied every earlier commit. The previous owner can no longer commit, because each commit is conditional on the
- * committer's claim. Safety therefore does not depend on etcd honoring a lease's full TTL, which versions before 3.4.31
- * and 3.5.13 do not always do.
+ * <p>A gateway becomes the owner only when its etcd watch delivers the gateway's own claim. At that point the gateway
+ * has applied every earlier commit. The previous owner can no longer commit, because etcd accepts a commit only while
+ * the slot's key still holds the committing gateway's claim. Two gateways therefore cannot both commit, even if etcd
+ * ends a lease before its TTL has passed, as versions before 3.4.31 and 3.5.13 sometimes do.
  *
  * <p>Thread-safe. All times are nanoseconds on the monotonic clock.
  */
 final class Slot {
     /**
-     * The value that marks a slot as cleanly released. An owner writes this value only when all gateways have
-     * definitely stopped acknowledging heartbeats from the slot's nodes. The next owner then does not need to extend
-     * the leases of those nodes.
+     * The value that an owner writes to the slot's etcd key to release the slot cleanly. The owner writes it only if
+     * neither it nor any earlier owner can still be acknowledging heartbeats from the slot's nodes. Normally, the next
+     * owner extends the nodes' leases to allow for such late acknowledgments. After a clean release, it does not need
+     * to.
      */
     private static final ByteString RELEASED = ByteString.copyFromUtf8("released");
 
@@ -126,8 +128,10 @@ final class Slot {
     }
 
     /**
-     * Returns the extra time that a new owner must add to node leases. The result is the longest time for which the
-     * previous owner may still acknowledge heartbeats, or zero if the slot was cleanly released.
+     * Returns the extra time that a new owner of the slot must add to the nodes' leases. The previous owner may not
+     * have noticed that it lost the slot, and may still be renewing those leases by acknowledging heartbeats. The
+     * result is the longest time for which that can continue, or zero if the previous owner marked the slot as
+     * {@link #RELEASED}.
      */
     private Duration credit() {
         Duration ackWindow = rules.maxAckWindow();
@@ -180,8 +184,11 @@ final class Slot {
     }
 
     /**
-     * Records that etcd has responded to an update, so the slot now waits for a watch event. An event arrives even if
-     * the compare-and-swap failed, because a failure means that another write changed the key first.
+     * Records that etcd has responded to this gateway's attempt to claim or release the slot. The slot then waits for
+     * the etcd watch to deliver the key's new value, unless that value has already arrived.
+     *
+     * <p>The watch delivers a new value even if the attempt failed. The attempt is a compare-and-swap, so a failure
+     * means that another write has changed the key.
      */
     synchronized void onResponse(Update update) {
         isAwaitingEvent |= update.condition().getModRevision() == modRevision;

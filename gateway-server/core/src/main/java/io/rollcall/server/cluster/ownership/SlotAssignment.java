@@ -41,8 +41,9 @@ final class SlotAssignment {
      * Returns how long this gateway waits before it claims a vacant slot, so that higher-ranked gateways can claim the
      * slot first.
      *
-     * <p>If this gateway cannot write its audit log but another one can, it waits for an additional lease TTL.
-     * Otherwise, a short delay at the other gateway would leave the slot with an owner that refuses all changes.
+     * <p>If this gateway cannot write its audit log but another gateway can, this gateway waits for an additional lease
+     * TTL. Without that margin, this gateway would win the slot whenever the healthy gateway was slightly late, and
+     * would then refuse all changes to the slot's namespaces.
      */
     Duration waitBeforeClaiming(int slot) {
         // If this gateway is not yet eligible to own slots, it waits as if it ranked below all eligible gateways.

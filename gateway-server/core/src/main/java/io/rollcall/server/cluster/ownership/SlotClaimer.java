@@ -159,8 +159,9 @@ public final class SlotClaimer implements CommitFence, KeyListener {
     }
 
     /**
-     * Applies an event to one slot and notifies the listener. This method and {@link #demoteSlot} are both
-     * synchronized, so that the listener receives promotions and demotions in order.
+     * Applies an etcd watch event to one slot, and notifies the listener if this gateway has gained or lost the slot.
+     * This method and {@link #demoteSlot} are both synchronized, so that the listener receives those notifications in
+     * order.
      */
     private synchronized void changed(int slot, Event event) {
         if (!isClosed) {
@@ -216,9 +217,9 @@ public final class SlotClaimer implements CommitFence, KeyListener {
                 Optional<Update> update = slots.get(slot).claimUpdate(now, assignment.waitBeforeClaiming(slot));
                 update.ifPresent(updates::add);
                 if (update.isPresent() && assignment.shouldYield()) {
-                    // This gateway cannot write its audit log, and takes the vacant slot only because no other gateway
-                    // has claimed it. Postpone the next attempt to hand over its slots, which would only leave them
-                    // vacant again.
+                    // This gateway cannot write its audit log, so it would normally hand over all of its slots.
+                    // However, no other gateway has claimed this vacant slot, and a handover would only leave the slots
+                    // vacant again. Claim the slot, and postpone the next handover.
                     nextYieldAt = now + rules.rebalanceDelay().toNanos();
                 }
             }

@@ -16,8 +16,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the slots that this gateway has taken over from other gateways. This listener must be notified after
- * {@link Membership}. Thread-safe.
+ * Counts the slots that this gateway has taken over from other gateways. Thread-safe.
+ *
+ * <p>This listener must receive each etcd event after {@link Membership} does. It distinguishes a handover from a
+ * failover by checking whether the previous owner still has a membership record.
  */
 public final class Takeovers implements KeyListener {
     /** The reason why the previous owner no longer has the slot. */
@@ -34,8 +36,11 @@ public final class Takeovers implements KeyListener {
     private final Map<Cause, Long> counts = new EnumMap<>(Cause.class);
 
     /**
+     * The last known state of one slot's etcd key.
+     *
      * @param owner the owner's id, or an empty string if the slot is vacant
-     * @param cause the reason for the vacancy, or null unless the slot was vacated by another gateway
+     * @param cause why the previous owner no longer has the slot. Set only while the slot is vacant, and only if the
+     *     previous owner was another gateway
      */
     private record SlotState(String owner, @Nullable Cause cause, long revision) {
         static final SlotState UNUSED = new SlotState("", null, 0);
@@ -72,7 +77,8 @@ public final class Takeovers implements KeyListener {
         if (!value.getKey().startsWith(keys.slots()) || value.getModRevision() <= before.revision()) {
             return;
         }
-        // Only a claim has a lease. A released or deleted key has none.
+        // The slot's key is attached to an etcd lease only while a gateway owns the slot. A key without a lease has
+        // been released or deleted, so the slot is vacant.
         String owner = value.getLease() == 0 ? "" : value.getValue().toStringUtf8();
         Cause cause = before.owner().isEmpty() ? before.cause() : causeOfLoss(before.owner());
         if (cause != null && owner.equals(membership.self())) {

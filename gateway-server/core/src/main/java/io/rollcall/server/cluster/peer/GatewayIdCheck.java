@@ -92,8 +92,8 @@ final class GatewayIdCheck implements ServerInterceptor {
     }
 
     /**
-     * Describes the gateway that last answered at the peer's address, if that was not the peer. Returns empty
-     * otherwise.
+     * If the last call to the peer's address reached a different gateway than the intended peer, returns a description
+     * of that gateway for an alarm message. Otherwise returns empty.
      */
     Optional<String> reachedInsteadOf(PeerAddress peer) {
         return Optional.ofNullable(reached.get(peer))

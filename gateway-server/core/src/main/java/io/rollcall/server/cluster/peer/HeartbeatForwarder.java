@@ -71,7 +71,12 @@ public final class HeartbeatForwarder implements StreamObserver<HeartbeatOutcome
     private record PendingHeartbeat(
             ForwardedHeartbeat.Builder heartbeat, CompletableFuture<HeartbeatOutcome> outcome) {}
 
-    /** @param onDisconnect called if the peer closes the stream after it has replied on that stream */
+    /**
+     * Creates a forwarder for one peer gateway.
+     *
+     * @param onDisconnect called when the peer closes the heartbeat stream, but only if the peer has sent at least one
+     *     reply on that stream
+     */
     HeartbeatForwarder(PeerServiceStub peer, Ticker ticker, Runnable onDisconnect) {
         this.peer = peer;
         this.ticker = ticker;
@@ -119,8 +124,9 @@ public final class HeartbeatForwarder implements StreamObserver<HeartbeatOutcome
 
     private void scheduleSend() {
         if (!isClosed && sentAt == 0 && isSendScheduled.compareAndSet(false, true)) {
-            // Send in the root gRPC context. This send is triggered by a node's call, and in that call's context,
-            // canceling the call would also cancel the stream to the peer.
+            // Send the batch in the root gRPC context. The current context belongs to the call of the node whose
+            // heartbeat triggered the send. If the stream to the peer were opened in that context, canceling that one
+            // call would also cancel the stream, which all nodes share.
             sender.execute(Context.ROOT.wrap(this::send));
         }
     }

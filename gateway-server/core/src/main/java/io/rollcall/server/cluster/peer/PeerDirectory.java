@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the connections between gateways access to the gateway cluster's state in etcd. This class looks up the peer
- * port of a namespace's owner, and publishes which peers this gateway cannot reach. Thread-safe; no method blocks.
+ * Tells the code that connects to other gateways (peers) what etcd records about them, such as the peer port of a
+ * namespace's owner. It also publishes in etcd which peers this gateway cannot reach. Thread-safe; no method blocks.
  *
  * @param host the host at which other gateways reach this gateway
  */

@@ -22,13 +22,13 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
- * Admits only calls from gateways of this gateway cluster. A peer must have a valid certificate and be registered as
- * running in the shared store. Every call and every stream message is checked, so a revoked gateway loses access
- * immediately.
+ * Admits only calls from gateways of this gateway cluster. The calling gateway must have a valid certificate, and a
+ * membership record in etcd that shows that it is running. Every call and every stream message is checked, so a revoked
+ * gateway loses access immediately.
  *
- * <p>The {@link ReplicaComparison} service is an exception, and also admits a gateway that is not registered. A gateway
- * that is cut off from etcd calls that service to learn whether it has missed a change, and its registration expires
- * during the same outage.
+ * <p>The {@link ReplicaComparison} service does not require the membership record. A gateway that is cut off from etcd
+ * calls that service to learn whether it has missed a change. Its membership record expires during such an outage, so
+ * requiring the record would refuse the gateways that need the service.
  */
 final class PeerInterceptor extends ServerTransportFilter implements ServerInterceptor {
     private static final Attributes.Key<PeerTrust.Peer> PEER = Attributes.Key.create("rollcall-peer");

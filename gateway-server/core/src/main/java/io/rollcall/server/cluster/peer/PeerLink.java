@@ -36,14 +36,23 @@ import org.slf4j.LoggerFactory;
 public final class PeerLink implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PeerLink.class);
 
-    /** Marks a refusal of a forwarded call's original caller, rather than of the forwarding gateway. */
+    /**
+     * A gRPC trailer that a namespace's owner adds when it refuses a forwarded call because of the original caller's
+     * credentials. The trailer tells the forwarding gateway that its own credentials were not the problem, so it must
+     * relay the error to the caller.
+     */
     private static final Metadata.Key<String> CALLER_REFUSED =
             Metadata.Key.of("rollcall-caller-refused", Metadata.ASCII_STRING_MARSHALLER);
 
     private final ManagedChannel channel;
     private final HeartbeatForwarder heartbeats;
 
-    /** @param onDisconnect called if the peer closes the connection after it has replied on that connection */
+    /**
+     * Creates a link over the given channel.
+     *
+     * @param onDisconnect called when the peer closes the connection, but only if the peer has sent at least one reply
+     *     on that connection
+     */
     PeerLink(ManagedChannel channel, Ticker ticker, Runnable onDisconnect) {
         this.channel = channel;
         this.heartbeats = new HeartbeatForwarder(PeerServiceGrpc.newStub(channel), ticker, onDisconnect);
@@ -93,12 +102,16 @@ public final class PeerLink implements AutoCloseable {
     }
 
     /**
-     * Returns the refusal to relay to the caller of a forwarded call, or empty if the peer sent no refusal.
+     * Converts the status of a call that this gateway forwarded to a peer into the error for the original caller.
+     * Returns empty if the status is not a refusal.
      *
-     * <p>Authentication and permission errors are converted to {@code NOT_OWNER}, so that the call is retried. This
-     * gateway has already authenticated and authorized the original caller, so such an error means that the peer
-     * rejected this gateway itself. That happens whenever this gateway's membership record is briefly missing from
-     * etcd. An error from {@link #refuseCaller} is relayed unchanged.
+     * <p>This gateway has already authenticated and authorized the original caller. An authentication or permission
+     * error from the peer therefore normally means that the peer rejected this gateway itself, which happens whenever
+     * this gateway's membership record is briefly missing from etcd. Such an error is converted to {@code NOT_OWNER},
+     * so that the call is retried.
+     *
+     * <p>The exception is an error that the peer sent with {@link #refuseCaller}. It does concern the original caller,
+     * and is returned unchanged.
      */
     public static Optional<RefusedException> refusal(Status status, Metadata trailers) {
         return RefusalStatus.refusal(status, trailers)
@@ -109,7 +122,10 @@ public final class PeerLink implements AutoCloseable {
                 });
     }
 
-    /** Closes a forwarded call at the owner, because the original caller's credentials are no longer valid. */
+    /**
+     * Refuses a call that another gateway has forwarded to this one, because the original caller's credentials are no
+     * longer valid. The error is marked so that the forwarding gateway relays it to that caller unchanged.
+     */
     public static void refuseCaller(ServerCall<?, ?> call, RefusedException refusal) {
         StatusRuntimeException error = RefusalStatus.of(refusal);
         Metadata trailers = requireNonNull(error.getTrailers());
@@ -165,8 +181,9 @@ public final class PeerLink implements AutoCloseable {
     }
 
     /**
-     * Closes the connection after its in-flight calls complete. This method is needed after the peer refuses the
-     * heartbeat stream, because that refusal makes {@link #isClosed} return true but leaves the connection open.
+     * Closes the connection after its in-flight calls complete. Call this method even if {@link #isClosed} already
+     * returns true. That method reports only the state of the heartbeat stream, and the connection stays open when the
+     * peer refuses that stream.
      */
     void closeGracefully() {
         channel.shutdown();

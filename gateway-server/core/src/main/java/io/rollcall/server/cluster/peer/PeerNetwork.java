@@ -64,8 +64,9 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
         Ticker ticker = base.ticker();
         this.host = config.get(Setting.HOST);
         this.port = config.get(Setting.PEER_PORT);
-        // Wait for two TTLs before a peer counts as unreachable. A peer that has exited leaves the gateway cluster
-        // after one TTL of its etcd lease, and so never raises the alarm.
+        // A peer counts as unreachable, and raises an alarm, only after it has been silent for twice the TTL of a
+        // gateway's etcd lease. A peer that has simply exited disappears from the gateway cluster after one TTL, so it
+        // never raises that alarm.
         this.unreachableTimeout = config.get(Setting.CLUSTER_LEASE_TTL).multipliedBy(2);
         this.directory = directory;
         this.alarms = reports.alarms();
@@ -95,7 +96,9 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
         return authentication;
     }
 
-    /** Returns the peer certificate, CAs and CRLs that are in effect. */
+    /**
+     * Returns the certificate, CAs and CRLs that the peer port currently uses, so that their expiry can be monitored.
+     */
     public List<ExpiringFile> expiringFiles() {
         return tls.expiringFiles();
     }
@@ -119,14 +122,18 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
         directory.advertisePeerPort(endpoint.port(), tls.id());
     }
 
-    /** Closes the links to revoked or hung peers, and reports them. Call this method several times per second. */
+    /**
+     * Closes the links to peers that are hung or whose certificates are revoked. Publishes in etcd which peers this
+     * gateway cannot reach, and raises an alarm about them. Call this method several times per second.
+     */
     public void checkPeers() {
         tls.sweep();
         links.checkPeers();
         List<String> unreachable = links.unresponsiveFor(unreachableTimeout);
-        // If a peer's certificate is revoked, report that peer immediately, without waiting for unreachableTimeout. The
-        // peer will in turn report this gateway as unreachable. If the peer's report came first, this gateway, rather
-        // than the revoked peer, might have to step down (give up its namespaces).
+        // Report a peer with a revoked certificate immediately, without waiting for unreachableTimeout. This gateway
+        // refuses that peer's connections, so the peer will soon report this gateway as unreachable. The gateways use
+        // these reports to choose which of the two must give up its namespaces. If only the peer's report were known,
+        // they might choose this gateway instead of the revoked one.
         Set<String> revoked = directory.others().stream()
                 .map(peer -> peer.address().toString())
                 .filter(tls::isRevoked)

@@ -148,7 +148,9 @@ public final class PeerPortTls {
         certificate = renewed;
     }
 
-    /** Returns the peer certificate, CAs and CRLs that are in effect. */
+    /**
+     * Returns the certificate, CAs and CRLs that the peer port currently uses, so that their expiry can be monitored.
+     */
     public List<ExpiringFile> expiringFiles() {
         return Stream.concat(
                         ExpiringFile.ofChain(Setting.PEER_CERTIFICATE, certificate.chainInfo()),
@@ -195,8 +197,8 @@ public final class PeerPortTls {
     }
 
     /**
-     * Returns the SPIFFE ID of the gateway that last answered at the peer's address, if that was not the peer. Returns
-     * empty otherwise.
+     * If the last connection to the peer's address reached a different gateway than the intended peer, returns the
+     * SPIFFE ID of that gateway. Otherwise returns empty.
      */
     Optional<String> reachedInsteadOf(PeerAddress peer) {
         return Optional.ofNullable(otherGateways.get(Map.entry(peer.id(), peer.address())));

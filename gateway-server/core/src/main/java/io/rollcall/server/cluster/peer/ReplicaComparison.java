@@ -7,8 +7,9 @@ import io.rollcall.peer.PeerReplicaServiceGrpc;
 import io.rollcall.server.store.etcd.ReplicaFreshness;
 
 /**
- * Exchanges the revisions of the latest changes with the other gateways, so that a gateway that has lost etcd learns
- * whether it has missed a change (R2). Thread-safe; no method blocks.
+ * Lets a gateway that cannot reach etcd find out whether it has missed a change (R2). That gateway asks the other
+ * gateways for the revisions of the latest changes that they have received from etcd, and compares them with its own.
+ * This class both sends and answers those requests. Thread-safe; no method blocks.
  */
 public final class ReplicaComparison extends PeerReplicaServiceGrpc.PeerReplicaServiceImplBase {
     private final String registryId;
@@ -28,7 +29,10 @@ public final class ReplicaComparison extends PeerReplicaServiceGrpc.PeerReplicaS
         reply.onCompleted();
     }
 
-    /** Queries the peers if etcd has not confirmed this gateway's state recently. Call this method twice per second. */
+    /**
+     * Asks the other gateways for their latest revisions, if no recent read of etcd has shown that this gateway's copy
+     * of the state is current. Call this method twice per second.
+     */
     public void compareIfOverdue(PeerLinks links) {
         if (freshness.isOverdue()) {
             links.all().forEach(link -> link.latestChanges(this::compareWith));

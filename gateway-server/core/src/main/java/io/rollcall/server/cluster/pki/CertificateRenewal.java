@@ -10,8 +10,9 @@ import io.rollcall.server.base.reload.WatchedFiles.Outcome;
 import java.util.List;
 
 /**
- * Renews the gateway's {@link OwnCertificates} after half of their lifetime, when their names or the CA's files change,
- * and on SIGHUP. A failure raises an alarm, and is retried at every check.
+ * Renews the certificates that the gateway issues to itself ({@link OwnCertificates}). They are renewed after half of
+ * their lifetime, when the configured host names or the CA's files change, and on SIGHUP. A failed renewal raises an
+ * alarm, and is retried at every periodic check.
  */
 public final class CertificateRenewal implements Reloadable {
     private static final WatchedFiles.AlarmText FAILED_ALARM = new WatchedFiles.AlarmText(

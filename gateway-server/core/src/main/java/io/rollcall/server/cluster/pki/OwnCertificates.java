@@ -27,9 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the certificates that the gateway issues to itself into the data directory, from where the ports load them
- * like any other certificate. Each file also holds the key, so both are replaced atomically. Every start issues new
- * certificates, so the files need no backup. Used by one thread at a time.
+ * Issues the gateway's own server and peer certificates, and writes them to the data directory. The gateway's TLS
+ * listeners load them from there like any other certificate file. Each file holds a certificate together with its
+ * private key, so that the two are replaced atomically. The gateway issues new certificates at every start, so the
+ * files need no backup. Used by one thread at a time.
  */
 public final class OwnCertificates {
     private static final Logger log = LoggerFactory.getLogger(OwnCertificates.class);
@@ -64,7 +65,8 @@ public final class OwnCertificates {
      * Issues the gateway's own certificates at startup, if {@code tls-ca-key-file} is set. The caller must have locked
      * the data directory.
      *
-     * @throws IllegalArgumentException if the CA cannot be used, or does not verify an external server certificate
+     * @throws IllegalArgumentException if the gateway's CA cannot be used, or if the operator has supplied a server
+     *     certificate that does not chain to the CA in {@code tls-ca}
      */
     public static OwnCertificates issue(GatewayConfig config, Clock clock) throws IOException {
         if (!config.issuesServerCertificate()) {

@@ -17,8 +17,8 @@ final class FreshnessMonitor {
             "this gateway reports its state as stale, and refuses all requests if another" + " gateway has newer state";
 
     /**
-     * The number of probes for which the state may stay stale without an alarm. After an outage or a pause, the watches
-     * normally need a moment to catch up.
+     * The number of consecutive successful probes of etcd during which this gateway's copy of the state may stay stale
+     * before an alarm is raised. After an outage or a pause, the etcd watches normally need a moment to catch up.
      */
     private static final int CATCH_UP_PROBES = 8;
 

@@ -22,9 +22,10 @@ public final class ReplicaTasks implements Closeable {
     private static final Logger log = LoggerFactory.getLogger(ReplicaTasks.class);
 
     /**
-     * A client may request a revision that this gateway has not reached, and its read then waits. This is the interval
-     * at which the gateway checks whether etcd has those revisions at all. Checking at a fixed interval, instead of for
-     * each read, limits the load that callers can put on etcd.
+     * The interval at which the gateway checks whether the revisions that clients are waiting for exist in etcd. A
+     * client's read waits if it names a revision that this gateway has not received yet, but that revision may not
+     * exist at all. Checking at a fixed interval, instead of once for each read, limits the load that clients can put
+     * on etcd.
      */
     private static final Duration POSITION_INTERVAL = Duration.ofMillis(500);
 
@@ -54,14 +55,15 @@ public final class ReplicaTasks implements Closeable {
     }
 
     /**
-     * Ends the wait of reads that have requested a revision that not even etcd has, for example because a restore has
-     * discarded it. Without this check, they would wait for a revision that never arrives (R1).
+     * Finds the client reads that are waiting for a revision that does not exist in etcd, for example because a restore
+     * has discarded it. Such a revision will never arrive, so those reads wait for etcd's latest revision instead (R1).
      */
     private void verifyPositions(NamespaceRegistry namespace) {
         try {
             namespace.barrier().verifyPositions(() -> store.readRevision(namespace.name()));
         } catch (IOException e) {
-            // The waiting reads are refused when they time out, and an alarm reports the outage.
+            // A debug message is enough here. An alarm already reports that etcd is unreachable, and the client reads
+            // that are waiting for a revision are refused when they time out.
             log.atDebug()
                     .addKeyValue("namespace", namespace.name())
                     .setCause(e)

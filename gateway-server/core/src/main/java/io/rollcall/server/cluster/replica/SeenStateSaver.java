@@ -23,7 +23,12 @@ final class SeenStateSaver {
     private final ScheduledExecutorService timer;
     private boolean isFailing; // accessed only by the timer's thread
 
-    /** @param timer a thread that never calls etcd, because saving matters most when etcd has just failed */
+    /**
+     * Creates a saver, but does not start it.
+     *
+     * @param timer runs the periodic saves. It must run no task that calls etcd, because such a task would delay the
+     *     saves when etcd has just failed, which is when they matter most
+     */
     SeenStateSaver(EtcdStore store, ScheduledExecutorService timer) {
         this.store = store;
         this.timer = timer;

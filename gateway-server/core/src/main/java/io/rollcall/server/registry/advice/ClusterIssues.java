@@ -182,8 +182,8 @@ public record ClusterIssues(
         boolean isCreatorSilent = state.joiningBootstrapNode()
                 .filter(node -> node.status() == NodeStatus.SUSPECTED)
                 .isPresent();
-        // It is normal for the nodes of one run to wait until another run has ended. Report their wait only if the
-        // other run has no member left, and they still cannot start.
+        // Nodes of one run (one repetition of an experiment) normally wait until the previous run has ended. Report
+        // these nodes only if they are still waiting after the previous run has lost its last member.
         List<NodeHealth> waiting = byReason.getOrDefault(
                 isCreatorSilent ? Reason.WAITING_FOR_THE_BOOTSTRAP : Reason.NO_READY_MEMBER,
                 state.isClusterGone() ? cluster.waitingForAnotherRun() : List.of());
@@ -216,9 +216,11 @@ public record ClusterIssues(
     }
 
     /**
-     * Returns a warning to append to the advice to restart a failed node, or an empty string. Under the policy once, a
-     * cluster without disks is not bootstrapped again after its last member has left (B4). A restarted node would then
-     * wait indefinitely.
+     * Returns a warning that a failed node would wait indefinitely if it were restarted, or an empty string if it would
+     * not. The caller appends the warning to its advice to restart the node.
+     *
+     * <p>The warning applies to a cluster without disks whose last member has left. Under the bootstrap policy
+     * {@code once}, that cluster is not bootstrapped again, so a restarted node has nothing to join (B4).
      */
     private String warningAboutRestart() {
         boolean wouldWait = !cluster.state().bootstrap().hasDisks()
@@ -228,7 +230,7 @@ public record ClusterIssues(
         return wouldWait ? "; no member is left, so a restarted node will wait for one; " + allowNewCluster() : "";
     }
 
-    /** Describes when the wait will end if no operator intervenes. */
+    /** Describes when the joining nodes will stop waiting for a cluster, if no operator intervenes. */
     private String outlook(EpochWait wait, NodeHealth longestWaiting) {
         Node holder = wait.leaseHolder();
         if (holder != null) {
@@ -238,9 +240,9 @@ public record ClusterIssues(
         if (wait.kind() != EpochWait.Kind.PROBE) {
             return "the wait ends when a member that has the cluster's data returns";
         }
-        // The waiting node must stay connected for a whole node timeout before it can start a cluster. The gateway
-        // counts from the node's registration. The real wait is longer if the node has been disconnected since then,
-        // which only the node knows, so the text says "at the earliest".
+        // A waiting node must stay connected to the gateway for a whole node timeout before it may start a new cluster.
+        // This estimate assumes that the node has been connected since it registered. If the node has lost its
+        // connection since then, it must wait longer. The gateway cannot tell, so the message says "at the earliest".
         Node node = cluster.state().node(NodeId.of(longestWaiting.id())).orElseThrow();
         long left = secondsLeft(node, node.joinedAt());
         return "a new cluster starts " + (left > 0 ? "in " + left + " s at the earliest, and " : "")

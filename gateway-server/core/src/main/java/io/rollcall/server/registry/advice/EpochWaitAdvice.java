@@ -10,7 +10,10 @@ import io.rollcall.text.ActionWarnings;
 public final class EpochWaitAdvice {
     private EpochWaitAdvice() {}
 
-    /** Returns how an operator can end the wait, for the log of a waiting node. */
+    /**
+     * Returns advice on what an operator can do for a node that is waiting for a cluster to join. The text is meant to
+     * appear in that node's log.
+     */
     public static String remedy(EpochWait wait, NamespaceName namespace, Bootstrap bootstrap) {
         String lastResort = lastResort(wait, namespace, bootstrap);
         return wait.kind() == EpochWait.Kind.RETIRED && !bootstrap.hasDisks()
@@ -19,12 +22,18 @@ public final class EpochWaitAdvice {
                 : lastResort;
     }
 
-    /** Returns the quoted command that lets an in-memory cluster start again without a reset. */
+    /**
+     * Returns the command, in quotation marks, that sets the bootstrap policy to {@code when-empty}. With that policy,
+     * a cluster that keeps its state in memory can be bootstrapped again without a reset.
+     */
     static String policyCommand(NamespaceName namespace) {
         return "'rollcall namespace configure " + namespace + " --bootstrap-policy when-empty'";
     }
 
-    /** Returns the action that ends the wait at a price. A reset locks out the members that have the epoch's data. */
+    /**
+     * Returns advice on how an operator can unblock the waiting nodes if nothing else helps, and on what is lost by
+     * doing so. For example, after a reset the gateway refuses the old members, which hold the cluster's data.
+     */
     static String lastResort(EpochWait wait, NamespaceName namespace, Bootstrap bootstrap) {
         if (wait.kind() == EpochWait.Kind.RETIRED) {
             return "all members have left; to start a new cluster, run 'rollcall cluster reset " + namespace

@@ -42,7 +42,10 @@ public record Issue(
         this(severity, cause, summary, since, consequence, remedy, "", List.of(), "");
     }
 
-    /** Returns "node 3", "nodes 1, 2 and 3" or "40 nodes". */
+    /**
+     * Formats node IDs for a message, as in "node 3" or "nodes 1, 2 and 3". For a longer list, returns only the count,
+     * as in "40 nodes".
+     */
     public static String naming(List<Integer> ids) {
         if (ids.size() > MAX_NODES) {
             return ids.size() + " nodes";

@@ -7,10 +7,10 @@ import io.rollcall.server.registry.health.NodeHealth.Reason;
 
 /**
  * Produces the advice for nodes that are not ready. The advice depends on the kind of the cluster, and on where the
- * first affected node runs, for example in a pod. Each text is a clause without a final period, and names commands
- * together with their arguments.
+ * first affected node runs, for example in a pod. Each returned text is a clause without a final period. Any command
+ * that it suggests is shown with its arguments.
  *
- * @param node the ID of the first affected node, which the commands name
+ * @param node the ID of the first affected node, which is used as an argument of the suggested commands
  */
 record NodeAdvice(NamespaceName namespace, ClusterKind kind, int node, Machine machine) {
 
@@ -87,8 +87,8 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, int node, Machine m
     }
 
     /**
-     * Returns how an operator can replace or retire a member with a disk that will not return, while the rest of its
-     * cluster still serves.
+     * Returns advice on how to replace or retire a member that has a disk and is permanently gone. The advice applies
+     * while the rest of the cluster is still serving.
      */
     String forMissingMember() {
         String retire = machine.isEnrolled()
@@ -98,7 +98,7 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, int node, Machine m
                 + " and then run " + retire;
     }
 
-    /** Returns how an operator can remove a node without a disk that will not return. */
+    /** Returns advice on how to remove a node that has no disk and is permanently gone. */
     String forMissingNode() {
         return "if a node is permanently gone, run 'rollcall node evict " + namespace + " " + node
                 + "', which stops it if it is still running";

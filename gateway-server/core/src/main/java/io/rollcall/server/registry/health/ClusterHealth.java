@@ -67,8 +67,9 @@ public final class ClusterHealth {
     private final Software software;
 
     /**
-     * The time at which this result becomes outdated even if the namespace does not change, because a restart loop ends
-     * or a silent ephemeral node is no longer expected.
+     * The time at which this result becomes outdated even if the namespace does not change. Two things depend on time
+     * alone: a node stops counting as being in a restart loop, and the cluster stops expecting an ephemeral node that
+     * sends no heartbeats.
      */
     private Instant validUntil = Instant.MAX;
 
@@ -100,9 +101,9 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns whether this gateway can know the health of any cluster (H3). It cannot if its state may be outdated. It
-     * also cannot while the store is unwritable, because no lease expires then (T4), and a crashed node would still
-     * look ready.
+     * Returns whether this gateway is currently able to judge the health of clusters (H3). The result is false if the
+     * gateway's copy of the registry may be outdated. It is also false while the store is unwritable, because no lease
+     * expires then (T4), and a crashed node would still look ready.
      */
     public static boolean isKnownAt(Registry registry) {
         return registry.freshness().age().isZero() && registry.storeHealth().isWritable();
@@ -152,8 +153,9 @@ public final class ClusterHealth {
             if (departure == null) {
                 continue;
             }
-            // Only a leader-eligible session shows that the member has returned. A listed service can register under
-            // the same node ID by using the member's credentials, and the member is then still missing.
+            // A member counts as having returned only if its node ID has a leader-eligible session. A service that is
+            // not leader-eligible could use the member's credentials to register under the same ID, and the member
+            // itself would still be missing.
             boolean hasReturned = state.live(id)
                     .filter(node -> node.role().isLeaderEligible())
                     .isPresent();
@@ -167,9 +169,10 @@ public final class ClusterHealth {
     }
 
     /**
-     * Determines which software the cluster runs. Uses a ready member if there is one, then a missing member, and
-     * finally any node in the node list. Missing members come before the other nodes so that a new node or a listed
-     * service cannot change the cluster's kind during an outage.
+     * Determines which software the cluster runs, by examining one node. The first choice is a ready member, the second
+     * is a missing member, and the last is any node in the node list. Missing members take precedence over that last
+     * group so that, during an outage, a newly registered node or service cannot change the cluster's
+     * {@link ClusterKind}.
      */
     private Software findSoftware() {
         Optional<Software> ofMissingMember = awaitedEligible.stream()
@@ -241,9 +244,12 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns whether the cluster has finished its work although some members are still missing. That is the case if
-     * all of them had stopped sending heartbeats before {@code lastRetirement}, when the last running member left. For
-     * example, a job loses some workers, and the remaining ones complete it. Such a job must not be shown as down.
+     * Returns whether the cluster has finished its work, although some members have failed instead of leaving. For
+     * example, a job loses some workers, and the remaining workers complete the job and leave. Such a job must not be
+     * shown as down.
+     *
+     * <p>The cluster counts as finished if all failed members had stopped sending heartbeats before
+     * {@code lastRetirement}, which is the time at which the last running member left.
      */
     private boolean hasFinishedAt(Instant lastRetirement) {
         return awaitedEligible.stream().allMatch(node -> wasSilentAt(node, lastRetirement));
@@ -300,12 +306,13 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns whether a cluster with an embedded Raft library appears to have lost its quorum. Its members stay ready
-     * without a quorum, unlike supervised servers, so the lack of an active leader is the only sign.
+     * Returns whether a cluster with an embedded Raft library appears to have lost its quorum. Unlike supervised
+     * servers, its members keep reporting that they are ready without a quorum. The only sign of a lost quorum is
+     * therefore that the cluster has no active leader.
      *
-     * <p>A missing leader is not taken as a lost quorum if a majority of the members is ready, and either the last
-     * leader is not ready or some member has stopped sending heartbeats. The majority may then be electing a new
-     * leader, or its leader may only have lost the connection to the gateway.
+     * <p>While a majority of the members is ready, there are two exceptions, in which the result is false. If the last
+     * leader is not ready, the majority may be electing a new one. If some member has stopped sending heartbeats, that
+     * member may be the leader, and may only have lost its connection to the gateway.
      */
     private boolean isRaftGroupWithoutLeader() {
         boolean isElectedAway = awaitedMembers()
@@ -460,7 +467,7 @@ public final class ClusterHealth {
                 .toList();
     }
 
-    /** Returns the members that are not ready, without the nodes that join for the first time. */
+    /** Returns the expected members that are not ready. Nodes that are joining for the first time are excluded. */
     public Stream<NodeHealth> awaitedMembers() {
         return awaitedEligible.stream().filter(node -> hasBeenMember(NodeId.of(node.id())));
     }

@@ -28,7 +28,7 @@ final class EphemeralNodes {
     private final IntFunction<Machine> machines;
     private final Supplier<Set<Role>> readyRoles = Suppliers.memoize(this::findReadyRoles);
 
-    /** Nodes with the same role can take each other's place. */
+    /** A node's leader eligibility and capabilities. Nodes for which both are equal can take each other's place. */
     private record Role(boolean isLeaderEligible, Set<String> capabilities) {
         static Role of(Node node) {
             List<String> capabilities = node.details().capabilities();
@@ -57,9 +57,11 @@ final class EphemeralNodes {
     }
 
     /**
-     * Returns whether the cluster lost its leader before the deadline at which a silent node would stop being expected,
-     * and still has no leader. The silent node may then be needed for a quorum, so it stays expected. If the leader is
-     * lost only after the deadline, the cause lies elsewhere, and the node does not become expected again.
+     * Returns whether the cluster lost its leader before {@code deadline}, and still has none. The deadline is the time
+     * at which the cluster would normally stop expecting an ephemeral node that sends no heartbeats.
+     *
+     * <p>If the result is true, the cluster may need that node for a quorum, and so keeps expecting it. A leader that
+     * is lost after the deadline must have been lost for another reason, so the node does not become expected again.
      */
     private boolean isLeaderlessSince(Instant deadline) {
         return state.leader().term() > 0

@@ -11,8 +11,8 @@ public enum Health {
     /** This gateway's copy of the state may be outdated, so the gateway cannot judge the cluster's health (H3). */
     UNKNOWN,
     /**
-     * No node has failed, but some are joining for the first time, the next run is about to start, or a torchrun job is
-     * between rounds.
+     * No node has failed, but the cluster is still assembling. Either some nodes are joining for the first time, or the
+     * next run is about to start, or a torchrun job is between rounds.
      */
     FORMING,
     /** Every expected node is ready. */

@@ -58,7 +58,10 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
             return this == WAITING_FOR_THE_BOOTSTRAP || this == WAITING_FOR_ANOTHER_RUN || this == NO_READY_MEMBER;
         }
 
-        /** Returns whether the node's server is not known to be running. */
+        /**
+         * Returns whether this reason means that the node's server may not be running, because it has failed, has
+         * stopped, or sends no heartbeats.
+         */
         public boolean isAbsence() {
             return this == SERVER_FAILED || this == NO_HEARTBEATS || this == STOPPED;
         }
@@ -117,9 +120,9 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
             reason = Reason.CANNOT_SERVE;
         } else if (unresolved.isEmpty()
                 || (step.awaitsOtherNodes() && !namespace.bootstrap().hasDisks())) {
-            // Report the node's step of joining. In a cluster without disks, a node that is waiting for other nodes
-            // gets that reason even if it has crashed before, because the crash is not what holds it up, and another
-            // restart would not help.
+            // As the reason, report how far the node has come in joining the cluster. In a cluster without disks, do so
+            // even for a node that has crashed before, if it is now waiting for other nodes. The earlier crash is not
+            // what delays that node, and another restart would not help.
             reason = step;
         } else if (message.isEmpty()
                 && unresolved.get().kind() == Departure.Kind.FAILED
@@ -137,7 +140,10 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
                 node.id().value(), state, reason, since, node.details().address(), message);
     }
 
-    /** Returns the step of joining that a node has reached, without regard to any earlier crash. */
+    /**
+     * Returns the reason that describes how far a node has come in joining its cluster, such as waiting for the
+     * bootstrap. Ignores whether the node has crashed before.
+     */
     private static Reason stepOf(Node node, NamespaceState namespace, boolean hasReadyMember) {
         Bootstrap bootstrap = namespace.bootstrap();
         if (node.role().isJoining() && bootstrap.excludes(node)) {

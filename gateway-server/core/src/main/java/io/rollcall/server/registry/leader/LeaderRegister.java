@@ -87,8 +87,9 @@ public record LeaderRegister(
         if (claim.leader().equals(leader) || claim.isSelfReported()) {
             return accept(claim);
         }
-        // The node that was elected for this term has stepped down or started a new session. Its followers may not
-        // have noticed that, so it becomes the leader again only if it reports itself.
+        // The report names the node that won the current term, but that node has since stepped down or started a new
+        // session. The sender may be a follower that has not noticed this yet, so refuse the report. Within this term,
+        // the node becomes the leader again only if it reports itself.
         return refuse(
                 claim.term(),
                 "> " + term + ", or a report from node " + elected
@@ -96,7 +97,10 @@ public record LeaderRegister(
                 null);
     }
 
-    /** Without terms, the latest report wins, unless two nodes keep reporting themselves (L5). */
+    /**
+     * Evaluates a leader report in a cluster that has no terms. The latest report determines the leader, unless two
+     * nodes both keep reporting themselves as the leader (L5).
+     */
     private LeaderVerdict evaluateWithoutTerm(LeaderClaim claim) {
         if (claim.leader().equals(leader)) {
             boolean concedes = conflict != null && conflict.claimant().equals(claim.reporter());
@@ -106,8 +110,9 @@ public record LeaderRegister(
             return new LeaderVerdict(true, new LeaderRegister(0, null, claim.leader(), claim.at(), null), "");
         }
         if (claim.leader().incarnation().implicit()) {
-            // A legacy client reports a new leader only once, and would never repeat a refused report. Accept the
-            // report, and record the previous leader as the other side of the conflict.
+            // Two nodes claim to lead, and this report would normally be refused. However, a legacy client reports a
+            // new leader only once, and would never repeat a refused report. Accept the report, and record a conflict
+            // between the new leader and the previous one.
             Instant conflictSince = conflict == null ? claim.at() : conflict.since();
             LeaderConflict swapped = new LeaderConflict(0, leader.node(), leader.node(), conflictSince);
             return new LeaderVerdict(true, new LeaderRegister(0, null, claim.leader(), claim.at(), swapped), "");

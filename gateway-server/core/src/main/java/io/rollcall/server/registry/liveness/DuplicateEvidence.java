@@ -36,7 +36,7 @@ final class DuplicateEvidence {
      * as evidence that two processes use the node's id.
      *
      * @param ended how the previous session ended, or empty if this change did not end a session
-     * @param newWindow the time within which evidence is counted from now on
+     * @param newWindow how long each piece of evidence remains relevant. This value replaces the previous one
      */
     void recordChange(String newAddress, Optional<SessionEnd.Reason> ended, long newWindow, long now) {
         window = newWindow;

@@ -90,7 +90,9 @@ final class GatewayPauses {
     private long since(Log snapshot, long then, long now) {
         long age = now - then;
         long paused = isLate(snapshot, now) ? overlap(age, now - (snapshot.lastTick() + period), 0) : 0;
-        // A binary search keeps the old leases of a namespace with a long timeout from slowing down the shared sweep.
+        // Use a binary search to find the first pause that ended after "then". In a namespace with a long node timeout,
+        // many pauses may have occurred since a lease was renewed. Visiting each of them would slow down the periodic
+        // lease check, which all namespaces share.
         List<Pause> pauses = snapshot.pauses();
         int found = Collections.binarySearch(Lists.transform(pauses, pause -> pause.end() - then), 0L);
         int index = found < 0 ? -found - 1 : found;

@@ -75,8 +75,9 @@ final class Lease implements RenewableSession {
     private volatile LeaseTiming timing;
 
     /**
-     * The interval and timeout that replies to heartbeats announce to the node. They differ from {@link #timing} only
-     * while a setting is being changed, and are never longer. See {@link LeaseRules#adjust}.
+     * The heartbeat interval and node timeout that the gateway sends to the node in its replies to heartbeats. These
+     * values differ from {@link #timing} only while a setting is being changed, and never exceed the values in
+     * {@link #timing}. See {@link LeaseRules#adjust}.
      */
     private volatile LeaseTiming announcedTiming;
 
@@ -152,8 +153,8 @@ final class Lease implements RenewableSession {
     }
 
     /**
-     * Sets the interval and timeout that replies to heartbeats announce from now on. Returns the time of the last
-     * renewal whose reply may still have announced the previous values.
+     * Sets the heartbeat interval and node timeout that the gateway sends in its replies to heartbeats from now on.
+     * Returns the time of the last renewal for which the node may still have been sent the previous values.
      */
     long announce(LeaseTiming next) {
         if (!next.equals(announcedTiming)) {
@@ -189,8 +190,9 @@ final class Lease implements RenewableSession {
     }
 
     /**
-     * Records that the node may have to reconnect, because this gateway has restarted or taken over the namespace, or
-     * another gateway has been lost. The next heartbeat clears this mark.
+     * Records that the node may have lost its connection, and may need time to reconnect. This is the case after this
+     * gateway has restarted or taken over the namespace, and after another gateway has become unavailable. The node's
+     * next heartbeat clears this mark.
      */
     void markReconnecting() {
         awaitsFirstHeartbeat = true;

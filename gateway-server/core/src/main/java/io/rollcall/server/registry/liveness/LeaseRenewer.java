@@ -11,16 +11,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Renews leases. Every heartbeat passes through this class, whether it arrives as a unary call, on a KeepAlive stream,
- * from another gateway, or as a repeated registration. The outcome depends on the owner and on the {@link Lease}:
+ * from another gateway, or as a repeated registration. The outcome depends on which gateway owns the namespace, and on
+ * the state of the {@link Lease}:
  *
- * <pre>
- *   owner             lease              outcome
- *   this gateway      running            renewed
- *   this gateway      sealed             deferred until the expiry has been committed, or has failed to commit (T2)
- *   this gateway      ended or unknown   not renewed, once the store has confirmed this gateway's ownership
- *   uncertain         any                refused with NOT_OWNER, because another gateway may have taken over (T1)
- *   another gateway                      forwarded to the owner through {@link RemoteLeases}
- * </pre>
+ * <ul>
+ *   <li>If this gateway is the owner and the lease is running, the lease is renewed.
+ *   <li>If the lease is sealed (its expiry is being committed), the heartbeat waits until that commit has succeeded or
+ *       failed (T2).
+ *   <li>If the lease has ended or is unknown, the result is "not renewed". Before it returns that result, this gateway
+ *       confirms with the store that it is still the owner.
+ *   <li>If this gateway cannot be sure that it is still the owner, the heartbeat is refused with NOT_OWNER (T1).
+ *   <li>If another gateway is the owner, the heartbeat is forwarded to it through {@link RemoteLeases}.
+ * </ul>
  *
  * <p>In all methods, {@code incarnationNumber} is the value from the request, or 0 if the request had none. This class
  * is thread-safe and never blocks.
@@ -57,9 +59,9 @@ public record LeaseRenewer(Leases leases, RemoteLeases remoteLeases, Executor de
     /**
      * Renews a lease at this gateway if it owns the namespace, and otherwise forwards the heartbeat to the owner.
      *
-     * @return a future with the renewal, or with an empty value if the session has ended, which is permanent (T2). A
-     *     deferred value is never delivered on the registry's writer thread. The future fails with a
-     *     {@link io.rollcall.server.base.error.RefusedException} if the outcome is unknown
+     * @return a future with the renewal, or with an empty value if the session has ended, which is permanent (T2). Even
+     *     if the heartbeat has to wait for a commit, the future's callbacks never run on the registry's writer thread.
+     *     The future fails with a {@link io.rollcall.server.base.error.RefusedException} if the outcome is unknown
      */
     public CompletableFuture<Optional<Renewal>> renew(NamespaceName namespace, NodeId node, long incarnationNumber) {
         NamespaceLeases owned = leases.find(namespace);
@@ -74,9 +76,9 @@ public record LeaseRenewer(Leases leases, RemoteLeases remoteLeases, Executor de
     }
 
     /**
-     * Like {@link #renew}, but never forwards the request, because it has already been routed to the owner.
-     * The future fails if this gateway is not the owner. A deferred value may be delivered on the registry's writer
-     * thread.
+     * Like {@link #renew}, but never forwards the request, because it has already been routed to the owner. The future
+     * fails if this gateway is not the owner. If the heartbeat has to wait for a commit, the future's callbacks may run
+     * on the registry's writer thread.
      */
     public CompletableFuture<Optional<Renewal>> renewAsOwner(
             NamespaceName namespace, NodeId node, long incarnationNumber) {

@@ -57,9 +57,9 @@ final class LeaseRules {
 
     /** Returns whether a lease has exceeded the node timeout or will exceed it within one heartbeat interval. */
     boolean isNearlyOverdue(Lease lease) {
-        // Nodes that fail at the same time reach their timeouts within one heartbeat interval of each other. A mass
-        // failure must be detected before the first node expires, so count a node as unresponsive one interval before
-        // its timeout.
+        // The gateway must detect a mass failure (many nodes going silent together) before the first of those nodes
+        // expires. Their last heartbeats are spread over one heartbeat interval, and so are their timeouts. Each node
+        // therefore counts as unresponsive one interval before its own timeout.
         long nearlyOverdueAfter = Math.max(timeout(lease) - interval(lease), suspicionThreshold(lease));
         return !lease.hasEnded() && heartbeatAge(lease) > nearlyOverdueAfter;
     }
@@ -101,8 +101,8 @@ final class LeaseRules {
 
     /**
      * Evaluates the lease of a node that may have been unable to connect until {@code backlogAt}, for example because
-     * TLS handshakes were queued at the gateway (T4). The node is marked as suspected if it still sends no heartbeat
-     * after that time, but this method never expires it.
+     * TLS handshakes were queued at the gateway (T4). This method counts the node's missed heartbeats only from that
+     * time on. It may mark the node as suspected, but never expires the lease.
      */
     Optional<LeaseVerdict> evaluateAfterBacklog(Node node, Lease lease, long backlogAt) {
         return pauses.since(backlogAt) > suspicionThreshold(lease) ? evaluatePostponed(node, lease) : Optional.empty();
@@ -112,13 +112,15 @@ final class LeaseRules {
      * Takes the next step in changing a session's heartbeat interval and node timeout to the {@code wanted} values.
      * Returns the values to commit now, or empty if nothing has to be committed.
      *
-     * <p>A lease must never expire earlier than the node was told (T1), even if a restart or takeover interrupts the
-     * change. The stored values are therefore always at least as long as the announced ones:
+     * <p>The gateway enforces the values that are committed to the store, and announces values to the node in its
+     * replies to heartbeats. A lease must never expire earlier than announced (T1), even if a restart or takeover
+     * interrupts the change. The committed values are therefore always at least as long as the announced ones:
      *
      * <ul>
      *   <li>A longer value is committed first, and announced afterward.
-     *   <li>A shorter value is announced first. It is committed once the node has sent another heartbeat, and the last
-     *       lease with the old value has run out. The node may rely on that lease if later replies were lost.
+     *   <li>A shorter value is announced first. The node may miss that announcement if replies are lost, and then keeps
+     *       relying on the old timeout. The value is therefore committed only once the node has sent another heartbeat,
+     *       and the old timeout has passed since the last reply that announced the old value.
      * </ul>
      */
     Optional<LeaseTiming> adjust(Lease lease, LeaseTiming wanted) {

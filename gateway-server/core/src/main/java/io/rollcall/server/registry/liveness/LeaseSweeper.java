@@ -75,9 +75,10 @@ public final class LeaseSweeper implements AutoCloseable {
     }
 
     /**
-     * Starts the periodic sweeps. Each sweep first waits for the event loops, so that it counts the heartbeats that
-     * have already arrived. If the loops are overloaded, the sweep is late, and the delay counts as a gateway pause
-     * (T4).
+     * Starts the periodic sweeps (checks of all leases). Each sweep first waits until the network event loops have
+     * handled their pending input, so that heartbeats that have already arrived can renew their leases. If the event
+     * loops are overloaded, the sweep is late. That delay is recorded as a gateway pause, and does not count against
+     * any lease (T4).
      *
      * @param eventLoopsCaughtUp returns a future that completes once the event loops have handled their pending input
      * @param hasHandshakeBacklog returns whether nodes have to wait for their TLS handshakes at any gateway
@@ -101,8 +102,8 @@ public final class LeaseSweeper implements AutoCloseable {
     }
 
     /**
-     * Checks all leases immediately instead of waiting for the next period, for callers that have advanced the clock.
-     * May be called from any thread.
+     * Checks all leases immediately instead of waiting for the next period. Tests call this method after they have
+     * advanced the clock. May be called from any thread.
      *
      * @return a future that completes when the resulting changes have been committed or have failed
      */
@@ -162,9 +163,9 @@ public final class LeaseSweeper implements AutoCloseable {
      * Returns whether every running node of the namespace has had time to contact this gateway. The node list is then
      * complete, even if the registry started empty.
      *
-     * <p>This is true once the gateway has owned the namespace for a node timeout. The gateway's own pauses do not
-     * count toward that time, and it starts again while reconnecting nodes are queued for their TLS handshakes. May be
-     * called from any thread.
+     * <p>This is true once the gateway has owned the namespace for a node timeout, not counting the gateway's own
+     * pauses. If reconnecting nodes are queued for their TLS handshakes, the timeout is counted from when that queue is
+     * gone. May be called from any thread.
      */
     public boolean hasCompleteNodeList(NamespaceName namespace) {
         Long promotedAt = leases.promotedAt(namespace);

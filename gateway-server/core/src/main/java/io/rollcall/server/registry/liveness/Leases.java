@@ -70,8 +70,8 @@ public final class Leases implements RegistryListener {
     }
 
     /**
-     * Discards the heartbeat ages that another gateway reported before this one began to serve the namespace. They may
-     * belong to a deleted namespace of the same name.
+     * Discards any cached heartbeat ages of a namespace when this gateway starts to serve it. Such values were reported
+     * earlier by another gateway, and may describe a deleted namespace that had the same name.
      */
     @Override
     public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> history) {

@@ -1,6 +1,9 @@
 package io.rollcall.server.registry.liveness;
 
-/** The limits for a mass failure, in which a large part of a namespace stops sending heartbeats together (T5). */
+/**
+ * Defines when a namespace has a mass failure, and how many leases may expire at a time during one (T5). In a mass
+ * failure, a large part of the namespace's nodes stop sending heartbeats together.
+ */
 public final class MassFailure {
     /** The minimum number of unresponsive nodes for a mass failure. */
     private static final int MIN_NODES = 5;

@@ -64,14 +64,16 @@ final class NamespaceSweep {
     private @Nullable Long gatewayLostAt;
 
     /**
-     * The number of nodes that have sent no heartbeat since another gateway was lost. It is reset to 0 when a whole
-     * node timeout passes in which none of them reconnects, because the rest are then unlikely to return.
+     * The number of nodes that have sent no heartbeat since another gateway in the gateway cluster became unavailable.
+     * If none of these nodes reconnects for a whole node timeout, they are unlikely to return, and the number is reset
+     * to 0.
      */
     private long reconnecting;
 
     /**
-     * The longest node timeout in use, with its heartbeat interval, as of the last sweep. Sessions can still have a
-     * longer timeout than the namespace's setting, so both are considered.
+     * The longest node timeout in this namespace as of the last sweep, together with the matching heartbeat interval.
+     * It is the maximum of the namespace's setting and the timeouts of all sessions, because a session keeps its old
+     * timeout for a while after the setting has been lowered.
      */
     private volatile LeaseTiming longestTiming;
 
@@ -124,10 +126,12 @@ final class NamespaceSweep {
     }
 
     /**
-     * Records that connections are queued for their TLS handshakes. After a restart, a takeover or the loss of a
-     * gateway, the nodes that have not sent a heartbeat yet may be in that queue. Their timeouts therefore start only
-     * when the queue is gone (T4). A queue that forms after the nodes have already had a whole timeout to reconnect is
-     * ignored.
+     * Records that new connections are currently queued for their TLS handshakes.
+     *
+     * <p>After a restart, a takeover or the loss of a gateway, many nodes reconnect at once, and a node that has not
+     * sent a heartbeat yet may be waiting in that queue. The timeout of such a node therefore starts only when the
+     * queue is gone (T4). This method ignores a queue that forms after the nodes have already had a whole timeout to
+     * reconnect.
      */
     void recordHandshakeBacklog() {
         Long promotedAt = leases.promotedAt(namespace.name());
@@ -155,9 +159,9 @@ final class NamespaceSweep {
     }
 
     /**
-     * After the loss of a gateway, restarts the time that nodes have to reconnect whenever another node has done so.
-     * The remaining nodes may be delayed by their own backoff or by a load balancer, even if no gateway has a queue of
-     * TLS handshakes.
+     * Extends the deadline for reconnecting as long as nodes keep reconnecting after the loss of a gateway. If any node
+     * has reconnected since the last sweep, the remaining nodes get a whole node timeout again. They may be delayed by
+     * their own backoff or by a load balancer, even if no gateway has a queue of TLS handshakes.
      */
     private void followReconnections() {
         if (reconnecting == 0 || recentBacklog() == null) {
@@ -212,8 +216,8 @@ final class NamespaceSweep {
         if (!pendingCommit.isDone()) {
             return; // the previous sweep is still being committed, so do not add load to a slow store
         }
-        // Change no heartbeat intervals or timeouts if the previous commit has failed. That commit may still take
-        // effect, so it is unknown which values are stored.
+        // If the previous sweep's commit has failed, do not adjust any session's heartbeat interval or timeout in this
+        // sweep. The failed commit may still take effect, so it is unknown which values are in the store.
         Map<Session, LeaseTiming> timings = pendingCommit.isCompletedExceptionally() ? Map.of() : adjustTimings();
         followReconnections();
         List<Finding> findings = scan(namespace.state());

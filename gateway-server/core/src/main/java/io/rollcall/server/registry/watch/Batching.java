@@ -31,8 +31,9 @@ final class Batching {
     private static final Duration INTERVAL_PER_WATCHER = Duration.ofMillis(1);
     private static final Duration MAX_INTERVAL = Duration.ofSeconds(5);
 
-    // A change of the leader or the bootstrap is urgent, and is flushed at once. The rate of such flushes is limited,
-    // because a flapping election would otherwise turn batching off.
+    // A change of the leader or of the bootstrap state is urgent, so it is sent to the watchers without waiting for the
+    // batch. These constants limit the rate of urgent flushes. Without a limit, a cluster whose leader keeps changing
+    // would effectively turn batching off.
     private static final int URGENT_BURST = 5;
     private static final Duration URGENT_REFILL = Duration.ofSeconds(2);
 
@@ -82,9 +83,10 @@ final class Batching {
     }
 
     /**
-     * Returns the extra capacity that the {@link History} needs for changes that are waiting to be flushed. The result
-     * is less than half of the history's normal limit. Without this capacity, a large commit could push the waiting
-     * changes out of the history before they are sent, and every watcher would need a new snapshot.
+     * Returns the extra capacity that the {@link History} needs, in addition to its normal limit, for changes that have
+     * not been sent to the watchers yet. Without this capacity, a large commit could push those unsent changes out of
+     * the history, and every watcher would need a new snapshot. The result is always less than half of the normal
+     * limit.
      */
     HistorySize headroom() {
         return largestBatch;

@@ -36,8 +36,8 @@ public final class Feed implements RegistryListener, AutoCloseable {
     private final Tenants tenants;
 
     /**
-     * The tenant against whose share of memory each namespace's {@link History} counts. Updates of this field and of
-     * {@link #historiesByTenant} are guarded by {@code this}.
+     * Maps each namespace to the tenant that is charged for the memory of the namespace's {@link History}. Updates of
+     * this field and of {@link #historiesByTenant} are guarded by {@code this}.
      */
     private final Map<NamespaceName, Tenant> charged = new ConcurrentHashMap<>();
 
@@ -82,8 +82,9 @@ public final class Feed implements RegistryListener, AutoCloseable {
     }
 
     /**
-     * Keeps a tenant with many watchers from flooding the event loops. After a tenant has queued messages for a few
-     * milliseconds, it must wait until the event loops have written them. See {@link SendScheduler}.
+     * Enables pacing, which keeps a tenant with many watchers from flooding the network event loops with messages.
+     * After the feed has spent a few milliseconds queuing one tenant's messages, it queues no more for that tenant
+     * until the event loops have written them. See {@link SendScheduler}.
      *
      * @param transport returns a future that completes when the event loops have handled the messages queued so far.
      *     That future must not wait for any client (W2)
@@ -114,8 +115,9 @@ public final class Feed implements RegistryListener, AutoCloseable {
     }
 
     /**
-     * Updates the tenant against whose share of memory each namespace's {@link History} counts. The tenant changes when
-     * a team adopts the namespace. Should be called every few seconds.
+     * Looks up each namespace's tenant again, and charges that tenant for the memory of the namespace's
+     * {@link History}. A namespace's tenant changes when a team adopts the namespace. Should be called every few
+     * seconds.
      */
     public synchronized void updateShares() {
         charged.keySet().forEach(this::charge);

@@ -35,10 +35,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Both the number of changes and their total size are bounded. The oldest changes are dropped first.
  *
- * <p>The registry's writer thread calls {@link #append}, which copies a commit's changes into the ring. When
- * {@link Batching} flushes them, a single task is submitted to the thread pool, regardless of the number of watchers.
- * That task submits one sending task per {@value #GROUP_SIZE} watchers. Batching only delays this wake-up, so a watcher
- * that runs for another reason, such as a new one, still receives the latest change (R1).
+ * <p>The registry's writer thread calls {@link #append}, which copies a commit's changes into the ring.
+ * {@link Batching} then decides when the watchers are woken to send those changes. To wake them, a single task is
+ * submitted to the thread pool, and that task submits one sending task per {@value #GROUP_SIZE} watchers. The changes
+ * can be read from the ring even before this wake-up, so a new watcher, for example, always receives the latest change
+ * (R1).
  *
  * <p>Any thread may read the history. The namespace state and the ring are updated atomically, so a watcher cannot miss
  * a change when switching from a snapshot to the later changes.
@@ -95,8 +96,9 @@ final class History {
         retain(entries);
         state = after;
         if (ring.lastRevision() != after.revision()) {
-            // The entries do not lead up to the new state, as when a namespace was erased. No watcher can catch up
-            // across that gap, so start an empty ring, which makes all watchers resync.
+            // The new state's revision differs from that of the last change in the ring, so some changes are missing.
+            // This happens, for example, when a namespace was erased. No watcher can catch up across that gap, so start
+            // an empty ring, which makes all watchers start again from a snapshot.
             ring = new ChangeRing(after.revision());
             batching.flush();
             return true;
@@ -133,9 +135,9 @@ final class History {
     }
 
     /**
-     * Schedules a flush of the waiting changes after the given delay, unless an earlier flush is already scheduled. A
-     * flush that is scheduled for a later time is replaced. That happens when watchers have left, because the delay
-     * depends on their number.
+     * Schedules the unsent changes to be flushed to the watchers after the given delay. If a flush is already
+     * scheduled, the earlier of the two times applies. The new time can be the earlier one if watchers have
+     * disconnected, because the delay is shorter with fewer watchers.
      */
     private void scheduleFlush(long delayNanos) {
         long deadline = threads.ticker().read() + delayNanos;

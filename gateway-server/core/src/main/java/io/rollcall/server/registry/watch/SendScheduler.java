@@ -25,20 +25,21 @@ import org.slf4j.LoggerFactory;
  * faster than the event loops can write them (I4). Thread-safe.
  *
  * <p>Queuing a message is much faster than encrypting and writing it. If a namespace queued a message for each of its
- * thousands of watchers at once, the heartbeats of all tenants would wait behind those messages. The namespace would
- * also exceed its own limit on unread replies.
+ * thousands of watchers at once, the heartbeats of all tenants would wait behind those messages. The queued messages
+ * would also exceed the namespace's memory limit for replies that clients have not read yet.
  *
  * <p>Each tenant therefore runs only one sending task at a time, and only for a few milliseconds of CPU time, called a
- * turn. The tenant then releases its thread until the event loops have written the queued messages and read their
- * input.
+ * turn. After its turn, the tenant releases its thread. Its next turn starts once the event loops have written the
+ * queued messages, and have read incoming requests such as heartbeats.
  */
 final class SendScheduler {
     /**
      * The CPU time that a tenant may use in one turn, which is enough to queue a few hundred messages. A running task
      * always completes, even if it exceeds this time.
      *
-     * <p>Turns are not measured in elapsed time. On a busy machine, the first message wakes an event loop that preempts
-     * the sending thread, so a turn would end after very few messages.
+     * <p>A turn is measured in CPU time because elapsed time would make it too short on a busy machine. There, queuing
+     * the first message wakes an event loop, which takes the CPU away from the sending thread. The turn would run out
+     * after very few messages.
      */
     static final Duration TURN = Duration.ofMillis(4);
 
@@ -48,8 +49,9 @@ final class SendScheduler {
     private final Executor pool;
 
     /**
-     * Each tenant's namespaces that have tasks, in the order of their turns. A tenant has an entry while it is running,
-     * or is waiting for a thread or for the event loops. Guarded by {@code this}, as are the namespaces' tasks.
+     * For each tenant, the namespaces that have pending sending tasks, in the order in which they will be served. A
+     * tenant is in this map while one of its tasks is running, and while it waits for a thread or for the event loops.
+     * This map and the namespaces' task queues are guarded by {@code this}.
      */
     private final Map<Tenant, Queue<NamespaceQueue>> waiting = new HashMap<>();
 
@@ -78,7 +80,10 @@ final class SendScheduler {
         };
     }
 
-    /** Returns whether the tenant was idle, in which case the caller must start its turn. */
+    /**
+     * Queues a sending task. Returns whether the tenant was idle until now, in which case the caller must submit
+     * {@link #runTurn} to the thread pool.
+     */
     private synchronized boolean add(Tenant tenant, NamespaceQueue queue, Runnable task) {
         queue.tasks.add(task);
         if (queue.tasks.size() > 1) {
@@ -133,9 +138,11 @@ final class SendScheduler {
         final Queue<Runnable> tasks = new ArrayDeque<>();
 
         /**
-         * The CPU time that the namespace has used since it last had to wait for the event loops. The value is kept
-         * when the namespace runs out of tasks. A snapshot queues each part only after the previous one has been
-         * written, so a reset after each part would let a large snapshot avoid ever waiting.
+         * The CPU time that the namespace has used since it last had to pause for the event loops to catch up.
+         *
+         * <p>The value is not reset when the namespace's task queue becomes empty. That happens after each part of a
+         * snapshot, because the next part is queued only when the previous one has been written. If the value were
+         * reset each time, a namespace could send a large snapshot without ever pausing.
          */
         final AtomicLong usedNanos = new AtomicLong();
     }

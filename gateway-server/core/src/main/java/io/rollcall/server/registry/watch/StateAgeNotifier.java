@@ -4,9 +4,10 @@ import io.rollcall.server.registry.Freshness;
 import java.time.Duration;
 
 /**
- * Keeps watchers informed of the age of this gateway's state, so that they can move to another gateway (R2). Every
- * watch message carries the age. This class triggers a message when the state becomes stale, every two seconds while it
- * stays stale, and when it is current again. Not thread-safe.
+ * Tells watchers how outdated this gateway's copy of the registry may be, so that they can switch to another gateway
+ * (R2). Every watch message includes this value, which is called the state's age. This class sends all watchers an
+ * extra message when the state becomes stale, every two seconds while it stays stale, and when it is current again. Not
+ * thread-safe.
  */
 public final class StateAgeNotifier {
     /** The interval at which {@link #check} must be called. */

@@ -73,8 +73,9 @@ public final class Subscription extends Watcher {
         if (!hasPending() || !isSinkReady()) {
             return false;
         }
-        // Clear isProgressDue before building the message. Each message reports how outdated the gateway's state is
-        // (R2). If that age changes while the message is built, the flag is set again, and another message follows.
+        // Each message tells the watcher how outdated the gateway's state is (R2), and isProgressDue is set to request
+        // a message when that value changes. Clear the flag before building the message, and not afterward. If the
+        // value changes while the message is being built, the flag then stays set, and another message follows.
         boolean wasProgressDue = isProgressDue.getAndSet(false);
         if (!sendPending(wasProgressDue)) {
             isProgressDue.compareAndSet(false, wasProgressDue);

@@ -8,7 +8,7 @@ import java.util.concurrent.ScheduledExecutorService;
  * The threads on which a {@link Feed} works. Both executors must accept tasks until the registry is closed.
  *
  * @param pool sends the messages
- * @param timers releases a delayed batch when it is due
+ * @param timers wakes the watchers when a batch of changes that was held back is due to be sent
  * @param ticker the monotonic clock by which delays are measured
  */
 public record WatchThreads(Executor pool, ScheduledExecutorService timers, Ticker ticker) {}

@@ -25,9 +25,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Audits accepted and refused access: every new connection, the first use of a token on a connection, and every
- * refusal. Accepted calls are not logged. This class runs on event loops, so it only counts and queues events and never
- * blocks. It also updates the {@link LastRefusals}, to which the rate limits of the log do not apply.
+ * Records accepted and refused access in the audit log: every new connection, the first use of a token on a connection,
+ * and every refusal. Individual accepted calls are not logged. This class runs on event loops, so it only counts and
+ * queues events and never blocks. It also records refusals in {@link LastRefusals}, even if the audit log's rate limit
+ * suppresses them.
  */
 final class AccessAudit implements IdentityListener, RefusalListener {
     private static final AuditRateLimiter.Budget REFUSAL_BUDGET = new AuditRateLimiter.Budget(10, 10);
@@ -39,9 +40,9 @@ final class AccessAudit implements IdentityListener, RefusalListener {
     private static final AuditRateLimiter.Budget CONNECTION_BUDGET = new AuditRateLimiter.Budget(10_000, 20);
 
     /**
-     * Limits the audit records about two refusals that repeat for as long as one gateway is cut off from etcd. That
-     * gateway refuses the callers of all namespaces once it has missed a change. In addition, the other gateways refuse
-     * its pings once its etcd lease has expired.
+     * The rate limit for audit records of the refusals that keep occurring while a gateway is cut off from etcd. There
+     * are two kinds. The cut-off gateway refuses the callers of all namespaces once it has missed a change. The other
+     * gateways refuse the cut-off gateway's pings once its etcd lease has expired.
      */
     private static final AuditRateLimiter.Budget OUTAGE_BUDGET =
             new AuditRateLimiter.Budget(10, 1.0 / 60, Duration.ofMinutes(1));
@@ -58,9 +59,9 @@ final class AccessAudit implements IdentityListener, RefusalListener {
             Refusal.METHOD_UNKNOWN);
 
     /**
-     * The handshake failures that can occur only if a CA of the named namespace has signed the certificate. The
-     * namespace's users may see these failures. With any other failure, the certificate may be forged, so the namespace
-     * that it names cannot be trusted.
+     * The reasons for a failed handshake which prove that the client certificate is authentic. They can occur only if
+     * the certificate was signed by a CA of the namespace that it names, so they may be shown to that namespace's
+     * users. With any other reason, the certificate may be forged, and may name any namespace.
      */
     private static final Set<HandshakeFailure.Reason> SIGNED_CERTIFICATE_REASONS = EnumSet.of(
             HandshakeFailure.Reason.CERTIFICATE_EXPIRED,
@@ -164,9 +165,9 @@ final class AccessAudit implements IdentityListener, RefusalListener {
      * failures are not logged, because they are not security decisions and often come from port scanners.
      *
      * <p>The logged event has no namespace field, because the namespace named in a refused certificate cannot be
-     * trusted. The name is used only for rate limiting: each namespace has separate limits for certificates that its CA
-     * has signed and for those that may be forged. A flood of forged certificates therefore cannot suppress the events
-     * about signed certificates.
+     * trusted. That name does select the rate limit, however. Each namespace has one limit for certificates that its CA
+     * has signed, and another for certificates that may be forged. A flood of forged certificates therefore cannot
+     * suppress the events about signed certificates.
      */
     @Override
     public void handshakeFailed(HandshakeFailure failure) {

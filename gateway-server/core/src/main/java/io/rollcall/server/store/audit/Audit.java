@@ -318,7 +318,11 @@ public final class Audit implements AutoCloseable {
         }
     }
 
-    /** Closes the readers before the writer, because only the last connection can merge the write-ahead log. */
+    /**
+     * Closes the audit stream, the reader and, last, the separate audit database if there is one. The connection that
+     * writes must be closed last, because SQLite merges the write-ahead log into the database when the last connection
+     * closes, and a read-only connection cannot do that.
+     */
     private void release() throws IOException {
         try (ownDatabase;
                 reader) {

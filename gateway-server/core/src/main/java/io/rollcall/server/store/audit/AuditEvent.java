@@ -61,8 +61,8 @@ public final class AuditEvent {
         /** The gateway started to delete a throwaway namespace, because it was idle. */
         NAMESPACE_IDLE,
         /**
-         * The nodes and history of a deleted namespace were erased. The event has the namespace revisions that the
-         * erasure itself consumed.
+         * The nodes and history of a deleted namespace were erased. The erasure advances the namespace's revision, and
+         * the event records the range of revision numbers that it used.
          */
         NAMESPACE_ERASED,
         /** The audit log was found to be modified, corrupted or incomplete. */
@@ -115,7 +115,10 @@ public final class AuditEvent {
         }
     }
 
-    /** The groups by which the Events page finds records. The names are stored in the table. */
+    /**
+     * The categories by which the console's Events page filters audit records. The names of the constants are stored in
+     * the database.
+     */
     public enum Category {
         CHANGE,
         ENROLLMENT,
@@ -125,8 +128,8 @@ public final class AuditEvent {
         CONSOLE,
         ACTION,
         /**
-         * Changes to accounts and API tokens. They have their own category, so that a search finds them even after a
-         * flood of other actions.
+         * Changes to accounts and API tokens. They have their own category, so that they remain easy to find even among
+         * a flood of other console actions.
          */
         ACCOUNT,
         GATEWAY
@@ -230,8 +233,9 @@ public final class AuditEvent {
                 switch (kind) {
                     case CHANGE, NOT_COMMITTED, LIKELY_CAUSE -> Category.CHANGE;
                     case CONNECTION, TOKEN -> isPermitted() ? Category.ACCESS : Category.REFUSAL;
-                    // A restart writes these events for every namespace. The Events page hides this category by
-                    // default, so they do not bury other events.
+                    // A gateway restart logs these two events for every namespace. They are classified as ACCESS
+                    // because the Events page hides that category by default, which keeps them from burying other
+                    // events.
                     case NAMESPACE_OPENED, NAMESPACE_CLOSED -> Category.ACCESS;
                     case ENROLLMENT, IDENTITY_FORGOTTEN -> isPermitted() ? Category.ENROLLMENT : Category.REFUSAL;
                     case REFUSAL, CERTIFICATE_REFUSED, DISCONNECTED, NACK -> Category.REFUSAL;
@@ -256,9 +260,10 @@ public final class AuditEvent {
     }
 
     /**
-     * Returns whether the audited request was permitted, which is normally the case if the event has no reason. The
-     * exception is the reason FAILED, which marks the follow-up record for a permitted request that failed later. That
-     * record counts as permitted, so that the Events page lists it in the same category as the request.
+     * Returns whether the audited request was permitted. An event with a {@code reason} field normally describes a
+     * refused request. The exception is the reason FAILED: if a permitted request fails later, a second record with
+     * that reason is written. That record counts as permitted too, so that the Events page lists both records in the
+     * same category.
      */
     private boolean isPermitted() {
         return !fields.containsKey("reason") || "FAILED".equals(fields.get("reason"));

@@ -37,8 +37,8 @@ public final class AuditRateLimiter {
     }
 
     /**
-     * Returns the object that combines a node's repeated registrations into summary records. Unlike other events, those
-     * registrations are limited per time window, and not by a token bucket.
+     * Returns the summarizer that combines a node's repeated registrations into summary records. It limits the audit
+     * records of those registrations by time window, instead of using this class's token buckets.
      */
     RegistrationSummarizer registrations() {
         return registrations;
@@ -143,9 +143,10 @@ public final class AuditRateLimiter {
 
     private AuditEvent summary(Key key, long suppressed) {
         AuditEvent summary = AuditEvent.of(clock.instant(), Kind.SUMMARY);
-        // Anyone can present a forged certificate that names a namespace. The namespace's users see the summaries of
-        // refused certificates, but the summaries are not stored in the namespace's hash chain. There, they would use
-        // up the namespace's share of the log, and cause its own records to be deleted early.
+        // Summaries of refused certificates are shown to the namespace's users, but are not stored in the namespace's
+        // hash chain. Anyone can cause these summaries, by presenting forged certificates that name the namespace. If
+        // they were stored in its chain, an attacker could use up the namespace's share of the audit log, and its real
+        // records would be deleted early.
         return (key.kind == Kind.CERTIFICATE_REFUSED ? summary.showTo(key.namespace) : summary.in(key.namespace))
                 .with("caller", key.caller)
                 .with("summarized_event", key.kind.logName())

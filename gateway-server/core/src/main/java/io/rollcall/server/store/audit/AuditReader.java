@@ -21,9 +21,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /**
- * Reads the audit tables, also while a gateway writes to them. Every query is short, because SQLite cannot reuse its
- * write-ahead log while a query is open. Long scans therefore consist of many queries, between which retention may
- * delete records.
+ * Reads the audit tables, even while a gateway is writing to them. Every query is kept short, because SQLite cannot
+ * reuse its write-ahead log while a query is open. A long scan therefore consists of many queries, and
+ * {@link AuditRetention} may delete old records between them.
  *
  * <p>Thread-safe. Concurrent queries use separate connections, so one tenant's query never waits for another's (I1).
  */
@@ -47,9 +47,9 @@ public final class AuditReader implements AutoCloseable {
             ) SELECT name FROM found WHERE name IS NOT NULL""";
 
     /**
-     * Selects one page of records for the console's Events page. The index is ordered by time within each scope (a
-     * namespace or the gateway), so SQLite stops reading a scope as soon as its entries are too old to be in the
-     * result.
+     * Selects one page of records for the console's Events page, newest first. The query uses an index that orders the
+     * records of each scope (a namespace or the gateway) by time. SQLite can therefore stop reading a scope as soon as
+     * it reaches records that are too old for the page.
      */
     static final String SELECT_LISTED = "SELECT id, seq, text, scope, category, number FROM audit_record WHERE id IN"
             + " (SELECT id FROM audit_record WHERE " + IN_SCOPES
@@ -129,12 +129,15 @@ public final class AuditReader implements AutoCloseable {
         }
     }
 
-    /** Returns one batch of the log's last records, newest first. */
+    /** Returns the log's most recent records, newest first, up to about {@link #MAX_BATCH_BYTES} of text. */
     List<Row> newest() throws IOException {
         return batch("ORDER BY id DESC");
     }
 
-    /** Returns at most one batch of a chain's first records, oldest first. */
+    /**
+     * Returns up to {@code limit} of a hash chain's oldest records, oldest first. Stops earlier if their total length
+     * reaches {@link #MAX_BATCH_BYTES}.
+     */
     List<Row> oldest(String chain, int limit) throws IOException {
         return batch("WHERE chain = ? ORDER BY seq LIMIT ?", chain, limit);
     }
@@ -183,12 +186,13 @@ public final class AuditReader implements AutoCloseable {
 
     /**
      * Returns one page of records for the console's Events page, newest first. Records are ordered by their
-     * {@link ListedRecord#number} and then by their scope, and the page starts with the first record that is older than
-     * the given {@code number} and {@code scope}.
+     * {@link ListedRecord#number}, which is based on their time, and then by their scope. The parameters {@code number}
+     * and {@code scope} together specify a position in that order, and the page contains only records that are older
+     * than that position.
      *
      * <p>The cost depends on the limit and on the number of scopes, but not on the size of the log.
      *
-     * @param after only records with a higher number are returned
+     * @param after only records whose number is higher than this value are returned
      */
     public List<ListedRecord> listedBefore(
             long after, long number, String scope, Collection<String> scopes, Set<Category> categories, int limit)

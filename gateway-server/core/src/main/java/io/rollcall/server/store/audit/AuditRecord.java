@@ -68,7 +68,7 @@ record AuditRecord(long seq, String chain, String time, String event, String pre
         return hashed.substring(0, hashed.length() - 1) + ",\"hash\":\"" + sha256(hashed) + "\"}";
     }
 
-    /** Returns the hash in a text that {@link #format} has returned. */
+    /** Extracts the value of the {@code hash} field from a record that {@link #format} has produced. */
     static String hashOf(String formatted) {
         int end = formatted.length() - "\"}".length();
         return formatted.substring(end - ChainHead.HASH_LENGTH, end);
@@ -109,7 +109,8 @@ record AuditRecord(long seq, String chain, String time, String event, String pre
     }
 
     /**
-     * Returns the last record's number and hash for each hash chain that this checkpoint record lists, by chain name.
+     * Returns the chain heads that this record lists, keyed by chain name. This record must be a checkpoint. A head is
+     * the number and hash of a hash chain's last record.
      */
     Map<String, ChainHead> checkpointHeads() throws IOException {
         Map<String, ChainHead> heads = new TreeMap<>();

@@ -49,7 +49,10 @@ final class AuditRetention {
      */
     private static final double MAX_OVERHEAD = 4;
 
-    /** When the log is full, a twentieth of it is deleted to make room for new records, but at most this many bytes. */
+    /**
+     * The maximum amount of free space that is created when the audit log is full. To make room for new records, the
+     * oldest 5% of the log are deleted, but no more than this many bytes.
+     */
     private static final long MAX_HEADROOM_BYTES = 1 << 20;
 
     /**
@@ -182,9 +185,9 @@ final class AuditRetention {
      * Deletes one batch of a hash chain's oldest records. If any of them is missing or was modified, this method
      * reports the damage first, because {@code audit verify} could no longer find it after the deletion.
      *
-     * @param before the time of the oldest record to keep, or null to delete records of any age
-     * @param wantedBytes the total length after which no further records are deleted
-     * @return the chain without the deleted records, or empty if nothing was deleted
+     * @param before only records older than this time are deleted. If null, records of any age are deleted
+     * @param wantedBytes the number of bytes to free. The batch ends once its records reach this total length
+     * @return the state of the chain after the deletion, or empty if nothing was deleted
      */
     private Optional<Chain> deleteBatch(Chain chain, String reason, @Nullable Instant before, long wantedBytes)
             throws IOException {
@@ -200,7 +203,8 @@ final class AuditRetention {
                 break;
             }
             batch.add(row);
-            // Deleting an earlier records-deleted record frees no space, because this deletion appends a new one.
+            // Every deletion appends a records-deleted record to the chain. Do not count an old record of that kind as
+            // freed space, because a new one is about to take its place.
             freedBytes += record != null && record.hasKind(Kind.RECORDS_DELETED)
                     ? 0
                     : row.text().length();

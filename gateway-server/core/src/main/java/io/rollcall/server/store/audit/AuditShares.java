@@ -37,9 +37,9 @@ final class AuditShares {
     /**
      * An audit hash chain that uses more than its share of the log's size limit.
      *
-     * @param bytes the amount that may be deleted from the chain. It is 0 if deleting from the team's larger chains is
-     *     enough to bring the team within its share.
-     * @param isDeleted whether the chain is that of a deleted namespace
+     * @param bytes the number of bytes that may be deleted from the chain. If the chain belongs to a team, this can be
+     *     0, because deleting from the team's larger chains may be enough to bring the team within its share.
+     * @param isDeleted whether the chain belongs to a namespace that has been deleted
      */
     record Excess(Chain chain, long bytes, boolean isDeleted) {}
 

@@ -105,10 +105,10 @@ public record AuditSource(Path path) {
     }
 
     /**
-     * Returns a description of the first fault, or empty if the log is intact.
+     * Verifies the audit log's hash chains. Returns a description of the first fault, or empty if the log is intact.
      *
-     * @param head a checkpoint that the log must contain, or null to skip that check
-     * @param report receives the description of an intact log, line by line
+     * @param head the number and hash of a checkpoint record that the log must contain, or null to skip that check
+     * @param report if the log is intact, receives a summary of what was verified, line by line
      * @throws IOException if the log cannot be read
      */
     public Optional<String> verify(@Nullable ChainHead head, Consumer<String> report) throws IOException {

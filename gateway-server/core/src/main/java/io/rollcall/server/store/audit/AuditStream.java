@@ -17,12 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies committed records to standard output, for log collectors. A thread of its own reads the records from the
- * table, so a blocked pipe delays only this thread, and the table serves as the buffer.
+ * Copies committed audit records to standard output, for log collectors. A dedicated thread reads the records from the
+ * database. If standard output blocks, only that thread waits, and new records simply accumulate in the database.
  *
- * <p>The ID of the last copied record is saved in a file, and the next start continues from there. A crash can
- * therefore repeat records, but does not lose them. Records that retention deletes before they were copied are reported
- * in the gateway's log.
+ * <p>The ID of the last copied record is saved in a file, and copying resumes from that ID when the gateway restarts.
+ * After a crash, some records may therefore be copied twice, but none is lost. If old records are deleted from the
+ * audit log before they have been copied, the gateway reports this in its own log.
  */
 final class AuditStream implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AuditStream.class);

@@ -15,18 +15,21 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Writes to the audit tables on one connection. All methods must be called in a transaction.
+ * Writes to the two audit tables on one connection. All methods must be called in a transaction.
  *
- * <pre>
- *   audit_record   id                        the order of all records
- *                  chain, seq                the record's place in its hash chain
- *                  scope, category, number   the record's place on the Events page; an unlisted record has no category
- *                  text                      the {@link AuditRecord}, which is the only column that is evidence
- *   audit_chain    one row for each {@link Chain}
- * </pre>
+ * <p>The table {@code audit_chain} has one row for each {@link Chain}. The table {@code audit_record} has one row for
+ * each record, with these columns:
  *
- * <p>An instance caches the state of the chains. After a failed transaction, it is discarded with its connection. Not
- * thread-safe.
+ * <ul>
+ *   <li>{@code id} gives the order of all records.
+ *   <li>{@code chain} and {@code seq} give the record's hash chain, and its number in that chain.
+ *   <li>{@code scope}, {@code category} and {@code number} determine where the console's Events page lists the record.
+ *       A record without a category is not listed.
+ *   <li>{@code text} is the {@link AuditRecord}. It is the only column that the hashes protect against tampering.
+ * </ul>
+ *
+ * <p>An instance caches the state of the chains. After a failed transaction, the instance is discarded together with
+ * its connection. Not thread-safe.
  */
 final class AuditTables {
     private final Connection connection;
@@ -52,7 +55,10 @@ final class AuditTables {
         lastId = Queries.number(connection, "SELECT max(id) FROM audit_record");
     }
 
-    /** The place of a record in the log ({@code id}) and in its chain ({@code head}). */
+    /**
+     * The position of an audit record. {@code id} is its ID in the whole log, and {@code head} holds its number within
+     * its hash chain, and its hash.
+     */
     record Position(long id, ChainHead head) {}
 
     boolean uses(Connection other) {

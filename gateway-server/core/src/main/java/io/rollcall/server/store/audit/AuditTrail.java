@@ -32,15 +32,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serializes all writes to the audit log. Depending on the type of event, a caller either waits until the event is
- * written or adds it to a queue.
+ * written or adds it to a queue:
  *
- * <pre>
- *   Events                            Method               Behavior
- *   console actions                   record               returns when the record is durable, or throws
- *   changes in the embedded store     commitWith           commits the records in the transaction of the changes
- *   changes in any other store        recordUnconfirmed    like record; followed by confirm or retract
- *   refusals, connections, tokens     enqueue              never blocks; the queue is written by flush
- * </pre>
+ * <ul>
+ *   <li>Console actions use {@link #record}, which returns when the record is durable, or throws.
+ *   <li>Registry changes in the embedded SQLite store use {@link #commitWith}, which commits the changes and their
+ *       records in one transaction.
+ *   <li>Registry changes in any other store use {@link #recordUnconfirmed}, which makes the records durable first. The
+ *       caller then commits the changes, and reports the outcome with {@link #confirm} or {@link #retract}.
+ *   <li>Refusals, new connections and accepted tokens use {@link #enqueue}, which never blocks. {@link #flush} writes
+ *       the queued events later.
+ * </ul>
  *
  * <p>Each transaction contains up to {@value #MAX_QUEUED_PER_WRITE} queued events, followed by the caller's events.
  * While the log cannot be written, the queue keeps the first {@value #QUEUE_CAPACITY} events, and further events are
@@ -88,8 +90,9 @@ public final class AuditTrail {
     private volatile IdRange unconfirmed = IdRange.NONE;
 
     /**
-     * The IDs of the audit records that describe the most recent registry changes that failed to commit. The next write
-     * removes those records from the Events page, and {@code isRetractedListed} is true until then.
+     * The IDs of the audit records from the most recent registry commit that failed. Those records describe changes
+     * that never took effect, so the next write to the audit log removes them from the console's Events page.
+     * {@code isRetractedListed} is true until that write.
      */
     private volatile IdRange retracted = IdRange.NONE;
 
@@ -150,7 +153,9 @@ public final class AuditTrail {
         }
         lock.lock();
         try {
-            // Mark the new records as unconfirmed inside the transaction, so that no reader can see them unmarked.
+            // The Events page must hide these records until the registry changes are committed. Store their IDs in
+            // "unconfirmed" before the audit transaction commits, so that a reader can never find the records without
+            // also seeing that they are unconfirmed.
             return write(
                     events,
                     records -> database.commit(both(records, connection -> {
@@ -228,8 +233,9 @@ public final class AuditTrail {
     void flush() throws IOException {
         probe();
         boolean hasWritten = writeQueued();
-        // Collect the rate limiter's summaries only while the log is writable. During a write failure, the summaries
-        // stay in the limiter, which keeps adding suppressed events to their counts.
+        // The rate limiter counts the events that it suppresses, and reports the counts in summary events. Collect
+        // those summaries only here, where the log is known to be writable. While the log is unwritable, they stay in
+        // the limiter, which keeps counting.
         enqueueGuaranteed(limiter.drainDue());
         hasWritten |= writeQueued();
         try {

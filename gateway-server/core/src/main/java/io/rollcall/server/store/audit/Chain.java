@@ -19,7 +19,10 @@ import java.util.TreeMap;
  * @param bytes the total length of the chain's remaining records
  */
 record Chain(String name, ChainHead head, long deletedSeq, long bytes) {
-    /** The chain of restores, and of administrators' changes to accounts and API tokens. No tenant can add to it. */
+    /**
+     * The name of the hash chain that records restores of the store, and the changes that administrators make to
+     * accounts and API tokens. No tenant can add records to this chain.
+     */
     static final String ACCOUNTS = "_accounts";
 
     /**
@@ -29,12 +32,13 @@ record Chain(String name, ChainHead head, long deletedSeq, long bytes) {
     static final String CHECKPOINTS = "_checkpoints";
 
     /**
-     * The name prefix of a team's chain, which the team's ID follows. That chain records the actions of the team's
-     * users that concern no namespace.
+     * The prefix of the name of a team's hash chain. The full name is this prefix followed by the team's ID. When a
+     * user of the team performs an action that does not concern a particular namespace, the action is recorded in that
+     * chain.
      */
     static final String TEAM_PREFIX = "_team-";
 
-    /** The chain of all other records that belong to no namespace. */
+    /** The name of the hash chain for records that belong to no namespace, and to none of the special chains above. */
     static final String GATEWAY = "_gateway";
 
     static Chain empty(String name) {

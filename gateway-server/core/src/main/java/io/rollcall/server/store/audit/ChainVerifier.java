@@ -47,8 +47,8 @@ final class ChainVerifier {
     }
 
     /**
-     * Returns a verifier that receives only the newest records of an audit log. It does not report the records before
-     * the first one that it receives of each hash chain as missing.
+     * Returns a verifier for only the newest part of an audit log. Each hash chain may begin at any record, and the
+     * verifier does not report the chain's earlier records as missing.
      */
     static ChainVerifier ofTail() {
         return new ChainVerifier(null, true);
@@ -58,8 +58,8 @@ final class ChainVerifier {
         private ChainHead head = ChainHead.NONE;
 
         /**
-         * The hash chain's first record after its latest gap. {@code records} counts the chain's records from that one
-         * on.
+         * The first record after the hash chain's latest gap of missing records, or the chain's first record if it has
+         * no gap. The field {@code records} counts the chain's records from this one on.
          */
         private @Nullable AuditRecord first;
 
@@ -142,10 +142,9 @@ final class ChainVerifier {
                 chain.missingFrom = chain.head.seq() + 1;
             }
             chain.missingTo = expected;
-            // Restart the count, so that the report shows the chain as beginning after the gap. An attacker could
-            // remove records from the middle of the chain, forge a records-deleted record for them, and leave the
-            // oldest records in place. If the report began at those oldest records, the chain would appear to be
-            // complete.
+            // Restart the count, so that the verification summary describes only the records after the gap. An attacker
+            // could remove records from the middle of the chain, and forge a records-deleted record for them. If the
+            // summary still began at the chain's oldest record, the chain would appear to be complete.
             chain.first = null;
             chain.records = 0;
         }
@@ -157,8 +156,9 @@ final class ChainVerifier {
         JsonNode fields = record.json();
         long first = fields.path("first_seq").asLong();
         long last = fields.path("last_seq").asLong();
-        // Each deletion must begin where the previous one ended. This cannot be checked if there is a gap after the
-        // previous deletion's record, because the records of further deletions may have been in that gap.
+        // Each deletion must begin where the previous one ended. Skip this check if records are missing after the
+        // previous records-deleted record. The missing records may have included other records-deleted records, so it
+        // is unknown where the last deletion ended.
         boolean skipsRecords = chain.missingTo.seq() < chain.lastDeletionSeq && first != chain.deletedTo.seq() + 1;
         if (skipsRecords || last >= record.seq()) {
             fail(record + " states a deletion that does not continue the chain's earlier deletions");

@@ -53,17 +53,23 @@ final class ChangeAudit implements AuditSink, RegistryListener {
     private List<AuditEvent> staged = List.of();
 
     /**
-     * For each namespace, the numbers of the audit records that describe the latest commit. Used only if the registry
-     * is not in the embedded SQLite store, so that the commit can fail after its records were written.
+     * For each namespace, the numbers of the audit records that describe the latest registry commit. If that commit
+     * fails, a {@code not-committed} record refers to these numbers. The embedded SQLite store does not need this map,
+     * because it commits the changes and their audit records in one transaction.
      */
     private final Map<String, SeqRange> uncommitted = new ConcurrentSkipListMap<>();
 
     /**
-     * The repeated node registrations that are part of the current commit but have no record of their own. If the
+     * The repeated node registrations that are part of the current commit, but get no individual audit record. If the
      * commit succeeds, they are passed to {@link RegistrationSummarizer}, which logs them later as a summary.
      */
     private final Map<NamespaceName, List<CommandOutcome>> summarized = new ConcurrentHashMap<>();
-    /** @param isInStoreTransaction whether the store commits its changes through {@link #commit} */
+    /**
+     * Creates the listener that records registry changes in the audit log.
+     *
+     * @param isInStoreTransaction whether the audit records are written in the same transaction as the changes. This is
+     *     true for the embedded SQLite store, which calls {@link #commit} to commit both
+     */
     ChangeAudit(AuditTrail trail, AuditRateLimiter limiter, Clock clock, boolean isInStoreTransaction) {
         this.isInStoreTransaction = isInStoreTransaction;
         this.trail = trail;
@@ -176,8 +182,9 @@ final class ChangeAudit implements AuditSink, RegistryListener {
     }
 
     /**
-     * Records the pending summaries at shutdown, after the registry has closed. They include the registrations of a
-     * commit whose outcome is still unknown, because that commit may have taken effect.
+     * Logs the pending summaries of repeated node registrations. Call this method at shutdown, after the registry has
+     * closed. If the outcome of the last commit is still unknown, its registrations are included, because that commit
+     * may have taken effect.
      */
     void finishSummaries() {
         summarizeUnresolved();

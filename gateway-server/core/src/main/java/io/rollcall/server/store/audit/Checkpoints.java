@@ -137,8 +137,9 @@ final class Checkpoints {
     }
 
     /**
-     * Verifies the newest records, and returns the first fault. Records that precede a {@code chain-broken} record are
-     * skipped, because their damage has already been reported.
+     * Verifies the newest records of the audit log, and returns the first fault that it finds. If one of them is a
+     * {@code chain-broken} record, only the records after it are verified, because the earlier damage has already been
+     * reported.
      */
     private Optional<String> checkLastRecords() throws IOException {
         Deque<String> texts = new ArrayDeque<>();

@@ -20,11 +20,13 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>The first such registration is logged before it is committed, like any other change, and opens a window of
  * {@value #WINDOW_SECONDS} seconds. The node's further registrations in that window share one summary record, which
- * gives the range of revisions that they created. A crash can lose the summary. Even then, the next startup writes the
- * namespace's latest revision in a {@code namespace-opened} record.
+ * gives the range of revisions that they created.
  *
- * <p>A node is tracked only while its window is open, so the number of entries is bounded by the namespace's write
- * rate. This class is thread-safe.
+ * <p>If the gateway crashes before it writes the summary, those revisions are missing from the audit log. The log still
+ * shows which revision the namespace reached, because the next startup writes it in a {@code namespace-opened} record.
+ *
+ * <p>A node is tracked only while its window is open, so the namespace's write rate limits the number of tracked nodes.
+ * This class is thread-safe.
  */
 final class RegistrationSummarizer {
     static final int WINDOW_SECONDS = 10;

@@ -7,14 +7,17 @@ import io.rollcall.server.store.sqlite.Database;
 import java.time.Instant;
 import java.util.List;
 
-/** Records that a backup was restored, or that an etcd snapshot was adopted. */
+/**
+ * Records in the audit log that a backup was restored, or that an operator ran {@code adopt-restore} to accept an etcd
+ * that was restored from a snapshot.
+ */
 public final class RestoreAudit {
     private RestoreAudit() {}
 
     /**
-     * Returns the audit event that records a restore. A restore replaces the accounts, so the event goes into the hash
-     * chain for account changes. Tenants cannot add to that chain, so a flood of their events cannot cause this event
-     * to be deleted early.
+     * Returns the audit event that records a restore. The audit log consists of several hash chains. This event goes
+     * into the chain for account changes, because a restore replaces the accounts. Tenants cannot add events to that
+     * chain, so they cannot flood it to have this event deleted early.
      */
     public static AuditEvent event(RestoreRecord restore, List<RawRecord> records, Instant now) {
         long revoked = records.stream().filter(RawRecord::isRevokedByRestore).count();

@@ -18,11 +18,12 @@ import java.util.function.Consumer;
 
 /**
  * Writes to the audit log on another thread, and waits only for a limited time, so that a hanging disk causes an error
- * instead of blocking the caller. In a gateway cluster, the registry's writer thread must not stay blocked, because
- * that thread also hands over slots and applies the commits of other gateways.
+ * instead of blocking the caller. The caller is the registry's writer thread. In a gateway cluster, that thread must
+ * not stay blocked, because it also hands over slots to other gateways and applies their commits.
  *
- * <p>A write that has timed out cannot be canceled. Until it completes, further writes fail immediately. The late write
- * may log registry changes that were never committed, so a {@code not-committed} record then follows it.
+ * <p>A write that has timed out cannot be canceled. Until it completes, further writes fail immediately. If it
+ * completes later, it logs registry changes that the caller never committed, because the caller received an error. This
+ * class therefore appends a {@code not-committed} record after such a write.
  *
  * <p>Used only by the registry's writer thread.
  */
@@ -78,7 +79,10 @@ public final class TimeLimitedAuditSink implements AuditSink {
         }
     }
 
-    /** Returns false if the write is still running after the timeout. Rethrows the write's own failure. */
+    /**
+     * Starts the write, and returns whether it completed within the timeout. If the write fails within that time, this
+     * method throws the write's exception.
+     */
     private boolean completesInTime(CatchAll.Task write) throws IOException {
         Optional<Throwable> failure;
         try {

@@ -28,10 +28,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The format of a backup, which is a ZIP file with two entries. ZIP's checksums cover both entries.
  *
- * <pre>
- *   backup.json   the format's version and the time
- *   registry.db   the registry and the records, as an SQLite database without audit records
- * </pre>
+ * <ul>
+ * <li>{@code backup.json} holds the version of the format, and the time at which the backup was made.
+ * <li>{@code registry.db} is an SQLite database with the registry and the other stored records, such as accounts. It
+ *     does not contain the audit log.
+ * </ul>
  */
 final class BackupArchive {
     /** The version of the archive's format. Lower versions were written only by unreleased builds, and are refused. */
@@ -49,7 +50,7 @@ final class BackupArchive {
 
     private BackupArchive() {}
 
-    /** The names of the components are stored, so they must not change. */
+    /** The content of {@code backup.json}. The component names are its JSON field names, so they must not change. */
     private record Manifest(int format, String time) {}
 
     /** A verified backup, and the SHA-256 hash of its file in hex. */

@@ -43,7 +43,8 @@ public record BackupDirectory(Path path, String registryId) {
 
     /**
      * Deletes the oldest backups, and the partial files that interrupted backups have left. Files whose names have a
-     * later date than {@code latest} are ignored. They exist if the clock was once set too far ahead.
+     * later date than {@code latest} are neither counted nor deleted. Such files can exist if the clock was once set
+     * too far ahead.
      *
      * @param latest the undamaged backup that was just written
      * @param keep the number of backups that remain, including the latest one; at least 1

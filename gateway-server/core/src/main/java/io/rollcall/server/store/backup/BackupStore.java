@@ -19,7 +19,8 @@ interface BackupStore extends Closeable {
      * Writes a backup's content into this store. The store must be unused, or hold only the remains of an interrupted
      * restore. The caller must have locked the data directory.
      *
-     * @throws io.rollcall.server.store.UnfinishedException if the restore has begun, and must be repeated
+     * @throws io.rollcall.server.store.UnfinishedException if the restore failed after it may have changed the store.
+     *     The operator must then run the restore again.
      */
     void restore(StoreContent content, RestoreRecord record) throws IOException;
 }

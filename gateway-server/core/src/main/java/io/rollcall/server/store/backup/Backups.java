@@ -34,8 +34,8 @@ import java.util.List;
 /**
  * Backs up and restores a gateway's store. Both operations return a report for the operator. Not thread-safe.
  *
- * <p>A backup contains all kinds of records except those in {@link #EXCLUDED}, so a new kind of record needs no change
- * here.
+ * <p>A backup contains every kind of stored record except the kinds in {@link #EXCLUDED}. A kind that is added later is
+ * therefore backed up without any change to this class.
  */
 public record Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom random) implements Closeable {
     private static final List<Kind> EXCLUDED = List.of(Kind.SESSION, Kind.COOKIE_KEY, Kind.RESTORE);
@@ -43,7 +43,8 @@ public record Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom
     /**
      * Returns an instance for the SQLite store in a data directory.
      *
-     * @throws IOException if the directory's gateway may be using another store, and would then ignore this one
+     * @throws IOException if the directory shows that its gateway has used another store, such as etcd. The SQLite
+     *     database may then not be the store that the gateway uses.
      */
     public static Backups of(Path dataDir, Clock clock, SecureRandom random) throws IOException {
         if (SeenRevision.hasUsedEtcd(dataDir)) {
@@ -69,8 +70,8 @@ public record Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom
     }
 
     /**
-     * A backup that was written, and then verified by reading it as a restore would. The JSON of its records has not
-     * been parsed.
+     * A backup that has been written and verified. The verification reads the backup in the same way as a restore, but
+     * does not parse the JSON values of its records.
      *
      * @param time the time at which the store was read
      */
@@ -82,7 +83,10 @@ public record Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom
         }
     }
 
-    /** Writes a backup to a new file, which gets its name only when it is complete and durable, and verifies it. */
+    /**
+     * Writes a backup to a new file, and then verifies it. The file gets its final name only after it has been
+     * completely written and flushed to disk.
+     */
     public Written backUp(Path file) throws IOException {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new IOException(file + " already exists; specify another file");
@@ -139,8 +143,9 @@ public record Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom
     /**
      * Verifies a backup, and then restores it into an empty store, under a new registry id.
      *
-     * @param filter is applied before anything is written
-     * @throws io.rollcall.server.store.UnfinishedException if the restore has begun, and must be repeated
+     * @param filter checks and adjusts the backup's records before anything is written
+     * @throws io.rollcall.server.store.UnfinishedException if the restore failed after it may have changed the store.
+     *     The operator must then run the restore again.
      * @throws IOException if nothing was restored; the message explains what to do
      */
     public String restore(Path file, RestoreFilter filter) throws IOException {
@@ -166,11 +171,11 @@ public record Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom
     }
 
     /**
-     * Records the restored backup's time as that of the last backup, unless the data directory already has a
-     * {@link BackupStamp}. A gateway without a stamp raises no alert about old backups, so nobody would notice if the
-     * new host had no backup job.
+     * Makes sure that the alert about old backups works after a restore. The alert depends on the {@link BackupStamp},
+     * a file with the time of the last backup. A new host has no such file, so nobody would notice if that host had no
+     * backup job. If the file is missing, this method therefore creates it with the time of the restored backup.
      *
-     * @return a warning for the report if the stamp cannot be written, or else an empty string
+     * @return a warning for the restore's report if the file cannot be written, or else an empty string
      */
     private String resumeAlerts(Instant backupTime) {
         BackupStamp stamp = new BackupStamp(dataDir);

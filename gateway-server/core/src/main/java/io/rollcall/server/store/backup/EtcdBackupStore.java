@@ -9,7 +9,7 @@ import io.rollcall.server.store.etcd.EtcdRestore;
 import java.io.IOException;
 
 /**
- * The keys that a gateway cluster shares in etcd.
+ * Backs up and restores the store of a gateway cluster, which consists of the etcd keys under {@code prefix}.
  *
  * @param etcd the client, which this object closes
  */

@@ -37,6 +37,9 @@ record Commit(
     private static final Row<Commit> ROW = new Row<>("commit", Commit.class);
 
     /**
+     * Encodes a commit as the value of the namespace's key in etcd.
+     *
+     * @param after the namespace's state after the commit
      * @param entries the namespace's latest log entries, which may be empty. The last entry must have the same revision
      *     as {@code after}.
      */
@@ -61,7 +64,10 @@ record Commit(
         return commit;
     }
 
-    /** Like {@link #read}, but returns empty if the value is corrupt. {@link Snapshot} reports such damage. */
+    /**
+     * Like {@link #read}, but returns empty if the value is corrupt. The caller need not report the corruption, because
+     * {@link Snapshot} does so when it loads the namespace.
+     */
     static Optional<Commit> readIfIntact(NamespaceName namespace, ByteString value)
             throws StoredFormat.TooNewException {
         try {

@@ -39,8 +39,8 @@ final class CommitHistory implements Etcd.Listener {
     private final EtcdKeys keys;
     private final Map<NamespaceName, NamespaceState> states;
     /**
-     * The etcd create revision of each commit key. An old value with a different create revision was written by a
-     * registry that has since been deleted, and is ignored.
+     * For each namespace's commit key, the etcd revision at which the key was created. If an earlier version of the key
+     * has a different create revision, it belongs to a registry that has since been deleted, and is ignored.
      */
     private final Map<ByteString, Long> createRevisions = new HashMap<>();
 
@@ -111,8 +111,10 @@ final class CommitHistory implements Etcd.Listener {
     }
 
     /**
-     * Applies watch events until every key in {@code pendingKeys} has reached the etcd revision {@code last}.
+     * Applies watch events until the watch has delivered the etcd revision {@code last} for every key in
+     * {@code pendingKeys}.
      *
+     * @param pendingKeys the commit keys that were written at the revision {@code last}
      * @return true if all of those events arrived, or false if the watch must be restarted at {@link #restartRevision}
      */
     private boolean consumeUntil(Set<ByteString> pendingKeys, long last) throws IOException {

@@ -21,7 +21,10 @@ record EndpointSurvey(Map<MemberAddress, MemberListResponse> responses, Map<Memb
         MemberListResponse send(MemberAddress address) throws EtcdException;
     }
 
-    /** How many of the configured addresses are known to belong to the etcd cluster that has responded. */
+    /**
+     * The share of the configured addresses that are known to belong to the same etcd cluster as the addresses that
+     * have responded.
+     */
     enum Support {
         MINORITY,
         HALF,
@@ -47,12 +50,15 @@ record EndpointSurvey(Map<MemberAddress, MemberListResponse> responses, Map<Memb
     }
 
     /**
+     * Checks that the addresses that have responded all belong to one etcd cluster.
+     *
      * @throws EtcdException if no address has responded
      * @throws IOException if the addresses belong to different clusters
      */
     void requireOneCluster() throws IOException {
         if (responses.isEmpty()) {
-            // Prefer an error that waiting cannot fix, such as an untrusted certificate.
+            // All addresses have failed, and only one error can be thrown. Prefer a permanent error, such as an
+            // untrusted certificate, to a temporary one.
             throw failures.values().stream()
                     .min(Comparator.comparing(EtcdException::isTemporary))
                     .orElseThrow()
@@ -88,9 +94,10 @@ record EndpointSurvey(Map<MemberAddress, MemberListResponse> responses, Map<Memb
                     || (siblings.isEmpty() && listed.contains(silent.endpoint().toString()))) {
                 margin++;
             } else if (siblings.isEmpty() || siblings.stream().anyMatch(other -> hasSameIpVersion(other, silent))) {
-                // Count this address as not belonging to the etcd cluster. The condition exempts one case, which is
-                // common for "localhost": the host name has an IPv4 and an IPv6 address, and etcd listens on only one
-                // of them.
+                // This address has not responded and is not in the member list, so count it against the majority. The
+                // condition above leaves an address uncounted if its host name has responded only under the other IP
+                // version. That is common for "localhost", which has an IPv4 and an IPv6 address, when etcd listens on
+                // only one of them.
                 margin--;
             }
         }
@@ -102,7 +109,10 @@ record EndpointSurvey(Map<MemberAddress, MemberListResponse> responses, Map<Memb
                 == second.socket().getAddress().getAddress().length;
     }
 
-    /** Returns the error for the case that too few addresses are known to belong to the cluster that has responded. */
+    /**
+     * Returns the error to report when too few addresses have responded to confirm that the gateway has reached the
+     * intended etcd cluster.
+     */
     EtcdException unconfirmed() {
         return failures.values().stream()
                 .max(Comparator.comparing(EtcdException::isTemporary))

@@ -27,7 +27,10 @@ public interface Etcd extends AutoCloseable {
         return range(Requests.get(key)).getKvsCount() > 0;
     }
 
-    /** Returns etcd's current revision, using a linearizable read of a key that this gateway may read. */
+    /**
+     * Returns etcd's current revision. The revision comes from the response to a linearizable read of {@code key},
+     * which can be any key that the gateway has permission to read.
+     */
     default long revision(ByteString key) throws EtcdException {
         return range(Requests.get(key)).getHeader().getRevision();
     }

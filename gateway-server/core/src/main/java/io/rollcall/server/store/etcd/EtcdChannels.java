@@ -29,10 +29,10 @@ final class EtcdChannels implements AutoCloseable {
     }
 
     /**
-     * Returns the current connection. Certificates are reloaded for each new connection, so that renewed certificates
-     * take effect.
+     * Returns the connection to the current etcd member, and opens one if there is none. The certificate files are read
+     * again for each new connection, so that renewed certificates take effect.
      *
-     * @throws EtcdException if the certificate or key files cannot be read, or no endpoint has an address
+     * @throws EtcdException if the certificate or key files cannot be read, or no endpoint's host name can be resolved
      */
     ManagedChannel current() throws EtcdException {
         if (endpoints.all().isEmpty()) {

@@ -55,9 +55,10 @@ public final class EtcdClient implements Etcd {
     static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(5);
-    // If a read of etcd's revision takes longer than SLOW_PROBE, the client contacts all etcd members to find those
-    // that hang, and waits up to QUICK_SURVEY_TIMEOUT for them. The sum of these two times is less than CALL_TIMEOUT.
-    // When the slow read times out, the client therefore already knows which member to fail over to.
+    // These two times let the client fail over quickly. If a read of etcd's revision is still running after SLOW_PROBE,
+    // the client contacts all etcd members to find those that hang, and waits up to QUICK_SURVEY_TIMEOUT for their
+    // responses. The read itself times out after CALL_TIMEOUT, which is longer than both times together. By then, the
+    // client already knows which member to fail over to.
     private static final Duration SLOW_PROBE = Duration.ofMillis(500);
     private static final Duration QUICK_SURVEY_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration SURVEY_INTERVAL = Duration.ofSeconds(30);
@@ -77,7 +78,10 @@ public final class EtcdClient implements Etcd {
 
     private volatile Future<?> quickSurvey = CompletableFuture.completedFuture(null);
 
-    /** Creates a client for the etcd cluster that responds first. Use {@link #open} to compare the endpoints. */
+    /**
+     * Creates a client that uses the etcd cluster of whichever endpoint responds first. Unlike {@link #open}, this
+     * constructor does not check that all endpoints belong to the same etcd cluster.
+     */
     public EtcdClient(EtcdAddress address) {
         this(address, EtcdEndpoints.Resolver.DNS);
     }
@@ -99,9 +103,10 @@ public final class EtcdClient implements Etcd {
      * Creates a client after checking that the endpoints belong to one etcd cluster. Writes nothing, and blocks for a
      * few seconds if a member hangs.
      *
-     * <p>A misconfigured endpoint may lead to another etcd cluster. If the correct endpoints are down, it could be the
-     * only one that responds. A majority of the endpoints must therefore respond or appear in the cluster's member
-     * list. Half of them are enough if the cluster already has a registry.
+     * <p>A misconfigured endpoint may lead to the wrong etcd cluster, and could be the only one to respond while the
+     * correct endpoints are down. This method therefore accepts an etcd cluster only if a majority of the endpoints
+     * respond from it or appear in its member list. Exactly half of the endpoints are enough if that etcd cluster
+     * already holds a Rollcall registry.
      *
      * @throws EtcdException if too few endpoints respond
      * @throws IOException if the endpoints belong to different clusters
@@ -139,8 +144,8 @@ public final class EtcdClient implements Etcd {
     }
 
     /**
-     * Contacts every address, to find those that belong to another etcd cluster and those that are suitable for a
-     * failover.
+     * Contacts every etcd address, and records which ones respond and which ones belong to the wrong etcd cluster. A
+     * later failover uses these results to choose an address.
      */
     EndpointSurvey checkEndpoints() {
         return checkEndpoints(SURVEY_TIMEOUT);
@@ -168,9 +173,10 @@ public final class EtcdClient implements Etcd {
     }
 
     /**
-     * Requests the member list, and logs in only if etcd refuses the request without a login, as recent versions do. If
-     * the address belongs to another etcd cluster, the gateway's user may not exist there, and a failed login would
-     * hide that cluster's ID.
+     * Requests the member list, whose response also identifies the etcd cluster. The first attempt is made without
+     * logging in. If the address belongs to the wrong etcd cluster, the gateway's user may not exist there, so a login
+     * could fail before the gateway has learned that cluster's ID. This method logs in and tries again only if etcd
+     * refuses the first attempt, as recent versions do.
      */
     private MemberListResponse memberList(Channel member, Duration timeout) throws EtcdException {
         var method = ClusterGrpc.getMemberListMethod();
@@ -196,7 +202,7 @@ public final class EtcdClient implements Etcd {
     }
 
     /**
-     * Measures all later requests except watches.
+     * Sets the timer that measures the duration of each request from now on. Watches are not measured.
      *
      * @param timer receives a method name such as {@code Txn} when a request starts, and returns the action to run when
      *     the request has completed or failed
@@ -319,7 +325,8 @@ public final class EtcdClient implements Etcd {
      */
     Channel authenticated(ManagedChannel member) throws EtcdException {
         try {
-            // A channel that is not ready is about to reconnect, and another etcd may have taken over its address.
+            // Check the cluster ID again if the channel is not ready. Such a channel is about to reconnect, and a
+            // member of a different etcd cluster may now be listening at the same address.
             if (member != checked || member.getState(false) != ConnectivityState.READY) {
                 checked = null;
                 memberList(member, CALL_TIMEOUT);
@@ -341,7 +348,10 @@ public final class EtcdClient implements Etcd {
         }
     }
 
-    /** Reports every credential file that {@link #open} could not use, without contacting etcd. */
+    /**
+     * Checks the certificate, key and login files without contacting etcd. Adds an entry to {@code problems} for each
+     * file that would make {@link #open} fail.
+     */
     public void checkCredentialFiles(Problems problems) {
         EtcdTransport.checkFiles(address.ca(), address.certificate(), address.key(), problems);
         problems.check(this::checkCredentialFiles);

@@ -17,8 +17,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses of the configured etcd endpoints, and their state. An address is a "stray" if it serves another etcd
- * cluster than the one that responded first. Thread-safe; only {@link #resolve} blocks.
+ * The addresses of the configured etcd endpoints, and whether each of them responds. The gateway uses the etcd cluster
+ * from which it received its first response. An address that belongs to any other etcd cluster is called a "stray".
+ * Thread-safe; only {@link #resolve} blocks.
  */
 final class EtcdEndpoints {
     private final List<HostPort> configured;
@@ -49,7 +50,10 @@ final class EtcdEndpoints {
         this.resolver = resolver;
     }
 
-    /** Looks up all names. A name that cannot be resolved keeps its previous addresses. */
+    /**
+     * Resolves the host names of all configured endpoints. If a name cannot be resolved, its previous addresses are
+     * kept.
+     */
     void resolve() {
         List<MemberAddress> found = configured.stream()
                 .flatMap(endpoint -> lookUp(endpoint).stream())
@@ -125,8 +129,9 @@ final class EtcdEndpoints {
     }
 
     /**
-     * Records that an address did not respond when the client contacted all etcd members. If the address had served the
-     * wrong etcd cluster, it is no longer reported, so the alarm ends once that etcd has been shut down.
+     * Records that an address did not respond when the client contacted all etcd members. The address is also removed
+     * from the addresses that serve the wrong etcd cluster. The alarm about such an address therefore ends when the
+     * wrong etcd is shut down.
      */
     synchronized void foundDown(MemberAddress address, EtcdException failure) {
         if (failure.hasCode(Status.Code.DEADLINE_EXCEEDED)) {

@@ -10,25 +10,28 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Thrown when a call to etcd fails. Only some errors prove that a write had no effect:
+ * Thrown when a call to etcd fails. A failed write may have taken effect anyway, depending on the error:
  *
- * <pre>
- *   Error                                       Effect     Reason
- *   invalid or oversized request, unknown       none       etcd checks these before it changes a key
- *     lease, bad credentials, no permission
- *   "too many requests"                         none       etcd returns it instead of proposing the write
- *   "database space exceeded" (NOSPACE)         possible   the write that exceeds the quota is applied and then
- *                                                          reported as failed; later writes are refused
- *   timeout, no leader, lost connection, and    possible,  the write may be in the Raft log or on its way there
- *     any status from a proxy or from gRPC      even later
- * </pre>
+ * <ul>
+ * <li>The write had no effect if the request was invalid or too large, named an unknown lease, or had bad credentials
+ *     or no permission. etcd checks for these errors before it changes a key.
+ * <li>The write had no effect if the error is "too many requests". etcd returns this error before it proposes the write
+ *     to Raft.
+ * <li>The write may have taken effect if the error is "database space exceeded" (NOSPACE). etcd applies the write that
+ *     exceeds its quota, and then reports that write as failed. It refuses later writes.
+ * <li>The write may have taken effect, or may still do so later, after a timeout, a missing leader, a lost connection,
+ *     or any error from a proxy or from gRPC. The write may be in the Raft log or on its way there.
+ * </ul>
  *
  * <p>Sources, in etcd 3.4.23 and 3.5.16: {@code quotaApplierV3} and {@code applierV3Capped} in {@code apply.go},
  * {@code processInternalRaftRequestOnce} in {@code v3_server.go}, and the codes in {@code rpctypes/error.go}.
  */
 public final class EtcdException extends IOException {
 
-    /** The prefix of etcd's own error messages. Proxies and gRPC use the same status codes with other meanings. */
+    /**
+     * The prefix of etcd's own error messages. The status code alone does not show that an error came from etcd,
+     * because proxies and gRPC use the same codes with other meanings.
+     */
     private static final String FROM_ETCD = "etcdserver: ";
 
     private static final String NO_SPACE = FROM_ETCD + "mvcc: database space exceeded";
@@ -124,8 +127,8 @@ public final class EtcdException extends IOException {
     }
 
     /**
-     * Returns true if the next call should go to another member. After the error "leader changed", the client stays
-     * with its member, which has just shown that it responds and has a leader. The next member could be the previous
+     * Returns true if the next call should go to another etcd member. The error "leader changed" needs no failover,
+     * because it shows that the current member responds and has a leader. A failover could even select the previous
      * leader, which may be hung.
      */
     boolean needsFailover() {

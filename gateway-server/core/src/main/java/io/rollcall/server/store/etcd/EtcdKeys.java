@@ -57,9 +57,10 @@ public record EtcdKeys(String prefix) {
     }
 
     /**
-     * Returns the key that a gateway rewrites whenever it changes a stored record, such as an account. If that key
-     * later has an older revision, etcd has lost a change. Each gateway has its own key, so that its new writes cannot
-     * conceal the loss of another gateway's writes. An empty {@code gateway} gives the prefix of these keys.
+     * Returns the key that a gateway rewrites whenever it changes a stored record, such as an account. The key exists
+     * to detect rollbacks: if its mod revision ever decreases, etcd has lost a change to a record. Each gateway has its
+     * own key, so that its new writes cannot conceal the loss of another gateway's writes. If {@code gateway} is empty,
+     * this method returns the common prefix of these keys.
      */
     ByteString recordWrite(String gateway) {
         return key("w/console/" + gateway);
@@ -95,7 +96,10 @@ public record EtcdKeys(String prefix) {
         return key.substring(gateways().size()).toStringUtf8();
     }
 
-    /** Returns the key of a gateway's last membership record. For an empty id, returns the prefix of these keys. */
+    /**
+     * Returns the key that keeps a copy of a gateway's latest membership record, even after the gateway has stopped. If
+     * {@code id} is empty, this method returns the common prefix of these keys.
+     */
     public ByteString lastRecord(String id) {
         return key("w/last/" + id);
     }

@@ -17,8 +17,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates to etcd with a password, and keeps the auth token. The methods that log in block, and throw
- * {@link StatusRuntimeException} if the call fails. Thread-safe.
+ * Authenticates to etcd with a password, and keeps the auth token. A method that has to log in waits for etcd's
+ * response, and throws {@link StatusRuntimeException} if the login fails. Thread-safe.
  */
 final class EtcdLogin {
 
@@ -47,7 +47,10 @@ final class EtcdLogin {
         return attach(member, current);
     }
 
-    /** Logs in without keeping the token, for a member that may belong to another etcd cluster. */
+    /**
+     * Logs in to the given etcd member, and returns a channel with the new auth token attached. The token is not kept
+     * for other calls, because the member may belong to the wrong etcd cluster.
+     */
     Channel withSeparateToken(Channel member) throws EtcdException {
         return attach(member, logIn(member));
     }

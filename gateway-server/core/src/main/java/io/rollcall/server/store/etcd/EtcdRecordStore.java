@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the records, such as sign-in sessions, blocked certificates and quotas, in etcd, so that the records
- * apply on every gateway. Thread-safe.
+ * Implements {@link RecordStore} on etcd, so that all gateways share the same sign-in sessions, blocked certificates,
+ * quotas and other records. Thread-safe.
  */
 public final class EtcdRecordStore implements RecordStore, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(EtcdRecordStore.class);
@@ -185,8 +185,9 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
     }
 
     /**
-     * Returns the JSON of a stored record. If a namespace's record or a record of past incidents is damaged, returns a
-     * placeholder that is not valid JSON, so that the reader quarantines or deletes the record.
+     * Returns the JSON of a stored record. If the record is damaged, and either belongs to a namespace or only
+     * describes past incidents, this method returns a placeholder that is not valid JSON. Parsing the placeholder then
+     * fails, which causes the gateway to stop serving that namespace, or to delete the incident record.
      *
      * @throws IOException if any other record is damaged
      */
@@ -205,7 +206,10 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
         return "damaged at revision " + value.getModRevision();
     }
 
-    /** Compares the records' values, and then writes in a transaction that requires their revisions to be unchanged. */
+    /**
+     * Reads each record and compares it with its expected value. If all of them match, writes the changes in one
+     * transaction, which succeeds only if none of the records has been modified since it was read.
+     */
     @Override
     public boolean commit(List<Change> changes) throws IOException {
         TxnRequest.Builder request = TxnRequest.newBuilder();
@@ -226,9 +230,9 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
         try {
             return send(request.build(), changes);
         } catch (EtcdException e) {
-            // A full etcd refuses puts but still accepts deletions. Each transaction includes one extra put, which lets
-            // this gateway detect later that etcd has lost the change. If the changes are all deletions, retry without
-            // that put, because a deletion may revoke access and must not be blocked.
+            // An etcd that has run out of space refuses puts, but still accepts deletions. Even a transaction that only
+            // deletes records contains one put, which was added above so that a later rollback of etcd can be detected.
+            // Retry such a transaction without that put, because a deletion may revoke access and must not be blocked.
             if (e.isNoSpace() && unmarked.getSuccessList().stream().noneMatch(RequestOp::hasRequestPut)) {
                 return send(unmarked, changes);
             }
@@ -250,7 +254,10 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
         }
     }
 
-    /** Returns true if etcd confirms that this attempt took effect. */
+    /**
+     * Sends a transaction again after an attempt whose outcome is unknown. Returns true if etcd confirms that the
+     * resent transaction took effect. A result of false does not show whether an earlier attempt took effect.
+     */
     private boolean resend(TxnRequest request) throws IOException {
         try {
             return Requests.retry(ATTEMPTS, e -> true, () -> etcd.txn(request)).getSucceeded();

@@ -66,17 +66,20 @@ public record EtcdRegistry(Etcd etcd, EtcdKeys keys) {
     }
 
     /**
-     * Adopts an etcd that was restored from a snapshot, by giving the registry a new id. A restored etcd reuses
-     * revision numbers, and gateways and watchers must not confuse the reused numbers with revisions from before the
-     * restore.
+     * Gives the registry a new id after etcd was restored from a snapshot, so that gateways can use it again. This is
+     * called adopting the restore. A restored etcd reuses revision numbers, and the new id keeps gateways and watchers
+     * from confusing the reused numbers with revisions from before the restore.
      *
-     * <p>The adoption also changes join tokens, which can take several transactions. The first transaction marks the
-     * registry as rolled back, and the last one removes the mark. If the adoption is interrupted, every gateway
-     * therefore refuses the registry, even one that could not detect the restore itself (D3).
+     * <p>The adoption also revokes the join tokens that are still usable, which can take several transactions. The
+     * first transaction marks the registry as rolled back, and the last one removes the mark. If the adoption is
+     * interrupted, the mark remains, and every gateway refuses the registry, even one that could not detect the restore
+     * itself (D3).
      *
-     * @param filter checks the namespaces before anything is written, and then changes the join tokens
+     * @param filter is called twice: to check the namespace records before anything is written, and then to revoke the
+     *     join tokens
      * @return the new id
-     * @throws UnfinishedException if the adoption has begun, and must be repeated
+     * @throws UnfinishedException if the adoption failed after it may have changed etcd. The operator must then run it
+     *     again.
      */
     public String adopt(SecureRandom random, Instant now, RestoreFilter filter) throws IOException {
         KeyValue meta = etcd.get(keys.meta());

@@ -19,14 +19,19 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Restores a backup into an unused prefix. A backup does not fit into one transaction, so the first transaction writes
- * a marker, and the last one replaces the marker with the registry id. Gateways refuse a marked prefix (D3).
+ * Restores a backup into an unused etcd prefix. A backup does not fit into one transaction. The first transaction
+ * therefore writes a marker key, which shows that the restore is unfinished. The last transaction deletes the marker
+ * and writes the registry id. Gateways refuse to use the prefix while the marker exists (D3).
  *
- * <p>A restore that finds a marker rewrites it and deletes the earlier attempt's keys. Every later write requires the
- * marker to be unchanged, so an earlier attempt that is still running can write nothing more.
+ * <p>If the marker of an earlier attempt exists, the new restore overwrites it and deletes that attempt's keys. Each
+ * transaction of a restore succeeds only if the marker is still the one that this restore wrote. An earlier attempt
+ * that is still running can therefore write nothing more.
  */
 public record EtcdRestore(Etcd etcd, EtcdKeys keys) {
-    /** By default, etcd allows 128 operations and 1.5 MiB in one transaction. */
+    /**
+     * The maximum number of writes in one batch. This limit and the byte limit below stay under etcd's default limits
+     * of 128 operations and 1.5 MiB per transaction.
+     */
     static final int MAX_BATCH_OPERATIONS = 100;
 
     private static final int MAX_BATCH_BYTES = 512 << 10;
@@ -57,9 +62,11 @@ public record EtcdRestore(Etcd etcd, EtcdKeys keys) {
 
     /**
      * Returns the first transaction of a restore, which writes the marker of an unfinished restore and deletes the keys
-     * of an earlier attempt. The transaction fails if another process has begun to use the prefix since {@link #run}
-     * checked it. Comparing two keys is enough for that, because a gateway first writes the registry ID, and another
-     * restore first writes the marker.
+     * of an earlier attempt.
+     *
+     * <p>The transaction must fail if another process has begun to use the prefix since {@link #run} checked it. A
+     * gateway writes the registry ID before any other key, and another restore writes the marker before any other key.
+     * The transaction therefore needs only two conditions: no registry ID exists, and the marker is unchanged.
      */
     private TxnRequest.Builder mark(long earlierMarker, ByteString id) {
         return TxnRequest.newBuilder()

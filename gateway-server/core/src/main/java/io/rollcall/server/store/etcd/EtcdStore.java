@@ -64,8 +64,8 @@ public final class EtcdStore implements RegistryStore {
     private final Replica replica;
     private final StoredFormat format;
     /**
-     * For each slot (a group of namespaces with one owner), the fencing token and history branch of this gateway's most
-     * recent period as the owner. The key is the slot's number.
+     * Maps the number of each slot (a group of namespaces with one owner) to this gateway's most recent claim to own
+     * that slot.
      */
     private final Map<Integer, Claim> claims = new ConcurrentHashMap<>();
     /** The placeholder for a slot that this gateway has never claimed. */
@@ -108,7 +108,8 @@ public final class EtcdStore implements RegistryStore {
      * Opens the registry, or creates it if there is none.
      *
      * @param seen the files that record what this gateway has seen in etcd
-     * @param listeners the receivers of the watched keys that are not part of the registry
+     * @param listeners receive the changes to etcd keys that gateways watch but that are not part of the registry, such
+     *     as the keys that name the owners of slots
      * @throws IOException if etcd is unreachable or was rolled back
      */
     public EtcdStore(
@@ -169,7 +170,10 @@ public final class EtcdStore implements RegistryStore {
         return format;
     }
 
-    /** Reads a namespace's latest revision from etcd, bypassing the replica. The read is linearizable. */
+    /**
+     * Reads a namespace's latest revision directly from etcd, instead of from this gateway's copy of the registry. The
+     * read is linearizable.
+     */
     public long readRevision(NamespaceName namespace) throws IOException {
         RangeResponse found = etcd.range(Requests.get(keys.commit(namespace)));
         return found.getKvsCount() == 0
@@ -187,8 +191,9 @@ public final class EtcdStore implements RegistryStore {
     }
 
     /**
-     * Returns whether this gateway still applies the changes from etcd. It stops permanently if etcd was rolled back,
-     * or has a storage format that this version cannot read. It must then not write to etcd either.
+     * Returns whether this gateway still applies the changes from etcd. The gateway permanently stops applying them if
+     * etcd was rolled back, or if the registry has a storage format that this gateway version cannot read. From then
+     * on, the gateway must not write to etcd either.
      */
     public boolean isReplicating() {
         return !isRolledBack() && !isOutdated();

@@ -106,10 +106,11 @@ final class EtcdWatch implements Etcd.WatchHandle {
         }
 
         /**
-         * Returns whether the response is a progress report that can be trusted. While a new watch still has older
-         * events to deliver, etcd 3.4.23 may report progress ahead of those events (see
-         * findings/etcd-watch-progress-overtakes-events.sh). Reports are therefore trusted only after two of them have
-         * arrived without an event in between.
+         * Returns whether the response is a progress report that can be trusted. A progress report states that the
+         * watch has delivered all events up to some revision. While a new watch is still catching up, etcd 3.4.23 may
+         * send such a report before it has delivered those events (see
+         * findings/etcd-watch-progress-overtakes-events.sh). This method therefore trusts reports only after two of
+         * them have arrived without an event in between.
          */
         boolean reportsProgress(WatchResponse response) {
             boolean isProgress = response.getEventsCount() == 0 && !response.getCreated() && !response.getCanceled();
@@ -219,7 +220,8 @@ final class EtcdWatch implements Etcd.WatchHandle {
         if (source.reportsProgress(response)) {
             listener.progressed(response.getHeader().getRevision());
         } else if (response.getCanceled()) {
-            // This check must precede the next one, because etcd also marks a refused watch as created.
+            // Check for a cancellation before checking for a creation. When etcd refuses a watch, its response has both
+            // the "canceled" and the "created" flag.
             handleCancellation(source, response);
         } else if (response.getCreated() && response.getHeader().getRevision() < expected - 1) {
             // This etcd member is behind: its revision is lower than one that this watch has already delivered. etcd

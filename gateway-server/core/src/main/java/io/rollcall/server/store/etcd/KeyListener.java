@@ -5,9 +5,11 @@ import io.rollcall.etcd.KeyValue;
 import java.util.List;
 
 /**
- * Receives the watched keys that are not part of the registry, from the same etcd watch that delivers the commits. Each
- * call happens after all commits that precede it in etcd's history have been applied. Calls are serialized. A listener
- * must ignore the keys that belong to other listeners.
+ * Receives changes to the etcd keys that gateways watch but that are not part of the registry, such as the keys that
+ * name the owners of slots. These changes arrive on the same etcd watch as the registry's commits. The listener is
+ * called for a change only after all commits that precede it in etcd's history have been applied.
+ *
+ * <p>Calls are serialized. Every listener receives all of these keys, and must ignore those that it does not handle.
  */
 public interface KeyListener {
     /**

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  *     will never take effect.
  * </ul>
  *
- * <p>A full etcd refuses the txn without evaluating it, and its error does not show whether the txn was applied (see
- * {@link EtcdException}). The outcome is then read from the same keys. If they are unchanged, the commit has failed,
- * unless an attempt that got no response can still reach etcd. In that case, the outcome stays unknown until the keys
- * change or etcd accepts the txn again.
+ * <p>If etcd has run out of space, it returns an error that does not show whether the txn was applied (see
+ * {@link EtcdException}). This class then reads the keys that the txn compares. If they are unchanged, the commit has
+ * failed, with one exception: an earlier attempt that got no response may still reach etcd. In that case, the outcome
+ * stays unknown until the keys change or etcd accepts the txn again.
  *
  * <p>Used by one thread.
  */
@@ -35,8 +35,9 @@ final class PendingCommit {
     private final List<NamespaceChanges> changes;
     private boolean mayBeInFlight;
     /**
-     * The NOSPACE error with which a full etcd answered the first and only attempt, or null. In that case no other
-     * attempt can still be on its way to etcd, so reading the keys shows whether the commit took effect.
+     * The error that etcd returned if it had no space left (NOSPACE) at the first attempt to commit, or null otherwise.
+     * After that error, the transaction is not sent again. No attempt can then still be on its way to etcd, so reading
+     * the keys shows whether the commit took effect.
      */
     private @Nullable EtcdException noSpace;
 
@@ -115,8 +116,9 @@ final class PendingCommit {
     }
 
     /**
-     * Learns the commit's outcome while etcd is full. The txn is sent without its writes, which turns it into a
-     * linearizable read that a full etcd accepts.
+     * Determines the commit's outcome after etcd has reported that it has no space left. This method sends the commit's
+     * transaction without its writes. That makes the transaction a linearizable read, which etcd accepts even when it
+     * is full.
      */
     private Outcome readOutcome(Etcd etcd, EtcdException refusal) throws IOException {
         TxnResponse response = etcd.txn(request.toBuilder().clearSuccess().build());
@@ -144,8 +146,9 @@ final class PendingCommit {
             NamespaceState after = change.after();
             KeyValue value = Requests.result(response, claims.size() + i);
             if (value.getModRevision() != 0) {
-                // If this commit erases a damaged namespace and has not taken effect, the key still has its corrupt
-                // value. That must not be treated as an unreadable response.
+                // A commit that erases a damaged namespace overwrites a corrupt value. If that commit has not taken
+                // effect, the corrupt value is still there. Treat it as a sign that the commit was not applied, instead
+                // of throwing because the value cannot be read.
                 Commit last = change.isErasure()
                         ? Commit.readIfIntact(change.namespace(), value.getValue())
                                 .orElse(null)

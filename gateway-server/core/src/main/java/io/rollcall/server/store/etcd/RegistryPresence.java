@@ -14,7 +14,10 @@ import java.security.SecureRandom;
 final class RegistryPresence {
     private RegistryPresence() {}
 
-    /** Returns the registry id. Creates a registry if the prefix is unused, and no restore has marked it. */
+    /**
+     * Returns the registry id. If the prefix holds neither a registry nor an unfinished restore, this method first
+     * creates a new registry.
+     */
     static String findOrCreate(Etcd etcd, EtcdKeys keys, SeenRevision seen, SecureRandom random) throws IOException {
         StoredFormat.requireReleased(etcd, keys);
         if (!check(etcd, keys)) {
@@ -36,8 +39,8 @@ final class RegistryPresence {
     }
 
     /**
-     * Returns the registry ID that a transaction has read because its comparisons failed, or an empty string if etcd
-     * has no registry ID.
+     * Extracts the registry ID from the response to a transaction whose comparisons failed. The transaction's "else"
+     * branch must begin with a read of the registry ID's key. Returns an empty string if that key does not exist.
      */
     static String idIn(TxnResponse response) {
         return Requests.result(response, 0).getValue().toStringUtf8();

@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replicates the writes of all gateways through a single etcd watch, in revision order. This class passes commits to
- * the registry, and the keys that are not part of the registry to each {@link KeyListener}.
+ * Keeps this gateway up to date with what all gateways write to etcd. A single etcd watch delivers the writes in
+ * revision order. This class passes each namespace's commits to the in-memory registry. It passes changes to the other
+ * watched keys, such as the owners of slots, to each {@link KeyListener}.
  *
  * <p>Threading: watch callbacks are serialized. The registry's writer thread concurrently looks up each namespace's
  * latest commit, and records the commits that this gateway makes.
@@ -214,8 +215,9 @@ final class Replica implements Etcd.Listener, AutoCloseable {
 
     private void applyCommit(NamespaceName namespace, KeyValue value) throws IOException {
         LatestCommit known = commits.getOrDefault(namespace, new LatestCommit(0, 0));
-        // Skip a commit that this gateway already knows, unless the namespace is damaged. When this gateway erases a
-        // damaged namespace, it knows its own commit, but the code below must still run to clear the damage.
+        // Skip a commit that this gateway has already recorded, unless the namespace is marked as damaged. If this
+        // gateway has erased a damaged namespace, it has already recorded that commit, but only the code below removes
+        // the mark.
         if (value.getModRevision() <= known.etcdRevision() && !damaged.contains(namespace)) {
             return; // already applied: this gateway made the commit, or the event is a duplicate
         }
@@ -281,9 +283,10 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     }
 
     /**
-     * Stops replicating after a rollback, or after a switch to a storage format that this version cannot read. The
-     * other gateways normally switch formats only when every gateway supports the new one, but they can overlook this
-     * gateway while its membership record is missing from etcd.
+     * Stops replicating because etcd was rolled back, or because the other gateways have switched to a storage format
+     * that this version cannot read. The gateways normally switch only to a format that all of them support. However,
+     * if this gateway's membership record is missing from etcd for a while, the others do not know that it is running,
+     * and may switch anyway.
      */
     private void stop(IOException cause) {
         stopCause = cause;

@@ -37,22 +37,24 @@ public final class ReplicaFreshness implements Freshness {
     public static final Duration STALE_AFTER = Duration.ofMillis(3_500);
 
     /**
-     * How long a gateway whose copy of the state is stale may keep serving after another gateway has reported a change
-     * that the copy lacks. After an outage or an election in etcd, the gateways reconnect at slightly different times.
-     * Without this allowance, the slower ones would close their clients' streams.
+     * A grace period for catching up with etcd. A gateway stops serving if its copy of the state is stale and another
+     * gateway has reported a change that the copy lacks, but only after it has lacked the change for this long. After
+     * an outage or an election in etcd, the gateways reconnect at slightly different times. Without the grace period,
+     * the slower ones would close their clients' streams.
      */
     public static final Duration CATCH_UP_TIME = Duration.ofSeconds(1);
 
     /**
-     * If no probe of etcd has shown this gateway's copy of the state to be current for this long, the gateway queries
-     * the other gateways for their latest changes. The time is shorter than {@link #STALE_AFTER}, so that their replies
-     * have arrived when the copy becomes stale.
+     * How long this gateway's copy of the state may go without being confirmed as current by a probe of etcd. After
+     * this time, the gateway asks the other gateways for their latest changes, to learn whether it has missed one. The
+     * time is shorter than {@link #STALE_AFTER}, so that their replies arrive before the copy counts as stale.
      */
     private static final Duration CONSULT_PEERS_AFTER = Duration.ofMillis(1_500);
 
     /**
-     * The maximum number of probe results (etcd revisions) that are kept until the watches reach them, which covers 16
-     * s. Dropping the oldest results is safe. It only makes a copy that lags by more than 16 s appear older than it is.
+     * The maximum number of probes that can wait for the watches to reach the etcd revision that the probe has read. At
+     * four probes per second, this covers 16 s. If the watches lag further behind, the oldest probes are dropped. That
+     * is safe, because it only makes this gateway's copy of the state appear older than it is.
      */
     private static final int MAX_UNCONFIRMED_PROBES = 64;
 
@@ -71,7 +73,12 @@ public final class ReplicaFreshness implements Freshness {
     private volatile boolean lacksPeerChange;
     private volatile long lacksPeerChangeSince;
 
-    /** @param waiters the calls of {@link #catchUp} that were waiting before the probe was sent */
+    /**
+     * One read of etcd's current revision.
+     *
+     * @param waiters the futures that {@link #catchUp} returned before this read was sent. They complete once all
+     *     watches have reached {@code revision}.
+     */
     private record Probe(long sentAt, long revision, List<CompletableFuture<Boolean>> waiters) {}
 
     /**
@@ -95,11 +102,12 @@ public final class ReplicaFreshness implements Freshness {
         private Cursor() {}
 
         /**
-         * Records that readers can see all changes up to {@code revision}.
+         * Records that this watch has applied all changes up to {@code revision}, and that readers can see them.
          *
-         * @param changeRevision the revision of the latest of those changes that affects serving, or 0 if none does.
-         *     Another gateway that is cut off from etcd stops serving when it learns that it lacks this change. A
-         *     snapshot does not show when keys were deleted, so it counts as a change at its own revision.
+         * @param changeRevision the revision of the latest applied change that affects how the gateway serves clients,
+         *     or 0 if there is none. This revision is reported to other gateways, and one that is cut off from etcd
+         *     stops serving if it lacks the change. After loading a snapshot, pass the snapshot's revision, because a
+         *     snapshot does not show when keys were deleted.
          */
         void advance(long revision, long changeRevision) {
             synchronized (ReplicaFreshness.this) {
@@ -160,14 +168,15 @@ public final class ReplicaFreshness implements Freshness {
         return cursors.values().stream().allMatch(cursor -> !cursor.isStopped && cursor.applied >= revision);
     }
 
-    /** Returns the revision of the latest change in the copy, for each watched key prefix. */
+    /** Returns, for each watched key prefix, the etcd revision of the latest change that this gateway has applied. */
     public synchronized Map<String, Long> latestChanges() {
         return Map.copyOf(Maps.transformValues(cursors, cursor -> cursor.latestChange));
     }
 
     /**
-     * Returns whether no probe of etcd has shown this gateway's copy of the state to be current for
-     * {@link #CONSULT_PEERS_AFTER}. The caller should then fetch the other gateways' {@link #latestChanges}.
+     * Returns whether more than {@link #CONSULT_PEERS_AFTER} has passed since this gateway's copy of the state was last
+     * known to be current. The caller should then fetch the other gateways' {@link #latestChanges}, to learn whether
+     * this gateway has missed a change.
      */
     public boolean isOverdue() {
         return ticker.read() - confirmedAt > CONSULT_PEERS_AFTER.toNanos();

@@ -21,17 +21,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that etcd lacks changes that this gateway has seen (D3). etcd's own revision is not sufficient, because
- * {@code etcdutl snapshot restore --bump-revision} restores old data under a higher revision. This class therefore
- * remembers the following keys, and compares them with etcd at startup and whenever the watch reconnects:
+ * Detects that etcd lacks changes that this gateway has seen (D3). Checking that etcd's revision has not decreased is
+ * not enough, because {@code etcdutl snapshot restore --bump-revision} restores old data under a higher revision. This
+ * class therefore remembers the versions of the following keys, and compares them with etcd at startup and whenever the
+ * watch reconnects:
  *
  * <ul>
- *   <li>Each namespace's latest commit. If new commits have raised the namespace's revision again after the restore,
- *       their history branch differs from the remembered one.
- *   <li>Each gateway's {@linkplain EtcdKeys#recordWrite latest record write}. The records themselves cannot
- *       be compared, because a lost certificate block looks like a block that an administrator has removed.
- *   <li>The keys that name the owner of each slot (a group of namespaces). A gateway claims a slot with a
- *       compare-and-swap, which would always fail if the gateway expected a revision that etcd has lost.
+ * <li>The key of each namespace's latest commit. After a restore, new commits may bring the namespace back to the
+ *     remembered revision. The rollback is still detected, because those commits are on a different history branch.
+ * <li>The {@linkplain EtcdKeys#recordWrite key that each gateway rewrites} whenever it changes a record, such as an
+ *     account. Comparing the records themselves would not work, because a record that etcd has lost looks like one that
+ *     an administrator has deleted.
+ * <li>The keys that name the owner of each slot (a group of namespaces). A gateway claims a slot with a
+ *     compare-and-swap on that key. If etcd had lost the revision that the gateway expects, the gateway could never
+ *     claim the slot.
  * </ul>
  *
  * <p>Once this class has detected a rollback, it reports that rollback until the process exits. It also writes a marker
@@ -59,7 +62,10 @@ public final class RollbackDetector {
         return files.gateway();
     }
 
-    /** Compares the registry that this gateway has found at startup with the state that an earlier process saved. */
+    /**
+     * Checks at startup whether etcd was rolled back while this gateway was not running. Compares the registry in etcd
+     * with the state that the gateway saved in its data directory during its previous run.
+     */
     void start(String registryId) throws IOException {
         SeenKeys saved = files.keys();
         registry = registryId;
@@ -67,9 +73,10 @@ public final class RollbackDetector {
         if (saved.registry().equals(registryId)) {
             seen.putAll(saved.keys());
         } else if (replacedIds.contains(registryId)) {
-            // etcd has a registry ID that this gateway has seen replaced by adopt-restore. Refuse to start, but do not
-            // write the marker that stops all gateways. The restore may have been a rehearsal on a copy of etcd, in
-            // which case this etcd is the intact original and is still in use.
+            // This gateway has seen adopt-restore replace this registry ID with a new one, and now etcd has the old ID
+            // again. Refuse to start, but do not write the marker that stops all gateways. The operator may have
+            // rehearsed the restore on a copy of etcd. In that case, this etcd is the intact original, and other
+            // gateways still use it.
             throw new RolledBackException(
                     "the registry has the id " + registryId + " again, which an adoption had replaced;"
                             + " if that was only a drill on another etcd, delete " + SeenRevision.KEYS_FILE
@@ -112,8 +119,8 @@ public final class RollbackDetector {
 
     /** Reads the watched keys into {@code stored}, and returns the evidence of a rollback if there is any. */
     private Optional<String> findLoss(Map<ByteString, KeyValue> stored) throws IOException {
-        // Copy the remembered versions before reading etcd. A commit that completes during the read could otherwise be
-        // expected although the read does not include it.
+        // Copy the remembered versions before reading etcd. In the opposite order, a commit that completes in between
+        // would be remembered but missing from the read, and would look like a rollback.
         Map<String, Version> expected = Map.copyOf(seen);
         long expectedRevision = files.revision(registry);
         long revision = Snapshot.forEach(etcd, keys.watched(), 0, value -> stored.put(value.getKey(), value));
@@ -190,9 +197,10 @@ public final class RollbackDetector {
     }
 
     /**
-     * Remembers the new version of a watched key other than a namespace's commit. If the event deletes the key, later
-     * checks no longer expect it in etcd, unless it is the key of a slot. Gateways never delete a commit's key, but an
-     * operator may.
+     * Updates the remembered versions after a watch event that is not a new commit. If the event writes one of the keys
+     * that this class tracks, the new version is remembered. If the event deletes a key, the key is forgotten, so that
+     * later checks do not mistake its absence for a rollback. That includes a commit's key, which only an operator
+     * would delete. The exception is a slot's key, whose deletion is remembered as a new version.
      */
     void changed(Event event) throws IOException {
         if (event.getType() == Event.EventType.PUT || event.getKv().getKey().startsWith(keys.slots())) {
@@ -243,11 +251,11 @@ public final class RollbackDetector {
     }
 
     /**
-     * Writes the marker to etcd if a rollback was detected and a new comparison confirms it. Call this method
-     * periodically, so that a failed write is retried.
+     * Writes the etcd key that marks the registry as rolled back, if this gateway has detected a rollback and a second
+     * comparison with etcd confirms it. Call this method periodically, so that a failed write is retried.
      *
-     * <p>The marker stops all gateways, so the first evidence is not enough. It may have come from a stale read, or
-     * from an etcd whose data has since been repaired.
+     * <p>The second comparison is needed because the marker stops all gateways. The first detection may have been
+     * caused by a stale read, or etcd's data may have been repaired since.
      */
     public void markRegistry() {
         try {
@@ -270,15 +278,17 @@ public final class RollbackDetector {
         boolean isMarked = etcd.get(keys.rollbackMarker()).getValue().equals(id);
         if (!isMarked && meta.getValue().equals(id)) {
             RequestOp mark = Requests.put(keys.rollbackMarker(), id, 0);
-            // Also rewrite the id, because any write to that key stops the running gateways of all versions.
+            // Also write the registry ID again, with the same value. A running gateway of any version stops when it
+            // sees a write to that key.
             etcd.writeIf(keys.meta(), meta.getModRevision(), mark, Requests.put(keys.meta(), id, 0));
         }
     }
 
     /**
      * Returns whether a bootstrap grant, an epoch, a leader's term or a stored record has changed since the last call
-     * to {@link #save}. The caller should then save soon, because it would be unsafe if etcd lost one of these changes
-     * unnoticed. Other changes are less urgent: a node whose registration is lost just registers again.
+     * to {@link #save}. If so, the caller should save soon. After a restart, this gateway can detect the loss of a
+     * change only if it has saved that change, and an undetected loss of one of these would be unsafe. Other changes
+     * are less urgent: a node whose registration is lost just registers again.
      */
     public boolean isSaveUrgent() {
         return isSaveUrgent.get();

@@ -2,7 +2,10 @@ package io.rollcall.server.store.etcd;
 
 import java.io.IOException;
 
-/** Thrown when etcd lacks changes that a gateway has seen. Such an etcd must not be used until it is adopted (D3). */
+/**
+ * Thrown when etcd lacks changes that a gateway has seen. Gateways must not use such an etcd until an operator has run
+ * {@code rollcall-gateway adopt-restore} (D3).
+ */
 final class RolledBackException extends IOException {
 
     RolledBackException(String evidence) {

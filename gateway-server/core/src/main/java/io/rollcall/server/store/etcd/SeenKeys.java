@@ -22,9 +22,9 @@ record SeenKeys(String registry, List<String> replaced, Map<String, Version> key
     record Version(long modRevision, long revision, long branch) {
         /**
          * Returns whether {@code commit} continues the namespace's history from this version, which shows that etcd has
-         * not lost this version. The check compares the history branch that each of them gives for this version's
-         * revision. A commit lists only its recent branches, so a version that is older than all of them is assumed to
-         * be an ancestor.
+         * not lost this version. That is the case if the commit has reached this version's revision, and places that
+         * revision on the same history branch as this version does. A commit lists only its recent branches. If this
+         * version is older than all of them, it is assumed to be an ancestor.
          */
         boolean isAncestorOf(Commit commit) {
             long found = commit.branchOf(revision);

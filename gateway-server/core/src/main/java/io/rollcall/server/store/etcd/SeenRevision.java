@@ -13,7 +13,8 @@ import java.security.SecureRandom;
 
 /**
  * The files in the data directory that record this gateway's id, and what the {@link RollbackDetector} has seen in
- * etcd. The {@link SeenKeys} have their own file, which an operator can delete without changing the id.
+ * etcd. The {@link SeenKeys} are kept in a separate file, so that an operator can delete them without changing the
+ * gateway's id.
  *
  * <p>Thread-safe. The lock of {@link io.rollcall.server.store.DataDirectory} ensures that only one process uses the
  * files.
@@ -115,7 +116,10 @@ public final class SeenRevision {
         }
     }
 
-    /** Returns the latest saved etcd revision, or 0 if that revision belongs to another registry. */
+    /**
+     * Returns the latest etcd revision that was saved for the registry with the given ID, or 0 if the saved revision
+     * belongs to a different registry.
+     */
     long revision(String registry) {
         Seen latest = seen;
         return registry.equals(latest.registry()) ? latest.revision() : 0;

@@ -91,7 +91,11 @@ record Snapshot(
         return new Snapshot(revision, watched, namespaces, damaged);
     }
 
-    /** @param damaged receives the problem of each namespace that has a corrupt row */
+    /**
+     * Reads the keys of all nodes at the given etcd revision, and groups their values by namespace.
+     *
+     * @param damaged a map to which this method adds an error message for each namespace that has a corrupt node value
+     */
     private static Map<NamespaceName, Rows> rows(
             Etcd etcd, EtcdKeys keys, long revision, Map<NamespaceName, String> damaged) throws IOException {
         Map<NamespaceName, Rows> all = new HashMap<>();

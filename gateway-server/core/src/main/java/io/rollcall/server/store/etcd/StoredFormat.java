@@ -25,7 +25,10 @@ import org.slf4j.LoggerFactory;
 public final class StoredFormat {
     private static final Logger log = LoggerFactory.getLogger(StoredFormat.class);
 
-    /** The oldest format that this version can read. Unreleased builds used the lower numbers. */
+    /**
+     * The oldest storage format that this gateway version can read. Lower format numbers were used only by development
+     * builds before the first release.
+     */
     public static final int FIRST = 15;
 
     private static final int NEWEST = 15;
@@ -41,7 +44,12 @@ public final class StoredFormat {
     /** The monotonic time at which {@code agreed} last changed. */
     private long agreedSince;
 
-    /** @param modRevision the mod revision of the format key, or 0 until the key has been read */
+    /**
+     * The storage format in which gateways currently write the registry.
+     *
+     * @param modRevision the mod revision of the etcd key that holds the format number, or 0 until that key has been
+     *     read
+     */
     private record Written(int format, long modRevision) {}
 
     /** Thrown when the registry has a format that this version cannot read. */
@@ -65,8 +73,8 @@ public final class StoredFormat {
     }
 
     /**
-     * Returns the write that gives a new or restored registry the newest format. No gateway uses that registry yet, so
-     * the format does not have to be negotiated.
+     * Returns an etcd operation that sets the storage format of a new or restored registry to the newest format. No
+     * gateway uses that registry yet, so the gateways do not have to agree on the format first.
      */
     static RequestOp putNewest(EtcdKeys keys) {
         return Requests.put(keys.format(), ByteString.copyFromUtf8(Integer.toString(NEWEST)), 0);
@@ -149,8 +157,8 @@ public final class StoredFormat {
         }
         Written known = written;
         if (agreed > known.format() && now - agreedSince >= stableFor.toNanos()) {
-            // Ignore the result. Whether this gateway or another one updates the key first, the etcd watch delivers the
-            // new format.
+            // It does not matter whether this conditional write succeeds. If it fails, another gateway has updated the
+            // key first. In both cases, this gateway learns the new format from its etcd watch.
             ByteString value = ByteString.copyFromUtf8(Integer.toString(agreed));
             etcd.writeIf(key, known.modRevision(), Requests.put(key, value, 0));
         }

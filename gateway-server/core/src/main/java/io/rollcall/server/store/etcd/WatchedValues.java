@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A copy of the watched keys that have a common prefix, with their decoded values. An unreadable value is logged and
- * treated as missing, because another gateway version may have written it. Thread-safe.
+ * An in-memory copy of the etcd keys under one prefix, with their decoded values. An etcd watch keeps the copy up to
+ * date. A value that cannot be decoded is logged and treated as missing instead of causing an error, because a
+ * different gateway version may have written it. Thread-safe.
  */
 public final class WatchedValues<T> implements KeyListener {
     private static final Logger log = LoggerFactory.getLogger(WatchedValues.class);

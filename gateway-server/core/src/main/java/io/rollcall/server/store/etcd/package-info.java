@@ -1,15 +1,16 @@
 /**
- * Stores the registry and the records in etcd, so that several gateways can share them. This package does not
- * decide which gateway owns a namespace. It only fences each commit with the owner's token ({@code CommitFence}).
+ * Stores the registry and the other records, such as accounts, in etcd, so that several gateways can share them. This
+ * package does not decide which gateway owns a namespace. It only makes a commit fail if the committing gateway is no
+ * longer the owner (see {@code CommitFence}).
  *
- * <pre>
- *   EtcdStore        writes this gateway's commits to etcd
- *   Replica          receives the writes of all gateways through a single etcd watch
- *   EtcdKeys         the key layout
- *   EtcdRegistry     reads and adopts a whole registry
- * EtcdRestore      restores a backup into an unused prefix
- *   Etcd             the interface through which the gateway calls etcd; EtcdClient implements it over gRPC
- * </pre>
+ * <ul>
+ * <li>{@code EtcdStore} writes this gateway's commits to etcd.
+ * <li>{@code Replica} receives the writes of all gateways through a single etcd watch.
+ * <li>{@code EtcdKeys} defines the key layout.
+ * <li>{@code EtcdRegistry} reads a whole registry, and gives it a new ID after etcd was restored from a snapshot.
+ * <li>{@code EtcdRestore} restores a backup into an unused prefix.
+ * <li>{@code Etcd} is the interface through which the gateway calls etcd. {@code EtcdClient} implements it over gRPC.
+ * </ul>
  */
 @NullMarked
 package io.rollcall.server.store.etcd;

@@ -34,7 +34,8 @@ public final class InMemoryStore implements RegistryStore {
 
     @Override
     public void commit(List<NamespaceChanges> batch) {
-        // The registry already holds the state in memory, and loads its store only at startup.
+        // There is nothing to write. The registry keeps its own state in memory, and reads from its store only at
+        // startup.
     }
 
     @Override

@@ -174,9 +174,11 @@ public interface RecordStore {
     boolean commit(List<Change> changes) throws IOException;
 
     /**
-     * Reports a record that cannot be parsed, at startup or later. A record may be reported repeatedly.
+     * Tells the store that a record cannot be parsed. The caller may find such a record at startup or later, and may
+     * report the same record repeatedly.
      *
-     * @return whether the gateway can run without the record, for example because its namespace is no longer served
+     * @return true if the gateway can safely continue without the record, for example because the store has made the
+     *     gateway stop serving the record's namespace
      */
     default boolean quarantine(Kind kind, String key, String json) {
         return false;

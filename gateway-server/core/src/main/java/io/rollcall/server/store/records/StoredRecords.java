@@ -33,15 +33,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A write-through cache of all records of one kind in a {@link RecordStore}. Changes made by other gateways that share
- * the store appear automatically. Each write names the record that it replaces, and is refused if the store no longer
- * has that record. Thread-safe.
+ * the store appear automatically. For each write, the caller passes the value that it expects to replace, and the write
+ * is refused if the stored record has changed since. Thread-safe.
  *
  * <p>An unreadable record may have been a revocation, so it is never ignored (D3). If the record belongs to a
- * namespace, the store {@linkplain RecordStore#quarantine quarantines} that namespace.
+ * namespace, the store {@linkplain RecordStore#quarantine quarantines} that namespace, which is then no longer served.
  *
- * <p>An unreadable account, token or other gateway-wide record prevents the gateway from starting. If one arrives while
- * the gateway is running, its previous version is dropped from the cache, so that the access that depends on it is
- * refused.
+ * <p>An unreadable account, token or other gateway-wide record prevents the gateway from starting. If such a record
+ * becomes unreadable while the gateway is running, its previous version is dropped from the cache, so that it no longer
+ * grants anyone access.
  *
  * @param <T> the Java record type that is stored
  */
@@ -82,17 +82,20 @@ public final class StoredRecords<T> {
     private final Object[] locks = Stream.generate(Object::new).limit(256).toArray();
 
     /**
-     * The keys for which the cache may be newer than the store's next change notification, because this gateway has
-     * written or read the record directly. A key is removed when the notification of its cached value arrives. A store
-     * that only one gateway uses never sends notifications, so the set has a size limit to keep it from growing
-     * forever.
+     * The keys of the records that this gateway has written or read directly, and whose change notification has not
+     * arrived yet. Until it arrives, an earlier notification for such a key may carry an older value than the cache. A
+     * key is removed from this set when a notification matches its cached value. The set has a size limit, because a
+     * store that only one gateway uses never sends notifications.
      */
     private final Set<String> aheadOfNotifications = Collections.newSetFromMap(
             Caffeine.newBuilder().maximumSize(1_000).<String, Boolean>build().asMap());
 
     /**
-     * @param json the record's JSON in the store. After {@link #replaceBestEffort} has failed to store {@code value},
-     *     this is the previous JSON, or null if the store has no record.
+     * A cached record.
+     *
+     * @param json the JSON that the store holds for this record. It normally encodes {@code value}. If
+     *     {@link #replaceBestEffort} could update only the cache, it is the record's previous JSON, or null if the
+     *     store has no such record.
      */
     private record Cached<T>(T value, @Nullable String json, boolean isStored) {}
 
@@ -111,7 +114,9 @@ public final class StoredRecords<T> {
     @FunctionalInterface
     public interface Listener<T> {
         /**
-         * @param record the new record, or the removed one
+         * Called when a record was created, replaced or removed.
+         *
+         * @param record the same as {@code after}, or as {@code before} if the record was removed, so it is never null
          * @param before the previous record, or null if there was none
          * @param after the new record, or null if it was removed
          */
@@ -146,8 +151,9 @@ public final class StoredRecords<T> {
 
     /**
      * Applies a change that the store has reported. The notification can be older than the cache. For example, if this
-     * gateway has written a record twice, the notification of the first write must not undo the second one. If that is
-     * possible, this method reads the latest value from the store instead.
+     * gateway has written a record twice, the notification of the first write must not undo the second one. When a
+     * notification may be outdated, this method therefore reads the record's latest value from the store and applies
+     * that instead.
      */
     private synchronized void onStoreChange(String key, @Nullable String json) {
         synchronized (lockOf(key)) {
@@ -208,12 +214,14 @@ public final class StoredRecords<T> {
     }
 
     /**
-     * Returns a condition that makes the write of another record depend on this cache's record {@code key}. The
-     * condition holds if the cached record passes {@code test} now, and is still unchanged at the time of that write.
+     * Returns a condition on the record {@code key}, which the caller can add to the write of another record. That
+     * write then succeeds only if the record {@code key} passes {@code test} now, and has not changed by the time of
+     * the write.
      */
     public Change condition(String key, Predicate<T> test) {
         Cached<T> cached = byKey.get(key);
-        // No record has an empty value, so a condition that expects one always fails.
+        // If the record is missing or fails the test, return a condition that always fails. It expects an empty string,
+        // which is never the value of a stored record.
         return Change.check(kind, key, cached != null && test.test(cached.value()) ? cached.json() : "");
     }
 
@@ -287,7 +295,10 @@ public final class StoredRecords<T> {
         return new Change(kind, key, cached == null ? null : cached.json(), value == null ? null : toJson(value));
     }
 
-    /** Reads a record from the store, without waiting for the notification of another gateway's change. */
+    /**
+     * Reads a record directly from the store, updates the cache, and returns the record. The result includes any change
+     * by another gateway whose notification has not arrived yet.
+     */
     public Optional<T> refresh(String key) throws IOException {
         synchronized (lockOf(key)) {
             String latest = store.get(kind, key);
@@ -323,9 +334,9 @@ public final class StoredRecords<T> {
     private void load(String key, @Nullable String json) throws DamagedException {
         T value = json == null ? null : parse(json, type).orElse(null);
         if (json != null && value == null) {
-            // The new value is unreadable. If it belongs to a namespace, the store stops serving that namespace, and
-            // the previous value stays cached. Dropping it could lift a certificate block, or make the namespace appear
-            // deleted.
+            // The record's new value is unreadable. If the record belongs to a namespace, quarantine() makes the
+            // gateway stop serving that namespace, and the previous value stays cached. Removing that value from the
+            // cache could unblock a blocked certificate, or make the namespace appear deleted.
             if (!store.quarantine(kind, key, json)) {
                 cache(key, null, null, true);
             }

@@ -1,7 +1,7 @@
 /**
- * The key-value records that are kept outside the registry, such as namespaces, certificate blocks, accounts and
- * sessions, and their in-memory cache. All kinds share one store, so that a change can be made conditional on the
- * account of the user who requests it.
+ * Stores and caches the key-value records that are kept outside the registry, such as namespaces, certificate blocks,
+ * accounts and sessions. All kinds of records share one store, so one transaction can cover several kinds. For example,
+ * a write can require that the account of the requesting user has not changed in the meantime.
  */
 @NullMarked
 package io.rollcall.server.store.records;

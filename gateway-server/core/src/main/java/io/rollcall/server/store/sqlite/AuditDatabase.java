@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Opens the database that holds the audit log. With the embedded store, that is the registry's database. With any other
- * store, it is {@value #FILE}, which has only the audit tables.
+ * Opens the SQLite database that holds the audit log. If the gateway stores its registry in SQLite, the audit log
+ * shares the registry's database. Otherwise, the audit log has its own database, {@value #FILE}, which contains only
+ * the audit tables.
  */
 public final class AuditDatabase {
     /** The name of the separate audit database in the gateway's data directory. */
@@ -23,7 +24,10 @@ public final class AuditDatabase {
 
     private AuditDatabase() {}
 
-    /** Returns whether a gateway has started an audit log in the directory, with any store. */
+    /**
+     * Returns whether a gateway has ever written an audit log in the data directory, regardless of where that gateway
+     * stored its registry.
+     */
     static boolean wasStartedIn(Path directory) {
         return Files.exists(directory.resolve(HEAD_FILE)) || Files.isRegularFile(directory.resolve(FILE));
     }
@@ -42,7 +46,10 @@ public final class AuditDatabase {
         return new Database(file, connection);
     }
 
-    /** Opens a read-only connection to either database. A gateway may be writing to the database concurrently. */
+    /**
+     * Opens a read-only connection to a database that holds an audit log, which is either {@value #FILE} or the
+     * registry's database. A gateway may be writing to the database concurrently.
+     */
     public static Connection connectReadOnly(Path path) throws SQLException, IOException {
         SqliteLibrary.require();
         DatabaseFile file = new DatabaseFile(path.toRealPath());

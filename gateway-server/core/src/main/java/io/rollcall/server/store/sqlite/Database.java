@@ -29,8 +29,9 @@ public final class Database implements AutoCloseable {
     private boolean isClosed;
 
     /**
-     * The write-ahead log, which stays open so that {@link #sync} works while the process has no free file descriptor.
-     * SQLite never replaces the file while the connection is open. Null if it is not open.
+     * An open handle to SQLite's write-ahead log, or null if there is none. The handle is kept open so that
+     * {@link #sync} works even when the process has run out of file descriptors. It stays valid, because SQLite never
+     * replaces the log file while the connection is open.
      */
     private volatile @Nullable RandomAccessFile wal;
 
@@ -45,7 +46,10 @@ public final class Database implements AutoCloseable {
         void run(Connection connection) throws SQLException, IOException;
     }
 
-    /** Runs statements in a transaction, to which it may add statements of its own. */
+    /**
+     * Runs the caller's SQL statements in one transaction. An implementation may add its own statements to that
+     * transaction, as the audit log does to write its records.
+     */
     public interface Committer {
         void commit(Work work) throws IOException;
     }

@@ -13,9 +13,10 @@ import java.sql.SQLException;
  * <p>A new database is built under a temporary name, such as {@code registry.db.create}, and is renamed when it is
  * complete. An empty or incomplete file under the final name is therefore always damaged.
  *
- * <p>The temporary file also serves as a request for a new database. If the gateway's first start crashes, the file
- * remains, and the next start tries again. An operator who has lost the database, and wants to start with an empty one,
- * creates the file by hand. The rename removes the file, so each request applies only once.
+ * <p>If the database is missing from a data directory that has been used before, the gateway creates a new one only if
+ * the temporary file exists. If the gateway's first start crashes, that file remains, so the next start tries again. An
+ * operator who has lost the database, and wants to start with an empty one, creates the file by hand. The rename
+ * removes the file, so it permits only one new database.
  *
  * <p>A restore builds the database under another temporary name, {@code registry.db.restore}. While that file exists,
  * no empty database is created.
@@ -34,11 +35,12 @@ final class DatabaseCreation {
     }
 
     /**
-     * If the data directory has never had a database, creates the temporary file that requests a new one.
+     * Checks that the database has not been lost. If the data directory has never had a database, this method creates
+     * the temporary file ({@code .create}) whose existence permits the gateway to create one.
      *
      * @param isExpected whether other files show that the database has existed
-     * @throws IOException if a restore is unfinished, or if an expected database is missing and no new one has been
-     *     requested
+     * @throws IOException if a restore is unfinished, or if {@code isExpected} is true but neither the database nor the
+     *     temporary file exists
      */
     void requestUnlessLost(boolean isExpected) throws IOException {
         requireNoUnfinishedRestore();
@@ -57,8 +59,9 @@ final class DatabaseCreation {
     boolean createIfMissing(Database.Work initializer) throws SQLException, IOException {
         file.inspect();
         if (file.exists()) {
-            // The database exists, so delete any leftover file that requests a new one. If that file remained and the
-            // database were lost later, an empty database would silently replace it.
+            // The database exists, so delete any leftover ".create" file. That file permits the gateway to create a new
+            // database. If it remained and the database were lost later, an empty database would silently replace the
+            // lost one.
             Files.deleteIfExists(unfinished.path());
             return false;
         }
@@ -73,7 +76,10 @@ final class DatabaseCreation {
         }
     }
 
-    /** Creates the database, which must not exist, and discards the work of an interrupted restore. */
+    /**
+     * Creates the database for a restore, with the content that {@code initializer} writes. The database must not exist
+     * yet. If an interrupted restore has left a partial file, that file is overwritten.
+     */
     void restore(Database.Work initializer) throws SQLException, IOException {
         build(restoring, initializer);
     }

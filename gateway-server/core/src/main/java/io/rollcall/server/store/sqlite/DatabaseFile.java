@@ -25,10 +25,16 @@ import org.jspecify.annotations.Nullable;
  *     corrupt or missing
  */
 record DatabaseFile(Path path, String recoveryAdvice) {
-    /** The application id in the header of a store that a gateway has opened: "Roll" in ASCII. */
+    /**
+     * The value of SQLite's "application ID" header field that marks a database as a gateway's live store. It spells
+     * "Roll" in ASCII.
+     */
     static final int LIVE = 0x526F6C6C;
 
-    /** The application id in the header of the registry in a backup: "Copy" in ASCII. */
+    /**
+     * The value of SQLite's "application ID" header field that marks a database as part of a backup. It spells "Copy"
+     * in ASCII.
+     */
     static final int BACKUP = 0x436F7079;
 
     private static final byte[] MAGIC = "SQLite format 3\0".getBytes(StandardCharsets.US_ASCII);

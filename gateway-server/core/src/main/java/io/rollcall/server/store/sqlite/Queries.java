@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs SQL statements with parameters. */
 public final class Queries {
-    /** The placeholder for a parameter that is a collection, for use after {@code IN}. */
+    /**
+     * The SQL to write after {@code IN} when the query's parameter is a Java collection. The collection is bound as one
+     * JSON array, which this subquery expands into its elements.
+     */
     public static final String LIST = "(SELECT value FROM json_each(?))";
 
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -30,7 +30,10 @@ import java.util.stream.Stream;
  *     database, and each further step upgrades it by one version.
  */
 record Schema(List<List<String>> steps) {
-    /** The first version of every database. Unreleased builds used the lower numbers. */
+    /**
+     * The schema version that the first migration step creates. Lower versions were used only by development builds
+     * before the first release.
+     */
     static final int FIRST_VERSION = 19;
 
     private static final List<String> STORE_TABLES = List.of(
@@ -49,8 +52,9 @@ record Schema(List<List<String>> steps) {
             ) STRICT, WITHOUT ROWID""");
 
     /**
-     * The tables of the audit log. The index on {@code chain} and {@code seq} is deliberately not unique. If it were, a
-     * row that someone inserted with a chain's next number would make every later write fail.
+     * The tables of the audit log. The index on {@code chain} and {@code seq} is deliberately not unique. With a unique
+     * index, someone could block the audit log by inserting a row with a hash chain's next sequence number. Every later
+     * write of the gateway would conflict with that row.
      */
     static final List<String> AUDIT_TABLES = List.of(
             """
@@ -74,7 +78,10 @@ record Schema(List<List<String>> steps) {
         return new Schema(STEPS);
     }
 
-    /** Defines a table of the first version whose rows belong to a namespace. */
+    /**
+     * Returns the {@code CREATE TABLE} statement for a table whose primary key consists of a namespace and
+     * {@code keyColumn}. The statement is part of the first schema version, so it must not change.
+     */
     private static String namespaceTable(String table, String keyColumn) {
         return """
                 CREATE TABLE %1$s (

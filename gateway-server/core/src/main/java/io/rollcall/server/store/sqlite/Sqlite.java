@@ -16,8 +16,8 @@ final class Sqlite {
     private static final int MAX_IDLE_WAL_BYTES = 16 << 20;
 
     /**
-     * The size up to which the integrity check reads the whole database. In a larger database, it skips the audit
-     * records, because reading them would delay the startup.
+     * The largest database size at which the integrity check at startup reads all tables. For a larger database, the
+     * check skips the audit records, because reading them would delay the startup.
      */
     private static final int MAX_FULLY_CHECKED_BYTES = 64 << 20;
 
@@ -41,7 +41,8 @@ final class Sqlite {
     }
 
     /**
-     * Creates a database if it is missing, or checks it without modifying it. Then connects and upgrades the schema.
+     * Opens a database, and upgrades its schema. A missing database is created first. An existing database is first
+     * checked through a read-only connection, so that a damaged one is not modified.
      *
      * @throws IOException if the database cannot be used, is damaged, or was written by a newer gateway
      */
@@ -102,9 +103,10 @@ final class Sqlite {
     }
 
     /**
-     * Switches a finished database to WAL mode. Do this before the file gets its final name. The switch itself uses a
-     * rollback journal, and if a crash left that journal behind, the read-only checks at startup could not roll it
-     * back.
+     * Switches a newly built database to write-ahead log (WAL) mode. Call this method while the file still has its
+     * temporary name. SQLite writes a rollback journal during the switch, and a crash can leave that journal behind. If
+     * the file already had its final name, the next startup would fail, because it checks the database through a
+     * read-only connection, which cannot roll the journal back.
      */
     static void switchToWal(Connection connection) throws SQLException {
         Queries.execute(connection, "PRAGMA journal_mode = WAL");
@@ -131,7 +133,8 @@ final class Sqlite {
         try {
             statement.execute("ROLLBACK");
         } catch (SQLException e) {
-            // After some errors SQLite rolls back automatically, and then reports that there is nothing to roll back.
+            // A failed ROLLBACK must not hide the original error. After some errors, SQLite has already rolled back the
+            // transaction, so the ROLLBACK fails because no transaction is active.
             failure.addSuppressed(e);
         }
     }
@@ -139,7 +142,9 @@ final class Sqlite {
     /** @throws IOException if the database is corrupt or has no tables; the message explains what to do */
     static void checkIntegrity(DatabaseFile file, Connection connection) throws SQLException, IOException {
         long bytes = Queries.number(connection, "PRAGMA page_count") * Queries.number(connection, "PRAGMA page_size");
-        // The argument of quick_check is either the maximum number of errors or the name of a table.
+        // SQLite's quick_check accepts either a maximum number of errors or a table name. For a small database, pass 1,
+        // which checks everything and stops at the first error. For a large one, check each table except the audit
+        // records.
         List<String> arguments = bytes <= MAX_FULLY_CHECKED_BYTES
                 ? List.of("1")
                 : Queries.strings(
@@ -159,7 +164,10 @@ final class Sqlite {
         }
     }
 
-    /** Like {@link #checkIntegrity}, but also requires a registry that was completely written, and so has an id. */
+    /**
+     * Like {@link #checkIntegrity}, but also checks that the database contains a registry ID. A database without one
+     * was not written completely.
+     */
     static void checkRegistry(DatabaseFile file, Connection connection) throws SQLException, IOException {
         checkIntegrity(file, connection);
         if (Queries.number(connection, "SELECT count(*) FROM registry") == 0) {

@@ -30,9 +30,9 @@ public final class SqliteLibrary {
             List.of(DIRECTORY, "org.sqlite.lib.path", "org.sqlite.lib.name", "org.sqlite.osinfo.architecture"));
 
     /**
-     * Text that identifies a driver error that can be ignored. As a last resort, the driver searches
-     * {@code java.library.path} for the library. The library is rarely installed there, so the resulting error does not
-     * explain why loading failed.
+     * Text that identifies one of the driver's error messages, which is not worth reporting. After all other attempts
+     * to load the library have failed, the driver searches {@code java.library.path}. The library is rarely installed
+     * there, so the error from that search does not explain why the earlier attempts failed.
      */
     private static final String LAST_RESORT = "java.library.path";
 

@@ -33,7 +33,12 @@ import java.util.Map;
  */
 record SqliteReader(Connection connection) {
 
-    /** @param damaged the problem of each namespace that is corrupt, and therefore absent from {@code intact} */
+    /**
+     * The result of reading all namespaces.
+     *
+     * @param damaged an error message for each namespace that is corrupt. These namespaces are absent from
+     *     {@code intact}.
+     */
     record Namespaces(Map<NamespaceName, StoredNamespace> intact, Map<NamespaceName, String> damaged) {}
 
     /** @throws IOException if the store has damage that cannot be attributed to a namespace */
@@ -70,9 +75,10 @@ record SqliteReader(Connection connection) {
     }
 
     /**
-     * Returns whether a namespace's name is intact although its row is corrupt. Every checksum covers the namespace's
-     * name, so any other row with a matching checksum confirms the name. This method uses the branch rows, because
-     * every namespace has at least one.
+     * Returns whether the name in a corrupt row of the {@code namespace} table is still correct. The namespace's rows
+     * in the other tables include its name in their checksums. If one of those checksums is valid for this name, the
+     * name is correct. This method checks the rows of the {@code branch} table, because every namespace has at least
+     * one.
      */
     private boolean isNameIntact(int number, String name) throws SQLException {
         return Queries.rows(

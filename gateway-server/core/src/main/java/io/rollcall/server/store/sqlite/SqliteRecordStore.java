@@ -25,7 +25,10 @@ import org.slf4j.event.Level;
  */
 public record SqliteRecordStore(Database database) implements RecordStore, AutoCloseable {
 
-    /** Like {@link SqliteStore#open}, for a gateway that keeps its registry in memory. */
+    /**
+     * Opens or creates the SQLite database like {@link SqliteStore#open}, but uses it only for the records. This is for
+     * a gateway that keeps its registry in memory.
+     */
     public static SqliteRecordStore open(Path directory) throws IOException {
         // Log the registry ID only at debug level. The registry in this database is unused, so its ID would mislead a
         // reader of the log.
@@ -54,7 +57,10 @@ public record SqliteRecordStore(Database database) implements RecordStore, AutoC
         return found.buildOrThrow();
     }
 
-    /** No record can change between the comparison and the write, because this object is the table's only writer. */
+    /**
+     * Compares each record with its expected value, and then writes the changes. No record can change between these two
+     * steps, because this method is synchronized and nothing else writes to the records table.
+     */
     @Override
     public synchronized boolean commit(List<Change> changes) throws IOException {
         for (Change change : changes) {

@@ -153,8 +153,9 @@ final class SqliteSession {
     }
 
     /**
-     * If this batch starts a new branch of the history (comparable to a PostgreSQL timeline), writes a row for that
-     * branch and deletes the rows of branches that the namespace no longer retains.
+     * If the changes being committed start a new branch of the namespace's history (comparable to a PostgreSQL
+     * timeline), writes a row for that branch. Also deletes the rows of the old branches that the namespace no longer
+     * retains.
      */
     private void writeBranches(int number, String name, List<Branches.Branch> branches, long firstOfBatch)
             throws SQLException, IOException {

@@ -20,11 +20,12 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Stores the registry in an SQLite database, {@value #FILE}. Each batch is one transaction and is durable when
- * {@link #commit} returns (write-ahead log, {@code synchronous=FULL}).
+ * Stores the registry in an SQLite database, {@value #FILE}. Each batch of changes is written in one transaction, and
+ * is durable when {@link #commit} returns (write-ahead log, {@code synchronous=FULL}).
  *
  * <p>A commit writes its rows through a {@link SqliteSession}. The database also holds the audit log, which adds its
- * records to the same transaction. The registry is read only at startup, because it is served from memory.
+ * records to the same transaction. The gateway reads the registry from the database only at startup, and then serves it
+ * from memory.
  *
  * <p>Not thread-safe: only one thread may use the store at a time.
  */
@@ -49,9 +50,9 @@ public final class SqliteStore implements RegistryStore {
     private Map<NamespaceName, String> damaged = Map.of();
 
     /**
-     * A cached result for {@link #load}. After a crash, the integrity check reads all namespaces, and keeping them here
-     * avoids a second read. Null if the check did not read them, if {@link #load} has already returned them, or if a
-     * commit has made them stale.
+     * The namespaces that the integrity check at startup has already read, kept so that {@link #load} need not read
+     * them again. The check reads them only if a write-ahead log was left behind, as after a crash. Null if the check
+     * did not read them, if {@link #load} has already returned them, or if a commit has made them stale.
      */
     private @Nullable Namespaces preloaded;
 
@@ -141,8 +142,9 @@ public final class SqliteStore implements RegistryStore {
         try (Connection connection = Sqlite.connectReadOnly(file)) {
             Sqlite.checkRegistry(file, connection);
             schema.requireSupported(connection);
-            // If a write-ahead log (WAL) exists, read and verify every row. This detects a WAL that was left behind by
-            // a different database.
+            // If a write-ahead log (WAL) exists, read and verify every row. The WAL could belong to a different
+            // database, for example if someone replaced only the database file. SQLite would then combine the two into
+            // corrupt data.
             Namespaces namespaces = file.hasWal() ? readEach(file, connection) : null;
             if (namespaces != null && !namespaces.damaged().isEmpty()) {
                 requireDamagedWithoutWal(file, namespaces.damaged());
@@ -152,9 +154,9 @@ public final class SqliteStore implements RegistryStore {
     }
 
     /**
-     * Determines whether the damage in the given namespaces comes from the database file or from its write-ahead log
-     * (WAL). If a namespace is intact when the WAL is ignored, the WAL belongs to another database, and this method
-     * throws to refuse the whole store.
+     * Throws if the given namespaces appear damaged only because of the write-ahead log (WAL). This method reads the
+     * database again while ignoring the WAL. If one of the namespaces is intact in that second read, the WAL belongs to
+     * another database, so the whole store is refused.
      */
     private static void requireDamagedWithoutWal(DatabaseFile file, Map<NamespaceName, String> damaged)
             throws SQLException, IOException {
@@ -176,7 +178,7 @@ public final class SqliteStore implements RegistryStore {
         }
     }
 
-    /** Reads a store in which every namespace must be intact. */
+    /** Reads all namespaces, and throws if any of them is damaged. */
     static Map<NamespaceName, StoredNamespace> read(DatabaseFile file, Connection connection)
             throws SQLException, IOException {
         Namespaces namespaces = readEach(file, connection);

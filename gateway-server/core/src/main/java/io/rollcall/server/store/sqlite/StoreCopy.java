@@ -14,7 +14,8 @@ import java.sql.SQLException;
 
 /**
  * Reads and writes the whole content of an embedded database, for backups and restores. Audit records are never copied,
- * so a restore cannot produce a second audit log that shares its beginning with the original.
+ * so a restored gateway starts a new audit log. Otherwise, two audit logs would begin with the same records and then
+ * diverge.
  */
 public final class StoreCopy {
     private StoreCopy() {}
@@ -75,10 +76,12 @@ public final class StoreCopy {
     }
 
     /**
-     * Creates the database of an unused data directory, which the caller must have locked.
+     * Restores a backup by creating the database in an unused data directory. The caller must have locked the
+     * directory.
      *
      * @param audit appends the first record of the new audit log
-     * @throws UnfinishedException if the restore has begun, and must be repeated
+     * @throws UnfinishedException if the restore failed after it may have changed the directory. The operator must then
+     *     run the restore again.
      * @throws IOException if the directory has been used, in which case nothing has changed
      */
     public static void restore(StoreContent content, Path dataDir, String registryId, Database.Work audit)

@@ -15,7 +15,10 @@ public final class UnusableDatabaseException extends IOException {
         this.problem = problem;
     }
 
-    /** Returns the problem without the message's file name and advice, such as "it has no SQLite header". */
+    /**
+     * Returns only the description of the problem, such as "it has no SQLite header". The exception's full message also
+     * contains the file name and advice for the operator.
+     */
     public String problem() {
         return problem;
     }

@@ -1,4 +1,7 @@
-/** The embedded database, and the audit database of a gateway that uses another store. */
+/**
+ * The gateway's SQLite databases: the embedded store of a single gateway, and the separate database for the audit log
+ * of a gateway that keeps its registry elsewhere, such as in etcd.
+ */
 @NullMarked
 package io.rollcall.server.store.sqlite;
 

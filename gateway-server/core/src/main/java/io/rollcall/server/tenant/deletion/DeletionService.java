@@ -123,7 +123,7 @@ public final class DeletionService implements Reloadable, AutoCloseable {
         threads.repeat(this::reportDamage, DAMAGE_CHECK_INTERVAL);
     }
 
-    /** Checks for idle namespaces now, in addition to the check in each second. */
+    /** Checks for idle namespaces immediately, without waiting for the periodic check that runs once per second. */
     public CompletableFuture<Void> sweepIdleNow() {
         return CompletableFuture.runAsync(this::sweepIdle, thread);
     }
@@ -146,9 +146,9 @@ public final class DeletionService implements Reloadable, AutoCloseable {
     }
 
     /**
-     * A name can be reused after its namespace has been deleted, and the audit log still has the old namespace's events
-     * under that name. Returns the time up to which events may belong to such an earlier namespace, or empty if there
-     * was none. Users of the current namespace must not see those events (I1).
+     * Returns the time up to which audit events under this name may belong to an earlier, deleted namespace, or empty
+     * if there was none. A name can be reused after its namespace has been deleted, but the audit log keeps the old
+     * namespace's events under that name. Users of the current namespace must not see those events (I1).
      */
     public Optional<Instant> deletedUntil(NamespaceName name) {
         return deletions.deletedUntil(name);
@@ -176,9 +176,11 @@ public final class DeletionService implements Reloadable, AutoCloseable {
     }
 
     /**
-     * Advances the pending deletions once, and schedules the next call, which waits until a deletion is pending. One
-     * more call follows the end of the last deletion, so that this gateway stops announcing that deletion to the other
-     * gateways.
+     * Works on the pending deletions once, and schedules the next call of this method. If no deletion is pending, the
+     * next call is scheduled only when a new deletion begins.
+     *
+     * <p>Each call also tells the other gateways which deletions are pending at this gateway. After the last deletion
+     * has ended, this method therefore runs once more, to withdraw that deletion from the list.
      */
     private void pollWhilePending(List<NamespaceRecords> records) {
         CompletableFuture<?> next = deletions.whenPending();
@@ -219,8 +221,9 @@ public final class DeletionService implements Reloadable, AutoCloseable {
     }
 
     /**
-     * Returns whether all other gateways have seen the deletion. Until then, one of them could forward a call of the
-     * deleted namespace, which would reach a new namespace of the same name.
+     * Returns whether all other gateways have seen the deletion. The deletion must not complete before then. A gateway
+     * that has not seen it could still forward a call from a client of the deleted namespace, and that call could reach
+     * a new namespace of the same name.
      */
     private boolean isAcknowledged(NamespaceDeletion deletion) {
         return havePeersPublished(deletion.id());

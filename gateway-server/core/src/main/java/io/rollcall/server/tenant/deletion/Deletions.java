@@ -43,24 +43,32 @@ final class Deletions {
     private final Clock clock;
     private final StoredRecords<NamespaceDeletion> records;
 
-    /** The deletions that this gateway has not yet completed. Updates are guarded by {@code this}. */
+    /**
+     * The deletions that have begun but not yet ended at this gateway. Each future is completed when its deletion ends.
+     * Updates are guarded by {@code this}.
+     */
     private final Map<NamespaceName, CompletableFuture<Boolean>> pending = new ConcurrentHashMap<>();
 
     /** The deletions that have ended at this gateway. Updates are guarded by {@code this}. */
     private final Map<NamespaceName, Ended> ended = new ConcurrentHashMap<>();
 
     /**
-     * The time at which the store was last restored from a backup, if ever. Audit events before this time are hidden
-     * from a namespace's users, like those of a deleted namespace (I1).
+     * The time at which the store was last restored from a backup, if ever. A namespace's users are not shown audit
+     * events from before this time, because those events may belong to another tenant (I1).
      *
-     * <p>With etcd, each gateway keeps its own audit log across a restore. The log therefore covers the time between
-     * the backup and the restore, in which any namespace name may have belonged to another tenant.
+     * <p>With etcd, a restore does not replace the gateways' audit logs. They still contain the events between the
+     * backup and the restore. In that period, a namespace may have been deleted and its name reused by another tenant,
+     * and the restored store has no record of that.
      */
     private final Optional<Instant> restoredAt;
 
     private CompletableFuture<?> begun = new CompletableFuture<>();
 
-    /** @param at the time until which this gateway may have logged events of the deleted namespace */
+    /**
+     * A deletion that has ended at this gateway.
+     *
+     * @param at the latest time at which this gateway may have written an audit event for the deleted namespace
+     */
     private record Ended(NamespaceDeletion deletion, Instant at) {}
 
     /** @throws IOException if the store is unreadable or corrupt */
@@ -91,9 +99,9 @@ final class Deletions {
     }
 
     /**
-     * Stops serving the deleted namespace, unless this gateway has already handled this deletion. Even a deletion that
-     * is marked as complete is handled here, because this gateway may have been disconnected while it took place, and
-     * may still hold the old namespace's data.
+     * Stops serving the namespace that the deletion record names, unless this gateway has already handled this
+     * deletion. This applies even if the record is already marked as complete. This gateway may have been disconnected
+     * during the whole deletion, and may still hold the old namespace's data.
      */
     private synchronized void apply(NamespaceDeletion deletion) {
         NamespaceName name = new NamespaceName(deletion.namespace());
@@ -174,7 +182,10 @@ final class Deletions {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns a future that yields true once no deletion of the name is pending here, or false at shutdown. */
+    /**
+     * Returns a future that completes with true once this gateway has no pending deletion of the namespace. It
+     * completes with false if the gateway shuts down first.
+     */
     CompletableFuture<Boolean> whenEnded(NamespaceName name) {
         return pending.getOrDefault(name, CompletableFuture.completedFuture(true))
                 .copy();

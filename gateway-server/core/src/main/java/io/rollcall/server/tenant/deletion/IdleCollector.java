@@ -40,19 +40,21 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the throwaway namespaces that this gateway owns once the {@link IdleRule} finds them idle. A node may
- * register or enroll at that very moment, and no transaction covers both the registry and the namespace's record. A
- * deletion therefore takes three steps (E7):
+ * register or enroll just as the deletion begins. One transaction cannot both rule that out and delete the namespace,
+ * because the registry and the namespace's record are written separately. A deletion therefore takes three steps (E7):
  *
  * <ol>
- *   <li>The owner marks the namespace's record as closing. A gateway that has received this mark refuses registrations
- *       and enrollments.
- *   <li>Once all gateways have the mark, the owner waits for the changes in progress, and applies the rule again.
- *   <li>The owner either deletes the marked record, or removes the mark.
+ * <li>The owner marks the namespace's record as closing. A gateway that has received this mark refuses registrations
+ *     and enrollments.
+ * <li>Once all gateways have the mark, the owner waits for the changes in progress, and checks again whether the
+ *     namespace is idle.
+ * <li>If the namespace is still idle, the owner deletes the marked record. Otherwise, it removes the mark.
  * </ol>
  *
- * <p>The idle timers are kept only in memory, so they start from zero when another gateway takes over. The new owner
- * thus finds that a marked namespace has not been idle for long enough, and removes the mark before it admits a node.
- * If the previous owner then still tries to delete the namespace, its write fails, because the record has changed.
+ * <p>Another gateway may become the owner during these steps. Its idle timers start from zero, because they are kept
+ * only in memory. The new owner thus finds that the marked namespace has not been idle for long enough, and removes the
+ * mark before it admits a node. If the previous owner then still tries to delete the namespace, its write fails,
+ * because the record has changed.
  *
  * <p>Only the thread of the {@link DeletionService} may use this class.
  */
@@ -66,15 +68,16 @@ final class IdleCollector {
     private static final int MAX_STEPS_PER_SWEEP = 32;
 
     /**
-     * How long the owner waits for all other gateways to acknowledge that a namespace is marked as closing. The
-     * namespace refuses nodes in the meantime, so the deletion is abandoned after this time.
+     * How long a namespace's owner waits for all other gateways to acknowledge that the namespace is marked as closing.
+     * If they have not done so by then, the owner abandons the deletion. The wait is limited because a namespace
+     * refuses nodes while it is marked.
      */
     private static final Duration MAX_CLOSING_TIME = Duration.ofSeconds(30);
 
     /**
-     * The user name under which all deletions of idle namespaces are recorded. A namespace name's deletion history
-     * keeps the latest entry of each user, for at most ten users. If automatic deletions used varying names, they could
-     * push the deletions by real users out of that history.
+     * The user name under which all deletions of idle namespaces are recorded. For each namespace name, the gateway
+     * remembers the latest deletion by each user, for at most ten users. Automatic deletions share one user name so
+     * that they take only one of these ten entries, and do not displace the deletions by real users.
      */
     private static final String DELETED_BY = "the gateway (idle)";
 
@@ -115,8 +118,9 @@ final class IdleCollector {
         this.isAcknowledged = isAcknowledged;
         clock = base.clock();
         ticker = base.ticker();
-        // Refuse registrations while a namespace is marked as closing, and also if it has no record at all. A deletion
-        // removes the record, and the mark with it, shortly before the registry stops serving the namespace.
+        // Refuse registrations while a namespace is marked as closing, and also if the namespace has no stored record.
+        // The mark is part of that record, and a deletion removes the record shortly before the registry stops serving
+        // the namespace. Without the second check, a node could register in that interval.
         registry.refuseRegistrations(name -> enrollment
                 .namespaces()
                 .records()

@@ -21,19 +21,24 @@ import java.util.stream.Collectors;
 
 /**
  * Decides whether a throwaway namespace has been idle for long enough to be deleted (E7). These functions perform no
- * I/O and read no clock. For example, with an idle time of one hour, and certificates that last until 18:00:
+ * I/O and read no clock.
  *
- * <pre>
- *   at 12:00                             the namespace is deleted
- *   the last node deregisters            at 13:00
- *   the last node's lease expires        at 18:00, because the node may only have lost the gateway
- *   the last member with a disk stops    an hour after that member has been retired
- * </pre>
+ * <p>For example, assume that the idle time is one hour, the nodes' certificates are valid until 18:00, and the last
+ * node disappears at 12:00:
+ *
+ * <ul>
+ * <li>If the node deregistered, the namespace is deleted at 13:00.
+ * <li>If the node's lease expired, the namespace is deleted at 18:00. The node may only have lost its connection to the
+ *     gateway, and can return while its certificate is valid.
+ * <li>If the node is a member with a disk, the namespace is deleted only an hour after an operator has retired that
+ *     member.
+ * </ul>
  */
 public final class IdleRule {
     /**
-     * If more than this time passes between two checks of a namespace, its idle timer restarts. The gateway may have
-     * been paused in between, so that nodes could not have reached it.
+     * If more than this time passes between two checks of a namespace, its idle timer restarts. Such a gap suggests
+     * that the gateway process was paused. Nodes cannot reach a paused gateway, so their absence does not show that the
+     * namespace is idle.
      */
     static final Duration MAX_GAP = Duration.ofSeconds(30);
 
@@ -55,7 +60,12 @@ public final class IdleRule {
     /** The latest certificate of an identity that is not revoked. */
     record Certificate(IdentityName identity, Instant issuedAt, Instant expiresAt) {}
 
-    /** @param time the wall-clock time, which is compared only with the expiry of certificates */
+    /**
+     * What the gateway knows about a namespace when it checks whether the namespace is idle.
+     *
+     * @param time the wall-clock time of the check. It is used only to tell whether certificates have expired, and not
+     *     to measure the idle time.
+     */
     record Observation(ClusterHealth cluster, List<Certificate> certificates, Instant time) {
         static Observation of(
                 ClusterHealth cluster, ManagedNamespace namespace, EnrollmentState enrollment, Instant time) {
@@ -82,7 +92,10 @@ public final class IdleRule {
                     .collect(Collectors.toSet());
         }
 
-        /** Returns when the last certificate of a node that may still be running expires. */
+        /**
+         * Returns the latest expiry among the certificates of the nodes that may still be running, although they no
+         * longer hold a lease.
+         */
         private Instant silentUntil() {
             return certificates.stream()
                     .filter(certificate ->
@@ -100,12 +113,15 @@ public final class IdleRule {
     }
 
     /**
-     * Returns whether the namespace has been idle for the whole time between two observations. If not, its timer
+     * Returns whether the namespace has been idle for the whole time between two observations. If not, its idle timer
      * restarts.
      *
-     * <p>Activity between the observations can be detected afterward. A node that has registered and left again appears
-     * among the ended sessions, and a takeover by another gateway starts a new branch. A reset or the retirement of a
-     * member also restarts the timer, so that an operator's mistake does not cause an immediate deletion.
+     * <p>Comparing the two observations also reveals what happened between them. If a node has registered and left
+     * again, the list of ended sessions has changed. If another gateway has owned the namespace in the meantime, the
+     * history branch has changed.
+     *
+     * <p>Resetting the namespace or retiring a member also counts as activity. Otherwise, an operator who did so by
+     * mistake could cause an immediate deletion.
      */
     static boolean hasStayedIdle(Observation before, Observation after, Duration gap) {
         NamespaceState earlier = before.cluster().state();

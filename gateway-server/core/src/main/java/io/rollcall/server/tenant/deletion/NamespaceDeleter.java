@@ -106,10 +106,10 @@ public final class NamespaceDeleter {
      */
     public boolean delete(Administrator by, NamespaceName name) throws IOException, ChangeRefusedException {
         if (!configured.contains(name)) {
-            // A deletion writes the namespace's own record and its deletion record, and cannot do so if either is
-            // damaged, so discard damaged ones first. Other damaged records, such as a revocation, keep the namespace
-            // from being served. They are discarded only after the deletion has been stored, when no revoked caller can
-            // regain access.
+            // A deletion must write the namespace's own record and its deletion record, which is impossible if they are
+            // damaged. If either is damaged, discard it first. Keep all other damaged records until the deletion has
+            // been stored, because they prevent the namespace from being served. One of them may be a revocation, and
+            // discarding it earlier could let a revoked caller regain access.
             damaged.discard(name, EnumSet.of(Kind.NAMESPACE, Kind.NAMESPACE_DELETION));
         }
         NamespaceDeletion previous = deletions.refresh(name).orElse(null);
@@ -133,8 +133,9 @@ public final class NamespaceDeleter {
         if (!withData().containsKey(name) && !deletions.pending().contains(name)) {
             throw new ChangeRefusedException("the namespace " + name + " has no data to delete");
         }
-        // The namespace has data but no record. The record may have been damaged, and discarded by delete(). In that
-        // case the name still counts toward its team's maximum number of namespaces, so remove it from the team too.
+        // The namespace has data, but its own record is missing. That happens if the record was damaged, and delete()
+        // has discarded it. The namespace then still counts toward its team's maximum number of namespaces, so also
+        // remove it from the team.
         Administrator whileAbsent = by.requiring(Change.check(Kind.NAMESPACE, name.value(), null));
         namespaces.teams().removeNamespace(name.value(), (team, changes) -> {
             NamespaceDeletion deletion = NamespaceDeletion.started(name.value(), team, by, clock.instant(), previous);
@@ -168,7 +169,10 @@ public final class NamespaceDeleter {
         return deletions.all().stream().flatMap(deletion -> deletion.entriesOf(team.id()));
     }
 
-    /** See {@link ClusterHealth#membersWithDisks}. Returns empty if the namespace's state is damaged or stale. */
+    /**
+     * Returns the IDs of the namespace's members that have a disk (see {@link ClusterHealth#membersWithDisks}). Returns
+     * empty if they are unknown, because this gateway's copy of the namespace is damaged or stale.
+     */
     public Optional<List<Integer>> membersWithDisks(NamespaceName name) {
         if (registry.damaged().containsKey(name) || !registry.freshness().age().isZero()) {
             return Optional.empty();
@@ -179,8 +183,9 @@ public final class NamespaceDeleter {
     }
 
     /**
-     * Checks that a new namespace may take this name, because no namespace defines it and no earlier one has left data
-     * under it. Implements {@link ManagedNamespaces.NameCheck}.
+     * Checks that a new namespace may take this name. The name is refused if the configuration file defines it, or if
+     * an earlier namespace of that name is still being deleted or still has data. Implements
+     * {@link ManagedNamespaces.NameCheck}.
      */
     public List<Change> requireUnused(NamespaceName name) throws IOException, ChangeRefusedException {
         List<Change> conditions = requireAvailable(name);
@@ -193,8 +198,9 @@ public final class NamespaceDeleter {
     }
 
     /**
-     * Like {@link #requireUnused}, but accepts a name that still has data. A namespace with an external CA can then
-     * keep its nodes when it moves from the configuration file to the API.
+     * Like {@link #requireUnused}, but accepts a name that still has data. This lets an operator remove a namespace
+     * with an external CA from the configuration file, and create it again through the API, without losing its
+     * registered nodes.
      */
     public List<Change> requireAvailable(NamespaceName name) throws IOException, ChangeRefusedException {
         requireNotConfigured(name, "; choose another name");

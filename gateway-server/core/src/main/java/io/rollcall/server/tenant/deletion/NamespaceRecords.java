@@ -14,8 +14,9 @@ public interface NamespaceRecords {
     /**
      * Removes the namespace's records. May be called again after a failure.
      *
-     * @param conditions the conditions to add to each write. They make the write fail once the deletion is complete,
-     *     because a new namespace may then have the name.
+     * @param conditions the conditions to add to each write. They make the write fail if the deletion has been
+     *     completed in the meantime. A new namespace may have taken the name by then, and its records must not be
+     *     removed.
      */
     void removeAll(String namespace, List<Change> conditions) throws IOException;
 }

@@ -64,9 +64,10 @@ final class Attempt {
     }
 
     /**
-     * Returns the identity to store for this request, which enrolls with either a join token or a pod's token. The
-     * record assumes that the client installs the gateway addresses and CAs from the reply, and so already has their
-     * {@linkplain Rollout version}. This saves a second write after the enrollment.
+     * Returns the identity to store for this request, which enrolls with either a join token or a pod's token. Each
+     * identity records which {@linkplain Rollout version} of the gateway addresses and CAs its client has installed.
+     * The reply to this request contains the current version, so the new identity is stored with that version. This
+     * saves a second write after the enrollment.
      */
     EnrolledIdentity newIdentity(IdentityName name, @Nullable JoinTokenRecord token, @Nullable Pod pod, Instant now) {
         ManagedNamespace proven = Objects.requireNonNull(namespace);
@@ -108,9 +109,9 @@ final class Attempt {
     }
 
     /**
-     * Saves the refusal as the most recent one of the request's join token and of its node, so that operators can see
-     * why an enrollment fails. Saves nothing unless the request has been {@linkplain #provenFor proven} to belong to a
-     * namespace.
+     * Remembers why the request was refused, so that operators can see why an enrollment fails. The refusal is saved
+     * twice: as the latest one for the join token that the request presented, and as the latest one for the node that
+     * sent it. Saves nothing unless the request has been {@linkplain #provenFor proven} to belong to a namespace.
      */
     void remember(EnrollmentRefusedException refused, LastRefusals refusals, Instant now) {
         NamespaceName proven = namespace();

@@ -28,7 +28,10 @@ record CredentialIssuer(
         Supplier<IdentityConfig> config,
         SecureRandom random,
         Clock clock) {
-    /** A node renews after 45 to 55 percent of the lifetime, so that nodes that enrolled together drift apart. */
+    /**
+     * A node renews its certificate at a random point between 45 and 55 percent of the certificate's lifetime, so that
+     * nodes that enrolled together do not keep renewing at the same time.
+     */
     private static final double MIN_RENEWAL_POINT = 0.45;
 
     private static final double MAX_RENEWAL_POINT = 0.55;
@@ -50,13 +53,15 @@ record CredentialIssuer(
         String version = version(namespace);
         Instant now = clock.instant();
         Authority authority = namespace.signing(now);
-        // The gateway may reuse an ephemeral node's ID (E6), or delete a throwaway namespace (E7), once a certificate
-        // lifetime has passed since the stored time of the last renewal. No certificate may still be valid then. For
-        // these identities, count the lifetime from the stored time, which can be slightly earlier than now.
+        // For an ephemeral node, and for any identity in a throwaway namespace, the store holds the time of the last
+        // renewal. One certificate lifetime after that time, the gateway may reuse the node's ID (E6) or delete the
+        // namespace (E7), so the certificate must have expired by then. For these identities, count the lifetime from
+        // the stored time, which can be slightly earlier than now.
         Instant start = namespace.storesRenewalsOf(identity) ? Comparators.min(now, identity.renewedAt()) : now;
         Instant expiry = start.plus(namespace.settings().lifetimeOf(identity));
         if (authority.retiresAt() != null) {
-            // No certificate may outlast its CA, which could happen if the lifetime was raised during a rotation.
+            // The CA is being replaced, so let the certificate expire no later than the CA is retired. The normal
+            // expiry can be later if the certificate lifetime was increased after the CA's rotation began.
             expiry = Comparators.min(expiry, authority.retiresAt());
         }
         SigningKeys.Signed signed =

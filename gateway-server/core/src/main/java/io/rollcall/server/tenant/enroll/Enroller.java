@@ -26,12 +26,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles each request on the enrollment port: verifies its proof, determines the identity, and issues credentials.
- * Thread-safe.
+ * Handles each request on the enrollment port. Verifies the request's proof (a join token, a pod's token or an enrolled
+ * key), determines the identity, and issues credentials. Thread-safe.
  *
- * <p>The renewal of a known key normally reads only memory, so it works while the store is down. It fails if this
- * gateway is known to have missed changes (R2), or if the renewal {@linkplain ManagedNamespace#storesRenewalsOf must be
- * stored}.
+ * <p>A client that has already enrolled can normally renew its credentials while the store is down, because a renewal
+ * reads only from memory. There are two exceptions: if this gateway knows that it has missed changes (R2), and if the
+ * renewal {@linkplain ManagedNamespace#storesRenewalsOf must be stored}.
  */
 public record Enroller(
         EnrollmentState state,
@@ -106,9 +106,10 @@ public record Enroller(
     /**
      * Refuses the request if the namespace is about to be deleted as idle (E7).
      *
-     * <p>Call this method after the enrollment or renewal has been stored. If the deletion begins only after this
-     * check, the namespace's owner will see the stored write when it checks for activity one last time, and will keep
-     * the namespace.
+     * <p>Call this method after the enrollment or renewal has been stored. In that order, a deletion cannot miss the
+     * request. If the deletion has already begun, this check refuses the request. If it begins later, the gateway that
+     * owns the namespace finds the stored enrollment or renewal in its final check for activity, and keeps the
+     * namespace.
      */
     private void requireNotClosing(ManagedNamespace namespace) throws EnrollmentRefusedException {
         if (state.namespaces()
@@ -187,8 +188,9 @@ public record Enroller(
             String cause = known.isPresent()
                     ? "the identity was removed"
                     : "the gateway was restored, or the identity or its namespace was removed";
-            // The advice contains the placeholder NAMESPACE instead of the real name. The message is also written to
-            // the audit log, and a sender who has proved nothing must not be able to put a tenant's name there (I1).
+            // The error message uses the placeholder NAMESPACE instead of the namespace's real name. The message is
+            // also written to the audit log, and an unauthenticated sender must not be able to put a tenant's name
+            // there (I1).
             throw Reason.NOT_ENROLLED.because("this key is not enrolled as " + claimed + ": " + cause + "; "
                     + IdentityRules.readmissionAdvice("NAMESPACE", claimed));
         }
@@ -240,8 +242,9 @@ public record Enroller(
             namespace = state.namespaces().find(name).orElseThrow(PodEnrollment::unverified);
             token = podEnrollment.verify(namespace, serviceAccountToken);
         } catch (EnrollmentRefusedException refusal) {
-            // A pod treats this refusal as final, so make sure that it is correct. The namespace's Kubernetes rule may
-            // just have been stored at another gateway. Read the namespace from the store, and verify the token again.
+            // A pod does not retry after this refusal, so make sure that the refusal is not caused by an outdated
+            // cache. An administrator may just have allowed pods to enroll, by setting the namespace's Kubernetes rule
+            // at another gateway. Read the namespace from the store, and verify the token again.
             requireCurrentState();
             if (!limits.mayLookUp()) {
                 throw refusal;
@@ -267,8 +270,9 @@ public record Enroller(
     }
 
     /**
-     * Attributes a request to its namespace, and checks that this gateway can issue credentials for it. Call this
-     * method only after the proof has been verified, because its refusals reveal that the namespace exists.
+     * Records which namespace a request belongs to, and checks that this gateway can issue credentials for that
+     * namespace. Call this method only after the request's token or key has been verified, because the errors that it
+     * throws reveal that the namespace exists.
      */
     private void accept(ManagedNamespace namespace, Attempt attempt) throws EnrollmentRefusedException {
         attempt.provenFor(namespace, issuer.version(namespace));

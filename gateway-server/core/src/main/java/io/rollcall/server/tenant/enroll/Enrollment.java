@@ -52,11 +52,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Creates and connects the parts of enrollment. Every gateway serves the managed namespaces in its store, but only a
- * gateway with a master key issues credentials. Thread-safe.
+ * Creates and connects the components that enroll nodes and renew their credentials. Every gateway serves the managed
+ * namespaces in its store, but only a gateway with a master key issues credentials. Thread-safe.
  */
 public final class Enrollment implements Reloadable, AutoCloseable {
-    /** The result under which {@link #requestCount} counts the requests that have received credentials. */
+    /** The value to pass to {@link #requestCount} to get the number of requests that have received credentials. */
     public static final String ISSUED = "issued";
 
     private static final long PRUNE_INTERVAL_SECONDS = 10;
@@ -167,8 +167,9 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     }
 
     /**
-     * Checks a server certificate, and must be called before the ports present it. If the certificate has another CA
-     * than the previous one, this method blocks while it accesses the store.
+     * Checks that enrolled nodes can verify a server certificate of this gateway. Call this method before the gateway
+     * starts to use the certificate. If the certificate's CA differs from that of the previous certificate, this method
+     * blocks while it accesses the store.
      *
      * @throws IllegalArgumentException if enrolled nodes could not verify the certificate
      */
@@ -201,7 +202,8 @@ public final class Enrollment implements Reloadable, AutoCloseable {
 
     /** Performs the periodic writes and deletions now. Blocks while it writes to the store. */
     public void maintain() {
-        // Without the lock, a call could conflict with the timer's pass, and return while that pass is still writing.
+        // A timer also calls this method. Without the lock, a direct call could conflict with the timer's call, and
+        // return while that call is still writing to the store.
         synchronized (writer) {
             collector.sweep();
             uptime.ifPresent(Uptime::update);
@@ -267,7 +269,10 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         return config.publicAddress();
     }
 
-    /** Applies a change to a managed namespace now, so that it is in effect when the administrator gets the reply. */
+    /**
+     * Applies all changes to managed namespaces that this gateway has received. A caller that has just changed a
+     * namespace uses this method so that the change is in effect when the administrator gets the reply.
+     */
     public synchronized void applyChanges() {
         served.update();
         if (issuing.isPresent()) {
@@ -282,7 +287,12 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         }
     }
 
-    /** @throws IllegalArgumentException if this gateway could never fetch the keys for the rule */
+    /**
+     * Checks that this gateway can use a namespace's rule for enrolling Kubernetes pods.
+     *
+     * @throws IllegalArgumentException if this gateway could never fetch the keys that verify the pods' tokens, for
+     *     example because the rule has an invalid JWKS URL
+     */
     public void requireUsable(KubernetesRule rule) {
         kubernetesKeys.check(rule);
     }
@@ -295,10 +305,9 @@ public final class Enrollment implements Reloadable, AutoCloseable {
 
     @Override
     public void configure(GatewayConfig changed) {
-        // The changed configuration may no longer have master-key-file. The key is read only at startup, so this
-        // gateway still issues credentials until it restarts. Those credentials must include the gateway's public
-        // addresses, which a configuration without a master key need not have, so keep the previous addresses in that
-        // case.
+        // If master-key-file was removed from the configuration, this gateway still issues credentials until it
+        // restarts, because it reads the key only at startup. Issued credentials must include the gateway's public
+        // addresses, but a configuration without a master key may omit them. In that case, keep the previous addresses.
         if (issuing.isEmpty() || changed.get(Setting.MASTER_KEY_FILE).isPresent()) {
             config = changed;
         } else {

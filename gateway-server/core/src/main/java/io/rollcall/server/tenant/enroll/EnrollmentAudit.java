@@ -16,8 +16,9 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * Records enrollments and refusals in the audit log. Renewals are only counted, because the log already has the serial
- * number of each certificate that connects. Thread-safe.
+ * Records enrollments and refused requests in the audit log. A successful renewal only increments a counter. It needs
+ * no audit record, because the serial number of its certificate is logged when a client connects with that certificate.
+ * Thread-safe.
  */
 record EnrollmentAudit(Audit audit, Supplier<IdentityConfig> config, AtomicLongMap<String> counts, Clock clock) {
     private static final AuditRateLimiter.Budget REFUSAL_BUDGET = new AuditRateLimiter.Budget(50, 1);

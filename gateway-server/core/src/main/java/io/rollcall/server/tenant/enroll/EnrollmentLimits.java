@@ -50,17 +50,18 @@ final class EnrollmentLimits {
     private static final Rate LOOKUPS = new Rate(10, 2);
 
     /**
-     * As long as a team's namespace stays below this rate, its enrollments can be stored even while the team's other
-     * namespaces flood the enrollment port. See {@link #startWrite}.
+     * The rate of enrollments up to which a team's namespace does not count as busy. Some of the team's permits to
+     * write to the store are reserved for namespaces that are not busy, so their nodes can enroll even while the team's
+     * other namespaces flood the enrollment port. See {@link #startWrite}.
      */
     private static final Rate GUARANTEED_WRITES = new Rate(10, 1);
 
     private static final int BURST_SECONDS = 5;
 
     /**
-     * The maximum number of requests that may wait for the store at once. The enrollment port allows more concurrent
-     * requests than this from each client network. Even if the store is slow, threads therefore remain for the renewals
-     * that need no write.
+     * The maximum number of enrollment requests that may wait for the store at once. This is lower than the number of
+     * concurrent requests that the enrollment port accepts from one client network. A slow store therefore cannot
+     * occupy all of the port's threads, and renewals that need no write are still served.
      */
     private static final int MAX_WRITERS = 32;
 
@@ -103,10 +104,10 @@ final class EnrollmentLimits {
     }
 
     /**
-     * Returns whether a client that has outdated gateway addresses or CAs should be asked to renew its credentials now.
-     * These early renewals may use only half of the namespace's write rate, which leaves room for enrollments and
-     * regular renewals. Limiting the requests to renew is cheaper than refusing the renewals, each of which would cost
-     * a TLS handshake.
+     * Returns whether the gateway may ask a client to renew its credentials now, because the client has outdated
+     * gateway addresses or CAs. These early renewals may use only half of the namespace's write rate, which leaves room
+     * for enrollments and regular renewals. It is cheaper to ask fewer clients than to ask all of them and refuse the
+     * excess renewals, because even a refused renewal costs a TLS handshake.
      */
     boolean mayRequestRenewal(EnrolledIdentity identity) {
         Ref namespace = identity.namespace();
@@ -145,7 +146,10 @@ final class EnrollmentLimits {
         require(namespace.key("pod/" + pod.uid()), PER_IDENTITY, "pod " + pod.name() + " has enrolled too often");
     }
 
-    /** Returns whether a request may read the store to look for a record that this gateway has not received. */
+    /**
+     * Returns whether the rate limit allows a request to search the store for a record that is missing from this
+     * gateway's cache. Another gateway may just have written that record.
+     */
     boolean mayLookUp() {
         return tryConsume("", LOOKUPS);
     }
@@ -154,10 +158,10 @@ final class EnrollmentLimits {
      * Obtains a permit to write an enrollment to the store. The number of permits is limited, both in total and per
      * tenant. The caller must close the permit after the write.
      *
-     * <p>A team can have more namespaces than permits. With only a limit per namespace, a few busy namespaces could
-     * therefore take all of the team's permits. To prevent that, all of its namespaces that exceed
-     * {@link #GUARANTEED_WRITES} share one limit, which leaves a quarter of the team's permits for its other
-     * namespaces.
+     * <p>A limit per namespace would not protect a team's namespaces from each other, because several busy namespaces
+     * could together take all of the team's permits. A namespace is busy if its enrollments exceed the rate
+     * {@link #GUARANTEED_WRITES}. All busy namespaces of a team therefore share one limit, which leaves a quarter of
+     * the team's permits for its other namespaces.
      */
     FairPool.Permit startWrite(Ref namespace) throws EnrollmentRefusedException {
         Tenant tenant = tenants.of(namespace.name());

@@ -41,18 +41,15 @@ import org.slf4j.LoggerFactory;
  * administrator (E6). An identity is never forgotten while it is revoked, holds a lease, or may have an unexpired
  * certificate. Any other identity is <em>unused</em> if it is ephemeral, or if its key has expired.
  *
- * <pre>
- *   unused identity                                         is forgotten
- *   ephemeral, and its node left or never registered        by the next sweep
- *   ephemeral and silent, and half of its cluster is active by the next sweep
- *   ephemeral and silent, like most of its cluster          when its place is needed, or its key expires
- *   not ephemeral                                           when its place is needed
- * </pre>
+ * <p>Any unused identity can be forgotten on demand: when a new machine needs its node ID, or when the namespace has no
+ * room for another identity. In addition, a periodic sweep forgets an unused ephemeral identity in these cases:
  *
- * <p>In this table, <em>silent</em> means that the node stopped sending heartbeats without leaving. An identity's
- * <em>place is needed</em> when a new machine requires its node ID, or when the namespace has no room for another
- * identity. A node that is silent together with most of its cluster is kept longer, because the cluster may only have
- * lost the gateway, and may return.
+ * <ul>
+ * <li>Its node has left, or has never registered.
+ * <li>Its node has stopped sending heartbeats without leaving, and at least half of its cluster is still active. If
+ *     most of the cluster has stopped too, the nodes may only have lost their connection to the gateway, and may
+ *     return. The sweep then keeps the identity until its key expires.
+ * </ul>
  *
  * <p>Each renewal of an ephemeral identity is written to its stored record, and a deletion succeeds only if that record
  * is unchanged. An identity that has just renewed at any gateway therefore cannot be deleted. Thread-safe.
@@ -61,8 +58,9 @@ public final class IdentityCollector {
     private static final Logger log = LoggerFactory.getLogger(IdentityCollector.class);
 
     /**
-     * After this gateway or a cluster's connection to it has recovered from an outage, nodes get this much time to
-     * return before their identities are forgotten. Clients retry a renewal at least once a minute.
+     * Nodes cannot renew while this gateway is down, or while their cluster cannot reach it. After such an outage,
+     * ephemeral nodes get this much time to return before their identities are forgotten. That is enough, because
+     * clients retry a renewal at least once a minute.
      */
     private static final long RETURN_NANOS = Duration.ofMinutes(2).toNanos();
 
@@ -76,7 +74,10 @@ public final class IdentityCollector {
     private final Ticker ticker;
     private volatile @Nullable Registry registry;
 
-    /** The monotonic time at which this gateway started, or last could not store a renewal. */
+    /**
+     * The last monotonic time at which this gateway could not store renewals, because it was starting, its store was
+     * failing or its state was outdated.
+     */
     private volatile long unavailableAt;
 
     /**
@@ -86,11 +87,11 @@ public final class IdentityCollector {
     private Map<String, Sighting> sightings = Map.of();
 
     /**
-     * What the sweeps have observed about the cluster of one ephemeral node.
+     * What the periodic sweeps have observed about the cluster of one ephemeral node.
      *
-     * @param clusterSize the number of live nodes when this node was last active
-     * @param cutOffAt the last monotonic time at which fewer than half of {@code clusterSize} nodes were active, which
-     *     suggests that the cluster had lost the gateway
+     * @param clusterSize the number of live nodes in the cluster when this node was last active
+     * @param cutOffAt the last monotonic time at which fewer than half of {@code clusterSize} nodes were active. So few
+     *     active nodes suggest that the cluster had lost its connection to the gateway
      */
     private record Sighting(int clusterSize, long cutOffAt) {}
 
@@ -168,9 +169,9 @@ public final class IdentityCollector {
     }
 
     /**
-     * Forgets the ephemeral identities whose nodes are gone, in the namespaces that this gateway owns. The other
-     * namespaces are only observed, so that this gateway already knows their clusters' recent history if it takes them
-     * over.
+     * Forgets the ephemeral identities whose nodes are gone, in the namespaces that this gateway owns. In the other
+     * namespaces, this method forgets nothing, but still records how many nodes are active. If this gateway takes over
+     * such a namespace, it needs that history to decide which nodes are gone.
      */
     synchronized void sweep() {
         Registry opened = Objects.requireNonNull(registry);
@@ -195,8 +196,9 @@ public final class IdentityCollector {
     }
 
     /**
-     * Returns the identities whose nodes are gone. Omits the nodes that went silent together with most of their
-     * cluster, because they may only have lost the gateway. Also adds this sweep's observations to {@code latest}.
+     * Returns the identities whose nodes are gone. If a node stopped sending heartbeats together with most of its
+     * cluster, it does not count as gone, because the cluster may only have lost its connection to the gateway. This
+     * method also adds a new {@code Sighting} for each identity to {@code latest}.
      */
     private List<EnrolledIdentity> findGone(
             NamespaceState nodes, List<EnrolledIdentity> identities, Map<String, Sighting> latest) {
@@ -255,8 +257,9 @@ public final class IdentityCollector {
     private void forget(EnrolledIdentity identity, String cause) throws IOException {
         Optional<Node> failed = node(identity).filter(node -> !node.isLive());
         audit.forget(identity, cause, () -> state.identities().delete(identity));
-        // Remove the failed node from the node list, where it would otherwise appear under the name of the next machine
-        // that gets its ID. If this command fails, the entry is removed after failed-retention.
+        // If the identity's node is still listed as failed, remove it from the node list. The next machine that gets
+        // this node ID would otherwise appear to have failed. If the removal does not succeed, the entry still
+        // disappears after the time set by failed-retention.
         failed.map(node -> List.of(new LeaseVerdict(node.session(), LeaseVerdict.Kind.FORGET)))
                 .ifPresent(verdicts -> registryOf(identity)
                         .ifPresent(nodes -> nodes.submit(new ApplyLeaseVerdicts(verdicts, clock.instant()))));

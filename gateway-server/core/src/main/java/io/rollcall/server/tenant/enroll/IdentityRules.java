@@ -34,9 +34,9 @@ public final class IdentityRules {
     }
 
     /**
-     * Refuses a key whose record shows that it was revoked or replaced. A client gives up after these refusals, so they
-     * are never based on the mere absence of a record. A key may also lack a record because the store was restored from
-     * an older backup.
+     * Refuses a key whose record shows that it was revoked or replaced. A client stops retrying after such a refusal,
+     * so the gateway sends it only if a record proves the revocation or replacement. A missing record proves nothing,
+     * because a valid key also lacks its record after the store was restored from an older backup.
      */
     static void requireNotBlocked(EnrolledKey key) throws EnrollmentRefusedException {
         if (key.revoked()) {

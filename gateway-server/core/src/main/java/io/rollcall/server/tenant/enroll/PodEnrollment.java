@@ -96,7 +96,10 @@ record PodEnrollment(
         return IdentityName.node((int) id);
     }
 
-    /** Returns the identity if this pod has already enrolled the request's key. Reads only memory. */
+    /**
+     * Returns the pod's identity if this pod has already enrolled the request's key, in which case the request is only
+     * a renewal. Returns empty if the key must be enrolled first. Does not access the store.
+     */
     Optional<EnrolledIdentity> renew(ManagedNamespace namespace, IdentityName name, Pod pod, Attempt attempt)
             throws EnrollmentRefusedException {
         Optional<EnrolledIdentity> identity = identities.find(namespace.ref(), name);
@@ -165,9 +168,9 @@ record PodEnrollment(
         boolean isCurrent = holder.uid().equals(pod.uid())
                 ? !pod.tokenIssuedAt().isBefore(holder.tokenIssuedAt())
                 : pod.tokenIssuedAt().isAfter(holder.tokenIssuedAt());
-        // An older token proves that a pod is outdated only if both pods have the same name. Two differently named pods
-        // get the same node ID only after an administrator has changed the Kubernetes rule, and the pod that matches
-        // the new rule then takes over the ID.
+        // Refuse the older token only if the requesting pod has the same name as the enrolled pod. Two pods with
+        // different names get the same node ID only after an administrator has changed the Kubernetes rule. The
+        // requesting pod matches the new rule, so it takes over the ID even if its token is older.
         if (!isCurrent && holder.name().equals(pod.name())) {
             throw Reason.KUBERNETES_TOKEN_REFUSED.because(previous.name() + " was enrolled with a newer token of "
                     + pod.name() + ", so this token belongs to a deleted pod or has been replaced");

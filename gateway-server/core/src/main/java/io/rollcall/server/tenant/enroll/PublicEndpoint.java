@@ -73,8 +73,8 @@ public final class PublicEndpoint {
     }
 
     /**
-     * Sets the CA of the active server certificate. Nodes need that CA to connect, so they keep receiving it even after
-     * it has been removed from {@code tls-ca}.
+     * Sets the CA that issued the server certificate that the gateway currently presents. Nodes need that CA to verify
+     * the gateway, so the gateway keeps sending it to them even after it has been removed from the {@code tls-ca} file.
      */
     void presenting(X509Certificate ca) {
         presented = ca;
@@ -88,13 +88,19 @@ public final class PublicEndpoint {
         return file;
     }
 
-    /** Sets the ports that were opened, which differ from the settings if those are 0. */
+    /**
+     * Sets the ports on which the gateway actually listens. They differ from the configured ports if those are 0, which
+     * lets the operating system choose.
+     */
     void listeningOn(int actualNodePort, int actualEnrollPort) {
         nodePort = actualNodePort;
         enrollPort = actualEnrollPort;
     }
 
-    /** Returns the certificates of {@code tls-ca} in PEM format, without anything else that the file contains. */
+    /**
+     * Returns the CA certificates with which nodes verify the gateways, in PEM format. These are the certificates in
+     * the {@code tls-ca} file, and the CA of the current server certificate. Any other content of the file is omitted.
+     */
     public String gatewayCa() {
         return distributed().map(PemText::of).collect(Collectors.joining());
     }
@@ -123,8 +129,9 @@ public final class PublicEndpoint {
     }
 
     /**
-     * Returns a short text that identifies the gateways' current addresses and CAs. It consists of a hash, which
-     * ignores their order, followed by the {@linkplain #idOf ID} of each CA.
+     * Returns a short text that identifies the gateways' current addresses and CAs. The text starts with a hash of the
+     * addresses and CAs, which does not depend on the order in which they are listed. The {@linkplain #idOf ID} of each
+     * CA follows.
      */
     String digest() {
         List<?> inputs = digestInputs();

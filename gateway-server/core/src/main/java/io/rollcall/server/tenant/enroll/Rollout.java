@@ -22,14 +22,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Distributes changes of the gateways' addresses and of the CA certificates to enrolled clients, which receive both
  * with their credentials. Each set of credentials carries a <em>version</em>, which identifies the addresses and CAs
- * that came with it. Each client reports its version in a periodic health check on its existing connection:
+ * that came with it. Each client reports its version in a periodic health check on its existing connection.
  *
- * <pre>
- *   the version is outdated ──► the reply requests a renewal, at a limited rate
- *   the version is current  ──► it is stored once ──► a CA rotation advances when no identity is missing
- * </pre>
+ * <p>If the reported version is outdated, the gateway's reply asks the client to renew its credentials. The rate of
+ * these replies is limited. If the version is current, the gateway stores it once in the record of the client's
+ * identity. A CA rotation uses these records to take its next step as soon as all identities have the new CAs.
  *
- * <p>Versions are derived from the content, so all gateways agree on them without coordination. Thread-safe.
+ * <p>A version is computed from the addresses and CAs themselves, so all gateways agree on it without coordination.
+ * Thread-safe.
  */
 public final class Rollout {
 

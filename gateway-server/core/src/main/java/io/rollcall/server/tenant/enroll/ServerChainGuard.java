@@ -74,7 +74,8 @@ final class ServerChainGuard {
             if (!config.get(Setting.FORCE_TLS_CA).equals(Optional.of(id))) {
                 requireDistributed(id);
             }
-            // A conflict is ignored, because it means that another gateway has just recorded the CA that it accepted.
+            // Record the CA as accepted. If this write fails with a conflict, another gateway has just recorded the CA
+            // of its own certificate, so the conflict is ignored.
             store.commit(List.of(new Change(Kind.GATEWAY_CA, KEY, stored, id)));
         }
         acceptedCa = id;

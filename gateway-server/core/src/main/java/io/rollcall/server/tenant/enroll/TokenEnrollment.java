@@ -20,10 +20,12 @@ import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enrolls keys with join tokens. One compare-and-set counts the use, stores the key and assigns the identity, so a
- * token enrolls no more keys than it allows, across crashes and gateways (E2). Thread-safe.
+ * Enrolls keys with join tokens. A single compare-and-set transaction counts the token's use, stores the key and
+ * assigns the identity. A token therefore enrolls no more keys than it allows, even if a gateway crashes or several
+ * gateways receive the token at once (E2). Thread-safe.
  *
- * @param locks serialize a namespace's enrollments at this gateway, which would otherwise compete for the same node id
+ * @param locks the locks that make this gateway process one enrollment per namespace at a time. Concurrent enrollments
+ *     would compete for the same free node ID
  */
 record TokenEnrollment(
         JoinTokens tokens,
@@ -66,9 +68,10 @@ record TokenEnrollment(
     private EnrolledIdentity decide(
             ManagedNamespace namespace, String tokenId, @Nullable IdentityName claimed, Attempt attempt)
             throws IOException, EnrollmentRefusedException {
-        // Read the token before the key's record. An enrollment writes both in one transaction. In this order, if
-        // another gateway has just used up the token for this same key, the key's record is found too, and the request
-        // is recognized as a repetition.
+        // Read the join token before the key's record. A client may repeat a request that another gateway is just
+        // completing, and that gateway writes both records in one transaction. If this read finds the token used up by
+        // that request, the next read is sure to find the key's record. The request is then recognized as a repetition,
+        // instead of being refused.
         JoinTokenRecord token = tokens.findLatest(namespace.ref(), tokenId).orElseThrow(TokenEnrollment::unknownToken);
         EnrolledKey known = identities.findKey(namespace.ref(), attempt.key()).orElse(null);
         Optional<EnrolledIdentity> repeated = known == null ? Optional.empty() : repeat(token, known, attempt);
@@ -94,9 +97,9 @@ record TokenEnrollment(
         } else if (kept != null
                 && previous.revocation() != null
                 && !previous.key().equals(attempt.key())) {
-            // The identity is revoked, but the revoked key is not the one in this request. A restored backup may have
-            // brought back an old revocation, from before this machine enrolled. Do not use the reason IDENTITY_REVOKED
-            // here, because a supervisor would treat it as final.
+            // The machine asks to keep an identity that is revoked, but the revocation was for a different key. A
+            // restored backup may have brought back an old revocation, from before this machine enrolled. Do not refuse
+            // with the reason IDENTITY_REVOKED, because the machine's supervisor would then give up for good.
             throw Reason.IDENTITY_IN_USE.because(
                     "another key is enrolled as " + name + ", and was revoked; if this machine should have"
                             + " the ID, an administrator must first run 'rollcall node remove " + namespace.name() + " "
@@ -114,13 +117,14 @@ record TokenEnrollment(
     }
 
     /**
-     * Returns whether an unused identity may be deleted, so that a new key can enroll under its name.
+     * Returns whether the existing identity of this name may be deleted if it is unused, so that a new key can enroll
+     * under the name. The answer depends on the join token that the new key presents.
      *
-     * <p>If the join token is for a range of IDs, the existing identity's key must have expired. An ephemeral node with
-     * a valid key may merely have lost the gateway (E6).
+     * <p>If the join token is for a range of IDs, the existing identity's key must have expired. An ephemeral node
+     * whose key is still valid may merely have lost its connection to the gateway, and may return (E6).
      *
-     * <p>If the join token is for exactly this identity, only an ephemeral identity is deleted. For any other, the
-     * enrollment replaces the key instead, which also blocks the old key.
+     * <p>If the join token is for exactly this identity, the existing identity must be ephemeral. Any other identity is
+     * kept, and the enrollment replaces its key, which also blocks the old key.
      */
     private boolean mayReclaim(ManagedNamespace namespace, IdentityName name, JoinTokenRecord token) {
         return identities

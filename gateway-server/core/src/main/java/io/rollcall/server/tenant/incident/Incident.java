@@ -26,12 +26,13 @@ public record Incident(
         @Nullable String muteReason) {
 
     /**
-     * The issue that explained the cluster's health when the incident began. Its text is stored instead of being
-     * derived later, because the node IDs in it may by then belong to other machines.
+     * The cause of an incident, copied from the issue (a problem that the gateway has diagnosed) that best explained
+     * the cluster's health when the incident began. The issue's text is stored instead of being generated when it is
+     * shown, because the node IDs in it may by then belong to other machines.
      *
      * @param code the {@link Issue#cause} of the issue
-     * @param notReady the number of expected nodes that were not ready at that time
-     * @param quotation the first affected node's own explanation, or null
+     * @param notReady the number of expected nodes that were not ready when the incident began
+     * @param quotation the explanation that the first affected node has sent, or null
      */
     public record Cause(
             String code,
@@ -55,12 +56,16 @@ public record Incident(
                     .min(byTime)
                     .or(() -> issues.stream().max(byTime))
                     .map(issue -> new Cause(issue.cause(), issue.summary(), notReady, quotationIn(issue)))
-                    // The cluster has a fault but no issue. That happens only while it has no leader, because the issue
-                    // for a missing leader can be delayed to allow for an election.
+                    // The cluster is unhealthy, but the list of issues is empty. The cause must then be a missing
+                    // leader. It is the only fault whose issue can be reported with a delay, which gives the nodes time
+                    // for an election.
                     .orElse(new Cause("no_leader", "the cluster had no leader", notReady, null));
         }
 
-        /** Returns whether this cause is a restart loop, and the earlier cause may have been one of its crashes. */
+        /**
+         * Returns whether this cause is a restart loop, and the earlier cause may describe a single crash within that
+         * loop.
+         */
         boolean isLoopOf(Cause earlier) {
             return code.equals("restart_loop")
                     && List.of("no_heartbeats", "rejoining", "server_failed").contains(earlier.code);
@@ -86,7 +91,7 @@ public record Incident(
 
         /**
          * Returns whether this cause may be a recurrence of the earlier fault, so that both can be merged into one
-         * incident. An unrelated cause needs its own incident, or it would be hidden.
+         * incident. An incident shows only one cause, so merging an unrelated fault into it would hide that fault.
          */
         boolean mayRepeat(Cause earlier) {
             return code.equals(earlier.code)

@@ -14,19 +14,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * A namespace's latest incidents, and the rules that turn observations of its health into incidents. The methods
  * perform no I/O and read no clock. During a single fault, the health often changes several times, so changes within a
- * minute are merged:
+ * minute are merged. For example:
  *
- * <pre>
- *   observed                                              recorded
- *   down, healthy for 20 s, down for the same reason      one incident: down
- *   degraded for 15 s, down, degraded for 10 s, healthy   one incident: down
- *   degraded for an hour, down, degraded for an hour      three incidents
- * </pre>
+ * <ul>
+ * <li>A cluster is down, healthy for 20 s, and then down for the same reason. This is one incident.
+ * <li>A cluster is degraded for 15 s, down, degraded for 10 s, and then healthy. This is one incident, which is
+ *     recorded as down.
+ * <li>A cluster is degraded for an hour, down, and then degraded for another hour. These are three incidents.
+ * </ul>
  *
  * <p>This record is stored as JSON, so renaming a component changes the stored format.
  *
- * @param incidents oldest first. Only the last one can be ongoing
- * @param droppedUntil the end of the latest incident that was dropped to make room, or null
+ * @param incidents the incidents, oldest first. Only the last one can be ongoing
+ * @param droppedUntil the end of the latest incident that was dropped from the log to make room, or null if none was
  */
 public record IncidentLog(
         Ref namespace, List<Incident> incidents, @Nullable Instant droppedUntil) {

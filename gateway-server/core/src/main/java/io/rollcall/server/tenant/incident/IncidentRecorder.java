@@ -120,8 +120,9 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
     }
 
     private void tick(Registry registry, BiFunction<NamespaceName, ClusterHealth, List<Issue>> causes) {
-        // Record nothing while this gateway cannot judge the health of any cluster (H3). ObservedTime is not extended
-        // either, so users see that incidents may be missing for this period.
+        // Record nothing while this gateway cannot judge the health of any cluster (H3). Returning early also keeps
+        // this period out of ObservedTime, which stores when incidents were being recorded. Users therefore see that
+        // incidents may be missing for this period.
         if (!ClusterHealth.isKnownAt(registry)) {
             return;
         }

@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 /** Stores each namespace's {@link IncidentLog} in one record, which all gateways share. Thread-safe. */
 public final class Incidents {
     /**
-     * Incidents leave this much of a namespace's memory budget free, because new join tokens and certificate blocks
-     * matter more than old incidents.
+     * The number of bytes of a namespace's memory budget that an incident log must leave free when it grows. This keeps
+     * room for new join tokens and blocklist entries, which matter more than old incidents.
      */
     private static final long HEADROOM_BYTES = 8 * NamespaceBudget.RECORD_BYTES;
 

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * Stores the spans of time in which at least one gateway was recording incidents. Outside these spans, a cluster may
  * have been down without an incident being recorded. Thread-safe.
  *
- * <p>A gateway that is killed cannot record that it has stopped, so the running gateways keep extending the latest span
- * instead. The spans apply to all namespaces together, so that the number of writes does not grow with the number of
- * namespaces.
+ * <p>A gateway that is killed cannot store the time at which it stopped. Instead, the running gateways periodically
+ * move the end of the latest span to the current time, so the span ends by itself when they all stop. All namespaces
+ * share the same spans, so that the number of writes does not grow with the number of namespaces.
  */
 public final class ObservedTime {
     /** How often {@link #extend} should be called. */
@@ -40,8 +40,8 @@ public final class ObservedTime {
     }
 
     /**
-     * A period in which no incident could be recorded, for example because no gateway was running, or because none had
-     * both a current state and a writable store.
+     * A period in which no gateway could record incidents. For example, no gateway was running, or each running gateway
+     * either had an outdated copy of the registry or could not write to the store.
      *
      * @param until the end of the gap, or null if it still lasts
      */

@@ -46,7 +46,12 @@ public final class KubernetesKeys {
         }
     }
 
-    /** @param keys null if the rule cannot work at this gateway */
+    /**
+     * The state of one namespace's Kubernetes rule, including the signing keys that were fetched for it.
+     *
+     * @param keys the signing keys, or null if this gateway cannot use the rule. For example, the rule may refer to the
+     *     gateway's own Kubernetes cluster although this gateway runs outside Kubernetes
+     */
     private record Entry(
             Cluster cluster,
             RefreshPolicy policy,
@@ -75,7 +80,12 @@ public final class KubernetesKeys {
         this.ticker = ticker;
     }
 
-    /** @throws IllegalArgumentException if the rule cannot work at this gateway; the message has the remedy */
+    /**
+     * Checks that this gateway can determine where and how to fetch the signing keys for a Kubernetes rule. Opens no
+     * connection.
+     *
+     * @throws IllegalArgumentException if it cannot; the message explains how to fix that
+     */
     public void check(KubernetesRule rule) {
         ClusterKeySource.of(rule, local);
     }
@@ -111,8 +121,8 @@ public final class KubernetesKeys {
             keys.activate(budget.of(namespace));
             return new Entry(new Cluster(rule), policy, source.issuer(), keys.start());
         } catch (IllegalArgumentException e) {
-            // The rule cannot work at this gateway. Such a rule is refused when it is set here, so this one was set at
-            // another gateway, or was restored from a backup.
+            // This gateway cannot use the rule, for example because the gateway runs outside Kubernetes. It would have
+            // refused to store such a rule, so the rule was stored by another gateway, or restored from a backup.
             listener.failed(String.valueOf(e.getMessage()));
             return new Entry(new Cluster(rule), policy, rule::issuer, null);
         }
@@ -153,8 +163,8 @@ public final class KubernetesKeys {
     private record AlarmListener(Alarms alarms, Subject alarm) implements RemoteJwks.Listener {
         @Override
         public void changed(TokenKeys keys) {
-            // Nothing has to be checked again. A pod's token is verified once per request, so no open connection
-            // depends on the previous keys.
+            // A change of the signing keys requires no action. A pod's token is verified separately for each request,
+            // so there are no open connections whose tokens would have to be verified again.
         }
 
         @Override

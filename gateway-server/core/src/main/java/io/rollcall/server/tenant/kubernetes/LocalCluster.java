@@ -51,7 +51,10 @@ public record LocalCluster(Map<String, String> environment, Path serviceAccount)
         return new ApiServer(URI.create("https://" + authority));
     }
 
-    /** Fetches the cluster's issuer together with its keys. Thread-safe. */
+    /**
+     * A client for the Kubernetes API server, which fetches the name of the cluster's token issuer and the issuer's
+     * signing keys. Thread-safe.
+     */
     final class ApiServer implements Downloader {
         private final URI base;
         private volatile String issuer = "";
@@ -73,7 +76,11 @@ public record LocalCluster(Map<String, String> environment, Path serviceAccount)
             return issuer;
         }
 
-        /** Fetches only {@link #keySet}. Reads the token and the CA each time, because the kubelet replaces them. */
+        /**
+         * Downloads the signing keys from {@link #keySet}, ignoring the given URL, and also updates the issuer's name.
+         * The gateway's service account token and the API server's CA are read from their files for each download,
+         * because the kubelet replaces those files.
+         */
         @Override
         public String download(URL ignored) throws IOException {
             BoundedHttpClient client = new BoundedHttpClient(
@@ -90,7 +97,8 @@ public record LocalCluster(Map<String, String> environment, Path serviceAccount)
     private String ownToken() throws IOException {
         Path file = serviceAccount.resolve("token");
         String token = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
-        // Validate the token here, because the HTTP client's exception for an invalid header could quote it.
+        // Validate the token before it is put into a header. The HTTP client's exception for an invalid header could
+        // quote the header's value, and so reveal the token.
         if (!BEARER_TOKEN.matcher(token).matches()) {
             throw new IOException(file + " does not contain a token");
         }

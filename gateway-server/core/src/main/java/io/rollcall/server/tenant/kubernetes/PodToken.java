@@ -26,10 +26,16 @@ public record PodToken(Pod pod, long ordinal) {
     private static final Duration MAX_LIFETIME = Duration.ofHours(1);
     private static final int MAX_QUOTED_LENGTH = 200;
 
-    /** Bounds the uid, because it is stored and audited. Kubernetes uses a UUID, which has 36 characters. */
+    /**
+     * The maximum length of a pod's uid. A limit is needed because the uid is written to the store and to the audit
+     * log. A real uid is a UUID, which has 36 characters.
+     */
     private static final int MAX_UID_LENGTH = 128;
 
-    /** Kubernetes writes an ordinal without leading zeros, so {@code web-01} is not a pod of {@code web}. */
+    /**
+     * Matches the name of a StatefulSet's pod, and captures the StatefulSet's name and the pod's ordinal. Kubernetes
+     * writes ordinals without leading zeros, so {@code web-01} is not a pod of the StatefulSet {@code web}.
+     */
     private static final Pattern POD_NAME = Pattern.compile("(.+)-(0|[1-9][0-9]{0,9})");
 
     /**

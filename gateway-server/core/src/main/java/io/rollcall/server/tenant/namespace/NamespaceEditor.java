@@ -43,12 +43,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates changes to namespaces and stores them. A write succeeds only if the record is still the one against which
- * the change was validated, so that concurrent requests cannot bring back an older CRL. When a method returns, this
- * gateway serves the result. Thread-safe.
+ * Validates changes to namespaces and stores them. A write succeeds only if the namespace's record has not changed
+ * since the validation. Otherwise, one request could overwrite the newer CRL that a concurrent request has just stored.
+ * By the time a method returns, its change is in effect at this gateway. Thread-safe.
  *
- * <p>The methods throw {@link IllegalArgumentException} with the cause if the new CAs, CRL, signing keys or settings
- * are invalid. The namespace then keeps its previous record (I3).
+ * <p>If the new CAs, CRL, signing keys or settings are invalid, the methods throw an {@link IllegalArgumentException}
+ * that explains why. The namespace then keeps its previous record (I3).
  */
 public final class NamespaceEditor {
     /**
@@ -102,7 +102,7 @@ public final class NamespaceEditor {
         this.clock = clock;
     }
 
-    /** Returns the active gateway-wide values of the settings that a namespace can have. */
+    /** Returns the gateway's current default for each setting that a namespace can override. */
     public Settings defaults() {
         return config.get().namespaceDefaults().with(timingAtStart);
     }
@@ -116,8 +116,9 @@ public final class NamespaceEditor {
     }
 
     /**
-     * Returns the namespace's settings with the changes applied. In a managed namespace, a timeout that is set to
-     * "default" gets the value for a new managed namespace, instead of following the gateway's value.
+     * Returns the namespace's settings with the changes applied. Changing a setting to "default" normally makes it
+     * follow the gateway's configuration. The heartbeat interval and node timeout of a managed namespace are
+     * exceptions: they are reset to the values that a newly created managed namespace would get.
      */
     public NamespaceSettings merge(NamespaceRecord namespace, NamespaceSettings changes) {
         NamespaceSettings current = namespace.settings();
@@ -226,9 +227,9 @@ public final class NamespaceEditor {
             records.teams().requireRoom(name.value());
             return by.and(newName.requireUnused(name));
         } catch (ChangeRefusedException e) {
-            // The name may be in use only because a concurrent request has just created this namespace. The refusal
-            // would then wrongly advise deleting the namespace's data. Report a write conflict instead, so that the
-            // request is repeated as an update.
+            // The name check may have failed only because a concurrent request has just created this same namespace.
+            // Its refusal would then wrongly advise the user to delete the namespace's data. Throw a write conflict
+            // instead, so that the request is retried and updates the new namespace.
             if (records.findLatest(name.value())
                     .filter(NamespaceRecord::isServed)
                     .isPresent()) {
@@ -274,8 +275,9 @@ public final class NamespaceEditor {
                 return Outcome.RETRY;
             }
             requireCanReplace(draft, trust, material);
-            // Test the key set URL only if the namespace is already served, and so has working keys to lose. The
-            // gateway must be able to start while a token issuer is down.
+            // Try to fetch the signing keys from the new key set URL, so that a wrong URL does not replace working
+            // keys. Skip this test if the namespace is not served yet, as at startup, because the gateway must be able
+            // to start while a token issuer is down.
             if (loader.policies().serves(trust.name())
                     && !loader.probeKeys(config.get().identity(), trust, false)) {
                 return Outcome.RETRY;
@@ -306,8 +308,8 @@ public final class NamespaceEditor {
     }
 
     /**
-     * Checks that a namespace's new CAs, CRL and token options do not drop a check or undo a revocation, unless the
-     * definition forces the change (I3).
+     * Checks that a namespace's new CAs, CRL and token options neither turn off a security check, such as that of the
+     * token's issuer, nor undo a revocation. The namespace's definition can override this with its force option (I3).
      *
      * <p>A trust bundle whose CAs have all expired is also refused, except when a namespace is first imported from the
      * configuration file. That import accepts the bundle, as {@code check-config} does, and an alarm is raised instead.
@@ -320,8 +322,9 @@ public final class NamespaceEditor {
             ExternalTrust active = records.load(name, previous);
             List<String> regressions = new ArrayList<>(trust.omittedChecks(active));
             regressions.addAll(material.checkReplacement(TrustPolicyLoader.stored(active, true), clock.instant()));
-            // To force the change, the definition must name the ID of the currently stored trust. That ID changes with
-            // the trust, so a force option that is accidentally left in the file cannot force a later change.
+            // To force the change, the definition's force option must contain the ID of the currently stored CAs, CRL
+            // and token options. That ID changes whenever they do, so a force option that is accidentally left in the
+            // file cannot force a later change.
             if (!regressions.isEmpty() && !previous.id().equals(trust.options().get(ExternalTrust.FORCE))) {
                 throw new IllegalArgumentException(String.join("; ", regressions) + ". If the change is intended, add '"
                         + ExternalTrust.FORCE + ": " + previous.id() + "' to the namespace's definition");

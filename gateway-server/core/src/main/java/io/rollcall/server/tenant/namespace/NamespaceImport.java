@@ -128,8 +128,8 @@ public final class NamespaceImport implements Reloadable {
 
     @Override
     public void checkExpiry() {
-        // The alarms mention the names of the unserved namespaces only if no namespace at all is served. This check
-        // runs every second, so those names are collected only in that case.
+        // If the gateway serves no namespace at all, it raises an alarm that lists the namespaces that it fails to
+        // serve. This method runs every second, so it collects their names only when that alarm needs them.
         loader.updateAlarms(loader.policies().isEmpty() ? Sets.union(watched.keySet(), editor.retired()) : Set.of());
     }
 }

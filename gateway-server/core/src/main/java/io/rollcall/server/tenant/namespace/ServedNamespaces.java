@@ -68,14 +68,14 @@ public final class ServedNamespaces {
     private final Set<String> failing = ConcurrentHashMap.newKeySet();
 
     /**
-     * The namespaces for which a change was refused for lack of memory, each with the keys of its definition that the
-     * change would have affected.
+     * The namespaces for which a change was refused for lack of memory. Each is mapped to the keys in its YAML
+     * definition that the refused change would have modified.
      */
     private final Map<NamespaceName, List<String>> refused = new HashMap<>();
     /**
-     * The namespaces that must be checked every second, because they can change while their stored record stays the
-     * same. These are the namespaces that failed to load, whose serving is {@linkplain #deferNewWhile postponed}, or
-     * that are rotating a CA.
+     * The namespaces that must be checked every second, because their trust policy may need an update even though their
+     * stored record has not changed. A namespace is in this set if it failed to load, if the gateway has
+     * {@linkplain #deferNewWhile postponed} serving it, or if it is rotating a CA.
      */
     private final Set<NamespaceName> unsettled = new HashSet<>();
 
@@ -118,7 +118,10 @@ public final class ServedNamespaces {
         return current != null && current.namespace().id().equals(namespace.id());
     }
 
-    /** Postpones serving a new namespace for as long as the condition, which must not block, holds. */
+    /**
+     * Sets a condition that delays new namespaces: the gateway does not start to serve a namespace while the condition
+     * is true for its name. The condition must not block.
+     */
     public void deferNewWhile(Predicate<NamespaceName> condition) {
         isDeferred = condition;
     }
@@ -145,7 +148,10 @@ public final class ServedNamespaces {
         }
     }
 
-    /** Frees the budgets and quotas of the deleted namespaces whose last calls have ended. */
+    /**
+     * Removes the memory budget and the quotas of each deleted namespace, once that namespace no longer uses any memory
+     * or connections.
+     */
     public synchronized void releaseDeleted() {
         for (NamespaceName name : quotas.budget().dropUnused()) {
             if (records.find(name.value()).isEmpty() && !applied.containsKey(name.value())) {

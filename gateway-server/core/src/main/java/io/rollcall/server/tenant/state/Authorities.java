@@ -39,8 +39,9 @@ public final class Authorities {
     /** Generates a CA and a token key. */
     public Authority create(Ref namespace, int generation, String trustDomain, Instant signsFrom) {
         Instant now = clock.instant();
-        // Include the namespace's ID in the CA's subject. A deleted namespace of the same name would otherwise have had
-        // a CA with the same subject, and certificate validation could confuse the two.
+        // Include the namespace's ID in the CA's subject. If a namespace is deleted and then created again with the
+        // same name, its old and new CAs would otherwise have the same subject, and certificate validation could
+        // confuse the two.
         CertificateSpec spec = CertificateSpec.authority(
                         "O=" + namespace.name() + ",OU=" + namespace.id() + ",CN=Rollcall namespace CA " + generation)
                 .uri("spiffe://" + trustDomain)
@@ -66,7 +67,10 @@ public final class Authorities {
                 .or(() -> decrypt(namespace, authority).map(keys -> signers.get(authority, same -> parse(same, keys))));
     }
 
-    /** Removes the decrypted keys from memory. Call this method when a CA has been deleted. */
+    /**
+     * Removes all decrypted CA keys from the cache. Call this method after a CA has been deleted, so that its private
+     * keys do not stay in memory.
+     */
     public void clearCache() {
         signers.invalidateAll();
     }

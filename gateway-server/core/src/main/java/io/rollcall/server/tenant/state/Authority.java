@@ -48,8 +48,8 @@ public record Authority(
     }
 
     /**
-     * Returns a copy without the private keys, which stays trusted until {@code retirement}. It cannot sign again, even
-     * if the clock is set back.
+     * Returns a copy of this CA without its private keys. The gateways keep trusting the CA until {@code retirement},
+     * but it can never sign again, even if the clock is set back.
      */
     Authority withoutKeysUntil(Instant retirement) {
         return of(generation, certificate, tokenKey, "", signsFrom).retiringAt(retirement);

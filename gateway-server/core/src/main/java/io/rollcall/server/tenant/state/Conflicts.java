@@ -13,15 +13,20 @@ public final class Conflicts {
     private Conflicts() {}
 
     /**
-     * One attempt, which reads the cached records, decides, and writes. A write that loses a race refreshes its records
-     * in the cache, so the next attempt sees the winner's change.
+     * One attempt at a read-modify-write. It reads records from the cache, computes a change and writes it. If the
+     * write fails because another request has changed those records first, they are reloaded into the cache, so the
+     * next attempt sees the other request's change.
      */
     @FunctionalInterface
     public interface Attempt<T, E extends Exception> {
         T run() throws IOException, E;
     }
 
-    /** @throws WriteConflictException if the last attempt has lost its race too */
+    /**
+     * Runs the attempt, and repeats it after a write conflict, up to ten attempts in total.
+     *
+     * @throws WriteConflictException if the last attempt also conflicts with another write
+     */
     public static <T, E extends Exception> T retry(Attempt<T, E> attempt) throws IOException, E {
         for (int count = 1; ; count++) {
             try {

@@ -3,8 +3,9 @@ package io.rollcall.server.tenant.state;
 import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
 
 /**
- * Records that a join token has enrolled a key. The record lets the same key repeat its request (E2), and keeps a
- * revoked or replaced key from enrolling again (E4). It is stored as JSON, so renaming a component changes the format.
+ * Records that a key was enrolled with a join token. With this record, the gateway recognizes a client that repeats its
+ * enrollment request (E2), and keeps a revoked or replaced key from enrolling again (E4). The record is stored as JSON,
+ * so renaming a component changes the stored format.
  *
  * @param key the key's fingerprint
  * @param revoked whether the key's identity was revoked and then removed. The record is then kept as long as the

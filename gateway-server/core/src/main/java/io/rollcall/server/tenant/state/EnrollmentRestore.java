@@ -74,8 +74,8 @@ public final class EnrollmentRestore implements RestoreFilter {
             return record;
         }
         boolean isUsable = token.state(restore.time()) == JoinTokenRecord.State.USABLE;
-        // Also list the tokens that an earlier restore has revoked. That restore may have been interrupted before it
-        // could list them.
+        // The report that is printed after the restore lists the affected join tokens. Include the tokens that an
+        // earlier restore has revoked, because that restore may have been interrupted before it printed its own report.
         if (isUsable || (record.isRevokedByRestore() && !keepsTokens)) {
             String description = token.options().description();
             listed.add("  " + token.namespace().name() + " " + token.id() + " for "

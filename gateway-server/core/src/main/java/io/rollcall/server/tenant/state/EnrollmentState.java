@@ -14,7 +14,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The stored records of enrollment, which every gateway has in memory. */
+/**
+ * Groups the stored records that enrollment uses, such as managed namespaces, join tokens and identities. Every gateway
+ * caches all of them in memory.
+ */
 public record EnrollmentState(
         ManagedNamespaces namespaces,
         JoinTokens tokens,
@@ -41,7 +44,7 @@ public record EnrollmentState(
         }
     }
 
-    /** Returns the identities of all namespaces that can still renew. Never blocks. */
+    /** Returns all identities that can still renew their credentials, across all namespaces. Never blocks. */
     public Stream<EnrolledIdentity> enrolled(Instant now) {
         return namespaces.all().stream()
                 .flatMap(namespace -> identities.all(namespace.ref()).stream())
@@ -77,7 +80,8 @@ public record EnrollmentState(
 
         boolean contains(Ref namespace) throws IOException {
             if (!known.containsKey(namespace)) {
-                // A namespace that is missing from the cache may just have been created at another gateway.
+                // If the namespace is missing from the cache, also read the store before treating it as deleted.
+                // Another gateway may just have created it.
                 known.put(
                         namespace,
                         !is(namespace, namespaces.find(namespace.name()))
@@ -93,8 +97,9 @@ public record EnrollmentState(
 
     /**
      * Returns whether a CA rotation can take its next step. That is the case once every identity with an unexpired
-     * certificate has renewed its credentials during the current step. Revoked identities are ignored, because they
-     * never renew. Once the old CA is retired, the other nodes refuse their certificates too.
+     * certificate has confirmed that it has the credentials of the current step. Revoked identities never renew their
+     * credentials, so the rotation does not wait for them. Their certificates come from the old CA, so the other nodes
+     * refuse them once that CA is retired.
      */
     private boolean isStepComplete(ManagedNamespace namespace, Instant now) {
         String step = namespace.caVersion(now);

@@ -118,8 +118,9 @@ public final class Identities {
                     return Absence.REVOKED;
                 }
                 if (known == null) {
-                    // The key has no record. Only keys that were enrolled with a join token have one, so if the
-                    // identity belongs to a pod, assume that this is an earlier key of that pod.
+                    // The presented key has no EnrolledKey record. The keys of pods never have one, because that record
+                    // is written only for an enrollment with a join token. So if the identity belongs to a pod, assume
+                    // that the presented key is one that the pod has since replaced.
                     return holder != null && holder.pod() != null ? Absence.SUPERSEDED : Absence.UNKNOWN;
                 }
                 // If another key holds the identity, this key was replaced, even if its own record does not show that
@@ -143,7 +144,10 @@ public final class Identities {
         return records.refresh(namespace.key(name));
     }
 
-    /** Reads from the store whether a join token has enrolled the key with this fingerprint. */
+    /**
+     * Returns the record of the key with this fingerprint, or empty if there is none. Only keys that were enrolled with
+     * a join token have a record. Reads the store instead of the cache.
+     */
     public Optional<EnrolledKey> findKey(Ref namespace, String key) throws IOException {
         return keys.refresh(namespace.key(key));
     }
@@ -153,7 +157,7 @@ public final class Identities {
         return keys.get(namespace.key(key));
     }
 
-    /** Returns the identities of all namespaces whose machine has this name, ignoring case. */
+    /** Returns the identities whose machine has this name, ignoring case. Searches all namespaces. */
     public Collection<EnrolledIdentity> named(String machine) {
         return records.matching(identity -> machine.equalsIgnoreCase(identity.machineName()))
                 .values();
@@ -241,10 +245,12 @@ public final class Identities {
     }
 
     /**
-     * Stores an identity and its key, and counts a use of the token, all in one transaction (E2).
+     * Stores an identity and the record of its key, and counts a use of the join token, all in one transaction (E2).
      *
-     * @param known the key's record as the caller has seen it, or null if there was none
-     * @param previous the identity whose key is replaced and blocked, or null if the name is free
+     * @param known the existing record of the key that is enrolling, as the caller has read it, or null if there was
+     *     none
+     * @param previous the existing identity of the same name, or null if there is none. If it has a different key, that
+     *     key is replaced and blocked
      */
     public void enroll(
             JoinTokenRecord token,
@@ -369,7 +375,7 @@ public final class Identities {
                         "conflict", "another request changed " + seen.name() + "; check the node, and try again"));
     }
 
-    /** Changes a token and an identity in one transaction. */
+    /** Replaces a join token's record and an identity's record in one transaction. */
     private void withToken(
             JoinTokenRecord token,
             JoinTokenRecord changedToken,
@@ -387,8 +393,9 @@ public final class Identities {
     }
 
     /**
-     * Deletes the identities and keys of deleted namespaces. Also deletes the record of a key that is no longer
-     * enrolled, once its join token is gone, unless the key was revoked or replaced.
+     * Deletes the identities and key records of deleted namespaces. In other namespaces, deletes a key's record if the
+     * key is no longer enrolled and the join token that enrolled it has been deleted. The records of revoked and
+     * replaced keys are kept, so that those keys stay blocked.
      */
     void prune(EnrollmentState.DeletedNamespaces deleted) throws IOException {
         for (EnrolledIdentity identity : records.all()) {
@@ -405,8 +412,8 @@ public final class Identities {
 
     /**
      * Returns whether a key's record can be deleted, because the key is no longer enrolled and its join token no longer
-     * exists. A new token can reach this gateway's cache later than the keys that it has enrolled, so the token is also
-     * looked up in the store.
+     * exists. A token that is missing from the cache is also looked up in the store. The token may be new, and its
+     * record can reach this gateway's cache later than the records of the keys that it has enrolled.
      */
     private boolean isUnused(EnrolledKey key) throws IOException {
         Ref namespace = key.namespace();

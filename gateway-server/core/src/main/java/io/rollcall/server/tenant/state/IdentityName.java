@@ -24,7 +24,7 @@ public record IdentityName(Kind kind, String name) implements Comparable<Identit
         OPERATOR,
         READER;
 
-        /** Returns the segment of the SPIFFE ID, such as {@code node}. */
+        /** Returns this kind's name as it appears in a SPIFFE ID, such as {@code node} in {@code .../node/3}. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }

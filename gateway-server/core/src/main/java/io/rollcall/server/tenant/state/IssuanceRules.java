@@ -28,8 +28,9 @@ public record IssuanceRules(
     private static final Duration DEFAULT_LIFETIME = Duration.ofHours(24);
 
     /**
-     * The default lifetime of a pod's credentials, and the maximum for an ephemeral node's. The node IDs of both pass
-     * to other machines, and the previous machine should soon lose its access.
+     * The default lifetime of a pod's credentials, and the maximum lifetime of an ephemeral node's credentials. It is
+     * short because these nodes' IDs are reused by other machines, and the machine that had an ID before should soon
+     * lose its access.
      */
     static final Duration SHORT_LIFETIME = Duration.ofHours(1);
 
@@ -80,7 +81,10 @@ public record IssuanceRules(
         return NamespaceRecord.changedKeys(previous.section(), section());
     }
 
-    /** Returns the lifetime for an identity that is neither a pod nor ephemeral. No other lifetime is longer. */
+    /**
+     * Returns the lifetime of the credentials of an identity that is neither a pod nor ephemeral. The credentials of
+     * pods and ephemeral nodes never last longer than this.
+     */
     public Duration credentialLifetime() {
         return Objects.requireNonNullElse(explicitLifetime, DEFAULT_LIFETIME);
     }

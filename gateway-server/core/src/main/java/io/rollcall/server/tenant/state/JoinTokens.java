@@ -30,7 +30,10 @@ public final class JoinTokens {
      */
     static final int MAX_TOKENS = 1_000;
 
-    /** How long a token is kept after it expires, so that a late node learns why it is refused. */
+    /**
+     * How long a join token's record is kept after the token expires. A node that presents the token during this time
+     * is told that it has expired, instead of that it is unknown.
+     */
     private static final Duration RETENTION = Duration.ofDays(7);
 
     private final StoredRecords<JoinTokenRecord> records;
@@ -53,7 +56,7 @@ public final class JoinTokens {
         records.meter((token, count) -> budget.of(token.namespace().name()).addRecords(RECORD_BYTES * count));
     }
 
-    /** A new token with its secret, which is not stored. */
+    /** A newly created join token: its stored record, and its secret. The record contains only a hash of the secret. */
     public record Created(JoinTokenRecord stored, JoinToken.Secret secret) {}
 
     /** Returns a namespace's tokens, newest first. */
@@ -125,7 +128,7 @@ public final class JoinTokens {
         return records.get(namespace.key(id)).isPresent();
     }
 
-    /** Replaces a token in one transaction with the other changes. */
+    /** Replaces a join token's record with {@code changed}, and applies {@code others} in the same transaction. */
     void update(JoinTokenRecord token, JoinTokenRecord changed, List<Change> others) throws IOException {
         records.replace(key(token), token, changed, others);
     }

@@ -8,23 +8,26 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The CAs and issuance rules of a namespace whose credentials the gateway issues, as part of its
- * {@link NamespaceRecord}.
+ * The CAs and issuance rules of a namespace whose credentials the gateway issues. They are stored as part of the
+ * namespace's {@link NamespaceRecord}.
  *
- * <p>A CA rotation has the following steps, where a lifetime is that of the issued certificates. The times are the
- * latest possible ones. If all identities renew sooner, {@link #advanced} takes the next step early:
+ * <p>A CA rotation has three steps:
  *
- * <pre>
- *             rotate-ca          one lifetime later       another lifetime later
- *   old CA    signs              is only trusted          is retired
- *   new CA    is only trusted    signs                    signs
- * </pre>
+ * <ol>
+ * <li>{@code rotate-ca} adds a new CA. The new CA is trusted, but the old CA still signs.
+ * <li>The new CA starts to sign. The old CA is still trusted.
+ * <li>The old CA is retired, and is no longer trusted.
+ * </ol>
+ *
+ * <p>Each step is scheduled one certificate lifetime after the previous one. If all identities renew their credentials
+ * sooner, {@link #advanced} takes the next step early.
  *
  * @param id a random value that distinguishes this namespace from deleted ones of the same name
  * @param authorities the CAs, oldest first; never empty
  * @param longerCredentialsUntil if an administrator has reduced the lifetime of credentials, the time by which all
  *     credentials with the previous, longer lifetime have expired
- * @param throwaway null unless the gateway deletes the namespace once it is idle
+ * @param throwaway the settings of a throwaway namespace, which the gateway deletes once it is idle, or null for any
+ *     other namespace
  */
 public record ManagedNamespace(
         String name,
@@ -59,7 +62,10 @@ public record ManagedNamespace(
                 .orElse(withKeys.get(0));
     }
 
-    /** Returns the CA that was created last. An identity with a certificate from another one still uses an old CA. */
+    /**
+     * Returns the most recently created CA. If an identity's certificate comes from any other CA, that identity has not
+     * switched to the new CA yet.
+     */
     public Authority newest() {
         return authorities.get(authorities.size() - 1);
     }
@@ -76,7 +82,10 @@ public record ManagedNamespace(
         return trusted(now).get(0).generation() + "." + signing(now).generation() + "." + newest().generation() + "-";
     }
 
-    /** Returns the namespace after the next step of its rotation: the new CA signs, or the old ones are retired. */
+    /**
+     * Returns a copy of this namespace with its CA rotation advanced by one step. If the new CA does not sign yet, it
+     * starts to sign. If it already signs, the old CAs are removed.
+     */
     ManagedNamespace advanced(Instant now) {
         if (signing(now).equals(newest())) {
             return withAuthorities(List.of(newest()));

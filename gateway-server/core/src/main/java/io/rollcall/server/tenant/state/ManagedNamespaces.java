@@ -37,8 +37,8 @@ public record ManagedNamespaces(
     private static final int MAX_TRUSTED_CAS = 4;
 
     /**
-     * Checks that a new namespace may take a name. For example, the configuration file may define the name, or an
-     * earlier namespace may still have data under it.
+     * Checks that a name is available for a new namespace. A name is unavailable if, for example, the configuration
+     * file defines a namespace with that name, or the data of an earlier namespace with that name still exists.
      */
     @FunctionalInterface
     public interface NameCheck {
@@ -149,10 +149,11 @@ public record ManagedNamespaces(
     }
 
     /**
-     * Adds a CA, and schedules the steps that {@link ManagedNamespace} describes.
+     * Starts a CA rotation by adding a new CA, and schedules the remaining steps, which {@link ManagedNamespace}
+     * describes.
      *
-     * @param immediately whether the new CA signs from now on, instead of after the nodes have received it. This works
-     *     even if the master key no longer decrypts the old CA
+     * @param immediately whether the new CA starts to sign now, instead of after the nodes have received it. An
+     *     immediate rotation is possible even if the master key no longer decrypts the old CA
      */
     public ManagedNamespace rotateCa(Administrator by, ManagedNamespace namespace, boolean immediately)
             throws IOException, ChangeRefusedException {

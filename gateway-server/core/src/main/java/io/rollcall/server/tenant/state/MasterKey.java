@@ -58,7 +58,12 @@ public final class MasterKey {
         return new MasterKey(Base64.getDecoder().decode(text));
     }
 
-    /** Returns a compact JWE (RFC 7516) that decrypts only for the same {@code owner}. */
+    /**
+     * Encrypts the text with the master key, and returns a compact JWE (RFC 7516).
+     *
+     * @param owner names the namespace and CA to which the text belongs. Decryption succeeds only if it is given the
+     *     same value
+     */
     String encrypt(String plaintext, String owner) {
         JWEHeader header = new JWEHeader.Builder(JWEAlgorithm.DIR, EncryptionMethod.A256GCM)
                 .keyID(id)

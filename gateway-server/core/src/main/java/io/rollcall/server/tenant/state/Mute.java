@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A period of planned work, in which a cluster keeps its true health but raises no health alerts. This record is stored
- * as JSON, so renaming a component changes the stored format.
+ * A period of planned work, in which a cluster raises no health alerts, although its actual health is still shown. This
+ * record is stored as JSON, so renaming a component changes the stored format.
  *
  * @param by the user or API token that muted the cluster, as text for display
  * @param reason the reason that the user gave, in at most 200 characters
@@ -15,7 +15,10 @@ import java.time.Instant;
 public record Mute(Ref namespace, String by, String reason, Instant until) {
     private static final Duration MIN_DURATION = Duration.ofSeconds(1);
 
-    /** The longest mute, because a forgotten one hides real outages. For longer work, mute the cluster again. */
+    /**
+     * The maximum duration of a mute. It is limited because a forgotten mute hides real outages. If the planned work
+     * takes longer, the user must mute the cluster again.
+     */
     private static final Duration MAX_DURATION = Duration.ofDays(7);
 
     /** @throws IllegalArgumentException if a mute cannot last this long */

@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Stores the latest {@link Mute} of each namespace. Ending a mute at its end time needs no write, so mutes also expire
- * while the store is unwritable. Its record stays until the next mute replaces it or the namespace is deleted.
- * Thread-safe.
+ * Stores the latest {@link Mute} of each namespace. A mute expires without a write to the store, so it ends on time
+ * even while the store is unwritable. The record of an expired mute stays until the next mute replaces it or the
+ * namespace is deleted. Thread-safe.
  */
 public final class Mutes {
     private final StoredRecords<Mute> records;
@@ -93,8 +93,9 @@ public final class Mutes {
     }
 
     /**
-     * Returns the conditions for a write, which include that the namespace still exists. A write after its deletion
-     * would leave a record behind, or would affect a new namespace of the same name.
+     * Returns the conditions to add to a write of a mute. One of them is that the namespace still exists. If the
+     * namespace has been deleted, the write would otherwise leave an orphaned record behind, or would affect a new
+     * namespace of the same name.
      */
     private List<Change> conditions(Administrator by, NamespaceRecord namespace) {
         return by.and(List.of(namespaces.condition(ref(namespace))));

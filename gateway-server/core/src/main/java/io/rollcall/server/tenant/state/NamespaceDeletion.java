@@ -6,16 +6,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest deletion of a namespace name. The record is permanent, so that a gateway that missed the deletion still
- * learns of it. This record is stored as JSON, so renaming a component changes the stored format.
+ * Records the most recent deletion of a namespace with a given name. The record is kept permanently, so that a gateway
+ * that missed the deletion still learns of it. This record is stored as JSON, so renaming a component changes the
+ * stored format.
  *
  * @param team the ID of the team that owned the namespace, or null
  * @param tokenCreator see {@link Administrator#tokenCreator}
  * @param displayName see {@link Administrator#displayName}
- * @param earlier earlier deletions of this name in the same team, at most one for each other user. Without them, a user
- *     could hide a deletion from the team by creating a throwaway namespace of the same name, whose automatic deletion
- *     would overwrite this record.
- * @param completion null while the namespace's data may still exist
+ * @param earlier the deletions of the team's earlier namespaces with this name, at most one for each other user. They
+ *     are kept so that a user cannot hide a deletion from the team. The user could otherwise create a throwaway
+ *     namespace of the same name, whose automatic deletion would overwrite this record.
+ * @param completion when the namespace's data was erased, or null while that data may still exist
  */
 public record NamespaceDeletion(
         String namespace,
@@ -37,9 +38,12 @@ public record NamespaceDeletion(
             @Nullable String displayName,
             Instant at) {
         /**
-         * Returns the user who is responsible for the deletion. Only the latest deletion of each user is kept, for a
-         * limited number of users. An API token counts as its creator, who could otherwise push out all other users'
-         * entries by deleting the name repeatedly with different tokens.
+         * Returns the user who is responsible for the deletion. For a deletion with an API token, this is the user who
+         * created the token.
+         *
+         * <p>The history of a namespace name keeps one entry per user, for a limited number of users. If each token
+         * counted as a separate user, someone could push all other entries out of the history by repeatedly creating
+         * and deleting the namespace with different tokens.
          */
         private String user() {
             return tokenCreator == null ? by : tokenCreator;
@@ -72,8 +76,10 @@ public record NamespaceDeletion(
     }
 
     /**
-     * @param registry the id of the registry in which the namespace was erased
-     * @param revision the namespace's revision after the erasure
+     * Records that the data of a deleted namespace has been erased from the registry.
+     *
+     * @param registry the ID that the registry had at that time
+     * @param revision the namespace's revision after its data was erased
      */
     public record Completion(Instant at, String registry, long revision) {}
 

@@ -33,7 +33,10 @@ public record NamespaceRecord(
         API,
         /** The configuration file of a single gateway. */
         FILE,
-        /** The namespace has left the configuration file. It is not served, and keeps its data and its last CRL. */
+        /**
+         * The namespace has been removed from the configuration file. The gateway no longer serves it, but keeps its
+         * data and its last CRL.
+         */
         RETIRED
     }
 
@@ -67,7 +70,10 @@ public record NamespaceRecord(
         return new NamespaceRecord(name, id, owner, source, settings, issued, external);
     }
 
-    /** Estimates the memory that this record needs beyond the previous one, in bytes. May be negative. */
+    /**
+     * Estimates how many more bytes of memory this record needs than {@code previous}. The result is negative if this
+     * record is smaller.
+     */
     public long growthSince(@Nullable NamespaceRecord previous) {
         return estimatedBytes() - (previous == null ? 0 : previous.estimatedBytes());
     }

@@ -89,9 +89,10 @@ public final class Namespaces {
     }
 
     /**
-     * Updates the tenant that is charged for a namespace's use of shared resources, from the namespace's record.
+     * Updates which tenant is charged for a namespace's use of shared resources. If the namespace exists, its record
+     * determines the tenant. If it has been deleted, {@code lastTeam} does.
      *
-     * @param lastTeam the ID of the team that is charged if the name has no record, or null
+     * @param lastTeam the ID of the team that owned the namespace before its deletion, or null if it had no team
      */
     public void updateTenant(String name, @Nullable String lastTeam) {
         Tenants tenants = budget.tenants();
@@ -151,9 +152,11 @@ public final class Namespaces {
     }
 
     /**
-     * Reserves the memory by which a record grows, and returns a task that releases the reservation.
+     * Reserves the additional memory that {@code next} needs compared with {@code previous}, in the namespace's memory
+     * budget. Returns a task that releases the reservation.
      *
-     * @throws ChangeRefusedException if the budget has no room, which never happens to a record that does not grow
+     * @throws ChangeRefusedException if the budget has no room. This never happens if {@code next} is no larger than
+     *     {@code previous}
      */
     public Runnable reserve(@Nullable NamespaceRecord previous, NamespaceRecord next) throws ChangeRefusedException {
         long growth = Math.max(0, next.growthSince(previous));
@@ -200,8 +203,11 @@ public final class Namespaces {
     }
 
     /**
-     * @param withRecord further changes for the transaction that writes the namespace's record. Unlike {@code others},
-     *     they are not added to the earlier writes that store the pieces of large trust files
+     * Writes the pieces (chunks) of any large trust files, each in its own transaction, and then the namespace's
+     * record.
+     *
+     * @param others changes to add to every one of these transactions
+     * @param withRecord changes to add only to the last transaction, which writes the namespace's record
      */
     private void put(
             @Nullable NamespaceRecord previous,
@@ -219,9 +225,9 @@ public final class Namespaces {
                 Chunk added = new Chunk(next.name(), content.getValue(), clock.instant());
                 write(next.source(), chunks, key, null, added, others);
             }
-            // Make the write of the namespace's record conditional on this chunk's existence. If an import from the
-            // configuration file found the store unwritable, the chunk is so far only in the cache, and this change
-            // also stores it.
+            // Make the write of the namespace's record fail if this chunk no longer exists. The condition also writes
+            // the chunk, which matters if the chunk is only in the cache. That happens when the store was unwritable
+            // during an import from the configuration file.
             Chunk chunk = chunks.get(key).orElseThrow(WriteConflictException::new);
             conditions.add(chunks.change(key, chunk, chunk));
         }

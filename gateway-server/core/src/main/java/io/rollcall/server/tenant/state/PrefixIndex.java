@@ -11,17 +11,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored names of the namespaces that share a {@linkplain Team#prefixOf prefix}, whether or not a team owns it.
+ * A stored list of the names of all namespaces that share a {@linkplain Team#prefixOf prefix}. The index exists whether
+ * or not a team owns the prefix.
  *
- * <p>Teams need this index to enforce their maximum across gateways. A conditional write can only check records that
- * the writer knows, so it cannot detect that another gateway has just added a namespace. Each creation and deletion
- * therefore also changes this one record, in the same transaction, which makes concurrent ones conflict.
+ * <p>The index enforces a team's maximum number of namespaces when several gateways create namespaces at once. A
+ * conditional write can only check records that the writer already knows, so it cannot detect that another gateway has
+ * just added a namespace. Each transaction that creates or deletes a namespace therefore also updates the index. If two
+ * such transactions run concurrently, one of them fails with a conflict.
  *
  * <p>The index is never cached, and is deleted when its last name is removed. It omits the namespaces that a
- * configuration file defines. Their import must work while the store is unwritable, and they need no protection against
- * races, because they cannot exist in a gateway cluster.
+ * configuration file defines, because the gateway must be able to import those while the store is unwritable. Only a
+ * single gateway can have such namespaces, so no other gateway can race with the import.
  *
- * @param json the stored value, or null if no namespace has the prefix
+ * @param json the index as it was read from the store, or null if no namespace has the prefix
  */
 public record PrefixIndex(
         String prefix, Set<String> names, @Nullable String json) {

@@ -10,7 +10,7 @@ public final class RandomIds {
 
     private RandomIds() {}
 
-    /** Returns 12 lowercase letters and digits, which is 62 bits. */
+    /** Returns a random ID of 12 lowercase letters and digits, which gives 62 bits of randomness. */
     public static String next(SecureRandom random) {
         return random.ints(LENGTH, 0, RADIX)
                 .mapToObj(digit -> Integer.toString(digit, RADIX))

@@ -14,9 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the time of each identity's last renewal. The exact time is only in memory. It is written to the store in the
- * background, so renewals continue while the store is down. An identity's record is updated at most every ten minutes,
- * unless a different CA has signed its certificate. Thread-safe.
+ * Tracks the time of each identity's last renewal. The exact time is kept in memory, and is copied to the identity's
+ * stored record in the background, so that renewals continue while the store is down. Each record is updated at most
+ * every ten minutes. The exception is a renewal by a different CA than the previous one, which is stored without that
+ * delay. Thread-safe.
  */
 public final class RenewalLog {
     private static final Logger log = LoggerFactory.getLogger(RenewalLog.class);
@@ -63,8 +64,9 @@ public final class RenewalLog {
     }
 
     /**
-     * Returns the time by which all certificates that the identity received until {@code renewedBy} have expired. A
-     * restore loses later renewals, so the identity is assumed to have renewed just before the last restore.
+     * Returns the time by which all of the identity's certificates have expired, given that it last renewed no later
+     * than {@code renewedBy}. If the store was restored from a backup after that time, the records of later renewals
+     * may have been lost. The identity is then assumed to have renewed just before the restore.
      */
     public Instant lastExpiry(ManagedNamespace namespace, EnrolledIdentity identity, Instant renewedBy) {
         return namespace.lastExpiry(identity, Comparators.max(renewedBy, restoredAt));

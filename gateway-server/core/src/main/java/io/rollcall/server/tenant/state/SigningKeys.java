@@ -13,7 +13,10 @@ import java.time.Instant;
 
 /** Signs the certificates and tokens of one managed namespace with one CA. Thread-safe. */
 public final class SigningKeys {
-    /** The largest difference between the clocks of a node and the gateway with which the node can enroll. */
+    /**
+     * The maximum difference between a node's clock and the gateway's clock. A node whose clock is further off cannot
+     * enroll.
+     */
     public static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
 
     private final CertificateAuthority certificates;
@@ -55,10 +58,11 @@ public final class SigningKeys {
     }
 
     /**
-     * Returns how far in the past a certificate's validity starts, so that nodes whose clock is behind accept it. A
-     * short-lived certificate is backdated by at most twice its lifetime. The gateway warns about a certificate in the
-     * last tenth of its validity period, which includes the backdating, so a longer backdating would trigger that
-     * warning before the renewal is due.
+     * Returns how far in the past a certificate's validity starts, so that nodes whose clock is behind accept it.
+     *
+     * <p>A short-lived certificate is backdated by at most twice its lifetime, to avoid a false warning. The gateway
+     * warns when a certificate enters the last tenth of its validity period, and backdating makes that period longer.
+     * With too much backdating, the last tenth would begin before the certificate is due for renewal.
      */
     private static Duration backdating(Duration lifetime) {
         return Comparators.min(MAX_CLOCK_SKEW, lifetime.multipliedBy(2));

@@ -41,15 +41,17 @@ public record StoredTrust(Map<String, String> options, Map<String, Content> file
             Pattern.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----(?:[^-]++|-(?!-))*+-----END [A-Z ]*PRIVATE KEY-----");
 
     /**
-     * Matches the private parameters of a JWK (RFC 7518 §6), which must not reach the store. Only their values are
-     * removed. The empty parameters still show that the private key was exposed, so the gateway ignores that key and
-     * reports it.
+     * Matches the private parameters of a JWK (RFC 7518 §6), which must not reach the store. Before a key set is
+     * stored, the values of these parameters are removed, but their names are kept. From the names, the gateway can
+     * still tell that the key set exposed a private key, so it ignores that key and reports it.
      */
     private static final Pattern JWK_SECRET = Pattern.compile("(\"(?:d|p|q|dp|dq|qi|r|t|k)\"\\s*+:\\s*+\")[\\w+/=-]++");
 
     /**
-     * @param start the first part of the file's base64 encoding
-     * @param chunks the keys of the other parts, which are derived from their content
+     * The stored content of one file, encoded in base64 and split into pieces.
+     *
+     * @param start the first piece
+     * @param chunks the keys under which the remaining pieces are stored. Each key is derived from its piece's content
      */
     public record Content(String start, List<String> chunks) {}
 

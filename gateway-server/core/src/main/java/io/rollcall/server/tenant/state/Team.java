@@ -35,7 +35,10 @@ public record Team(String name, String id, int maxNamespaces) {
         return NamespaceName.isTeamName(name);
     }
 
-    /** Returns the part of a namespace's name before its first hyphen, if a team could have that name. */
+    /**
+     * Returns a namespace's prefix, which is the part of its name before the first hyphen. Returns empty if the name
+     * has no hyphen, or if that part is not a valid team name.
+     */
     public static Optional<String> prefixOf(String namespace) {
         return Optional.of(namespace.substring(0, Math.max(0, namespace.indexOf('-'))))
                 .filter(Team::isValidName);

@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Teams {
     /**
-     * The maximum number of namespaces that a new team can adopt. The adoption is one transaction, and etcd accepts 128
-     * operations in a transaction by default.
+     * The maximum number of existing namespaces that a team can adopt (take over) when it is created. All of them are
+     * updated in one transaction, and by default etcd accepts at most 128 operations in a transaction.
      */
     private static final int MAX_ADOPTED = 100;
 
@@ -63,15 +63,20 @@ public final class Teams {
     private final Interner<PrefixLock> locks = Interners.newWeakInterner();
 
     /**
-     * The lock for one prefix. It keeps this gateway's own requests from conflicting in the store, and keeps a team
-     * from being created while the configuration file imports a namespace with its prefix.
+     * The lock for all changes to the team and the namespaces that have one name prefix. It makes this gateway's
+     * requests run one at a time, so that their writes do not conflict. It also keeps a team from being created while a
+     * namespace with the team's prefix is being imported from the configuration file.
      */
     private record PrefixLock(String prefix) {}
 
     /** Writes a namespace's record, or its deletion, in one transaction with the given changes. */
     @FunctionalInterface
     public interface Write {
-        /** @param team the ID of the team that owns the namespace's prefix, or null */
+        /**
+         * Performs the write, and applies {@code changes} in the same transaction.
+         *
+         * @param team the ID of the team that owns the prefix of the namespace's name, or null if no team does
+         */
         void commit(@Nullable String team, List<Change> changes) throws IOException;
     }
 
@@ -275,9 +280,9 @@ public final class Teams {
     }
 
     /**
-     * Stores a namespace that the configuration file defines. The check for a team with the same prefix reads only the
-     * cache. That is safe, because a gateway cluster cannot have such namespaces, so no other gateway changes the
-     * store.
+     * Stores a namespace that the configuration file defines, unless a team owns the prefix of its name. This method
+     * looks for such a team only in the cache. The cache cannot be outdated, because only a single gateway, and never a
+     * gateway cluster, can define namespaces in its configuration file.
      *
      * @throws IllegalArgumentException if a team owns the prefix
      */
@@ -295,8 +300,9 @@ public final class Teams {
     }
 
     /**
-     * Reads a prefix's team and index from the store, and runs the decision on them. If its write fails because another
-     * gateway has changed either record, the decision runs again.
+     * Reads the team and the {@code PrefixIndex} of a name prefix from the store, and passes them to {@code decision},
+     * which validates a change and writes it. If that write fails because another gateway has changed either record,
+     * this method reads them again and retries.
      */
     private <E extends Exception> void decide(String prefix, Decision<E> decision) throws IOException, E {
         synchronized (locks.intern(new PrefixLock(prefix))) {

@@ -52,7 +52,10 @@ public final class Uptime {
         update();
     }
 
-    /** Stores the current time if that is due. If the write fails, the next call repeats it. */
+    /**
+     * Records that a gateway is running now, if the stored time is more than an hour off. If the write fails, the next
+     * call tries again.
+     */
     public void update() {
         Running last = records.get(KEY).orElse(null);
         Instant now = clock.instant();

@@ -82,9 +82,11 @@ public final class FairExecutor {
     }
 
     /**
-     * Moves the callers of a namespace or tenant that has just received a thread to the end of the queue, in their
-     * current order. A caller with roles in several tenants stays in place, because its next task can be charged to one
-     * of its other tenants.
+     * Moves all callers of the namespace or tenant that has just received a thread to the end of the queue, so that the
+     * others get their turn. The moved callers keep their relative order.
+     *
+     * <p>A caller that has roles in several tenants is not moved, because its next task can be charged to a tenant that
+     * has not just had its turn.
      */
     private void moveToEnd(Predicate<Payer> hadTurn) {
         for (Requester caller : List.copyOf(waiting.keySet())) {

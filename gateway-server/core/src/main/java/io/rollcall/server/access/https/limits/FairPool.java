@@ -11,26 +11,30 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Divides one resource among callers. A caller may acquire more of the resource while all of these conditions hold:
+ * Divides one resource among callers. A caller is a user who acts for a tenant. It may acquire more of the resource
+ * while all of these conditions hold:
  *
  * <ol>
  *   <li>The user holds less than the limit per user.
- *   <li>The tenant holds less than the limit per tenant, so more accounts or namespaces give it no more capacity.
+ *   <li>The tenant holds less than the limit per tenant. A tenant thus cannot gain capacity by creating more accounts
+ *       or namespaces.
  *   <li>The tenant holds less than the amount that is still free. As the pool fills, the largest consumers are
  *       therefore refused first, and the rest of the pool remains available to tenants that hold little.
- *   <li>If the tenant is a team, the caller's namespace (its {@link Payer}) holds less than three quarters of what
- *       the team could hold in addition to its other namespaces. One namespace therefore cannot use up the team's
- *       whole limit.
+ *   <li>If the tenant is a team, the caller's namespace (its {@link Payer}) holds less than three times the amount that
+ *       the team can still acquire. One namespace therefore cannot use up the team's whole limit: it leaves a quarter
+ *       of the available amount to the team's other namespaces.
  * </ol>
  *
- * <p>A user may have roles in several tenants. The user is then charged to the tenant that holds the least among those
- * that are below their limits, so that one busy tenant does not lock the user out of the others.
+ * <p>A user may have roles in several tenants. Among those that are below their limits, the one that holds the least is
+ * then charged. One busy tenant therefore does not prevent the user from working in the others.
  *
- * <p>Some callers, such as the gateway's administrators, are {@linkplain Requester#isReserved reserved}. What they hold
- * does not count toward the pool's total, and they can acquire the resource even when tenants have filled the pool.
+ * <p>Some callers, such as the gateway's administrators, use {@linkplain Requester#isReserved reserved} capacity. What
+ * they hold does not count toward the pool's total, and they can acquire the resource even when tenants have filled the
+ * pool.
  *
  * <p>The conditions look only at what is already held, and not at the requested amount, so one acquisition can exceed a
- * limit. If the amount counted, a response that is larger than the limit could never be sent. Thread-safe.
+ * limit. If the requested amount were included, a response that is larger than the limit could never be sent.
+ * Thread-safe.
  */
 public final class FairPool {
     private final String resource;
@@ -109,8 +113,9 @@ public final class FairPool {
         if (held >= free) {
             return Optional.of(Limit.TOTAL);
         }
-        // Compute how much more the tenant can acquire. The tenant must hold less than what is free. Each unit that it
-        // acquires both raises what it holds and lowers what is free, so it can acquire only half of the current gap.
+        // Compute how much more the tenant can acquire. It must stay below maxPerTenant, and must also hold less than
+        // what is free. Each unit that it acquires raises "held" by one and lowers "free" by one, so the second rule
+        // allows only half of the difference between the two.
         long room = Math.min(maxPerTenant - held, (free - held + 1) / 2);
         return isTeam && byPayer.getOrDefault(payer, 0L) >= 3 * room ? Optional.of(Limit.TEAM) : Optional.empty();
     }

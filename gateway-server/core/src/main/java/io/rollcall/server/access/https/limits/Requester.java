@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The sender of a request, as the limits of a {@link FairPool} see it: a user, and the tenants that the user's requests
- * count against.
+ * The sender of an HTTP request. It consists of a user, and of the tenants whose limits in a {@link FairPool} apply to
+ * that user's requests.
  *
  * @param user the name of the user or API token
  * @param payers one entry for each tenant in which the user has a role; never empty. Each use of a resource is charged
@@ -23,7 +23,7 @@ public record Requester(String user, Set<Payer> payers, boolean isReserved) {
     /** Stands for all health probes. */
     public static final Requester PROBE = reserved("(probes)");
 
-    /** Stands for all clients that are permitted to read the metrics. */
+    /** The {@code Requester} that all clients with permission to read the metrics share, so they have common limits. */
     public static final Requester METRICS = reserved("(metrics)");
 
     /**
@@ -46,11 +46,11 @@ public record Requester(String user, Set<Payer> payers, boolean isReserved) {
     }
 
     /**
-     * Returns a caller with roles in the given namespaces and teams.
+     * Returns the {@code Requester} for a user who has roles in the given namespaces and teams.
      *
-     * <p>If the caller has roles in several namespaces of one team, its requests count against the team as a whole
-     * ({@link Payer#common}). If they counted against the individual namespaces, one user could exhaust the limit of
-     * each of them.
+     * <p>If the user has roles in several namespaces of one team, the user's requests count against the team as a whole
+     * ({@link Payer#common}). If they counted against the individual namespaces, this one user could exhaust the limits
+     * of all those namespaces.
      */
     public static Requester of(
             String user, Collection<String> namespaces, Collection<String> teamIds, Tenants tenants) {
@@ -67,14 +67,19 @@ public record Requester(String user, Set<Payer> payers, boolean isReserved) {
         return new Requester(name, Set.of(Payer.single(name)), true);
     }
 
-    /** Returns the caller for an administrator of the whole gateway, who uses reserved capacity. */
+    /**
+     * Returns the {@code Requester} for an administrator of the whole gateway. Administrators use reserved capacity,
+     * which tenants cannot exhaust.
+     */
     public static Requester administrator(String user) {
         return new Requester(user, Set.of(Payer.single("(administrators)")), true);
     }
 
     /**
-     * Returns a caller whose requests count against a single tenant that is not a team. {@code namespace} is the name
-     * of a namespace without a team, or a placeholder that gets its own limits, such as a client's network.
+     * Returns a {@code Requester} whose requests count against a single tenant that is not a team.
+     *
+     * @param namespace the name of a namespace that has no team. It may instead be any other key that should get its
+     *     own limits as if it were a tenant, such as the network of an unauthenticated client.
      */
     public static Requester in(String namespace, String user) {
         return new Requester(user, Set.of(Payer.single(namespace)), false);
