@@ -34,9 +34,9 @@ public record EventsModel(
     }
 
     /**
-     * Returns whether the page must explain that each gateway of a gateway cluster lists different events. The
-     * explanation is needed if the page has an event that only this gateway knows, or an event that this gateway
-     * learned from the shared store instead of from its own audit log.
+     * Returns whether the page must explain where its events come from. A gateway normally lists its own audit log. In
+     * a gateway cluster, the page can also contain events from other sources (see {@code EventOrigin}), and another
+     * gateway's page may then differ.
      */
     public boolean hasClusterEvents() {
         return page.rows().stream().anyMatch(row -> row.newest().origin() != EventOrigin.AUDIT_LOG);

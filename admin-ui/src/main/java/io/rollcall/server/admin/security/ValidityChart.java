@@ -50,8 +50,8 @@ public record ValidityChart(List<Bar> bars, long today, Duration ahead) {
 
     /**
      * Returns {@code expired}, {@code expiring} or {@code valid}. A certificate counts as expiring during the last
-     * third of its lifetime, but for no less than 7 days and no more than 30 days. The period depends on the lifetime
-     * because a fixed 30 days would flag short-lived certificates long before their renewal is due.
+     * third of its lifetime. That period is at least 7 days and at most 30 days. It depends on the lifetime because a
+     * fixed 30 days would flag short-lived certificates long before their renewal is due.
      */
     private static String state(CertificateValidity certificate, Duration remaining) {
         if (remaining.isNegative()) {

@@ -66,8 +66,8 @@ record Scopes(AuditReader reader, Map<Long, List<String>> byStart) {
     }
 
     /**
-     * Returns the newest audit records that precede the event ID {@code position}, and whose record number is at least
-     * {@code first}.
+     * Returns the newest audit records in a range of record numbers. The range begins at {@code first}, and ends before
+     * the event {@code position}, whose ID contains a record number.
      */
     List<ListedRecord> between(long first, EventId position, Set<Category> categories, int limit) throws IOException {
         List<ListedRecord> found = new ArrayList<>();

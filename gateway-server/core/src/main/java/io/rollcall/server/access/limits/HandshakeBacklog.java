@@ -173,7 +173,7 @@ public final class HandshakeBacklog<N, S> {
      * clients are still opening new sockets.
      *
      * <p>Under overload, the network that has arrived last is served first. A network with a single client gets that
-     * chance repeatedly: when the client gives up, the network leaves the queue, and it arrives anew when the client
+     * chance repeatedly: when the client gives up, the network leaves the queue, and it arrives again when the client
      * retries. A network with many clients behind a NAT may always have a waiting socket, and so never leave the queue.
      * Without this method, it would stay among the oldest networks, which are served last.
      */

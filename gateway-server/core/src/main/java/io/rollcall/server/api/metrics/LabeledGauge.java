@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.Tags;
 import java.util.Map;
 
 /**
- * A gauge that has one series for each combination of label values. The caller supplies all series anew before each
+ * A gauge that has one series for each combination of label values. The caller supplies all series again before each
  * scrape. Registering series with Micrometer is expensive, so this class registers them again only if a series was
  * added or removed.
  */

@@ -80,6 +80,7 @@ public interface Forwarding extends ActionHandler, AutoCloseable {
      * @param interceptors the interceptors for every call on the port, outermost first
      * @param writes the gRPC service that handles the writes that other gateways forward
      * @param renewer renews the leases for the heartbeats that other gateways forward
+     * @param hasHandshakeBacklog whether connections are waiting for their TLS handshakes at this gateway
      * @param actions carries out the administrators' actions that other gateways forward from their consoles
      * @param interceptActions wraps the gRPC service that receives the forwarded actions in its own interceptors
      * @throws IllegalArgumentException if the peer port's address cannot be bound or advertised

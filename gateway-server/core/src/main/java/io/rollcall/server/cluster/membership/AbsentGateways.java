@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * Tracks the gateways that were members of the gateway cluster and no longer run, and raises an alarm about them.
  * Thread-safe.
  *
- * <p>A gateway's membership record disappears when its etcd lease ends. Each gateway therefore also writes a copy of
+ * <p>A gateway's membership record disappears when its etcd lease expires. Each gateway thus also writes a copy of
  * the record to a key without a lease. A gateway is absent if only the copy exists. There are two cases:
  *
  * <ul>

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>If this gateway is the owner and the lease is running, the lease is renewed.
  *   <li>If the lease is sealed (its expiry is being committed), the heartbeat waits until that commit has succeeded or
  *       failed (T2).
- *   <li>If the lease has ended or is unknown, the result is "not renewed". Before it returns that result, this gateway
+ *   <li>If the lease is expired or unknown, the result is "not renewed". Before it returns that result, this gateway
  *       confirms with the store that it is still the owner.
  *   <li>If this gateway cannot be sure that it is still the owner, the heartbeat is refused with NOT_OWNER (T1).
  *   <li>If another gateway is the owner, the heartbeat is forwarded to it through {@link RemoteLeases}.

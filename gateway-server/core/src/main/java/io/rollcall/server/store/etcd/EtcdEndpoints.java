@@ -129,9 +129,9 @@ final class EtcdEndpoints {
     }
 
     /**
-     * Records that an address did not respond when the client contacted all etcd members. The address is also removed
-     * from the addresses that serve the wrong etcd cluster. The alarm about such an address therefore ends when the
-     * wrong etcd is shut down.
+     * Records that an address did not respond when the client contacted all etcd members. If this address has raised an
+     * alarm because it led to the wrong etcd cluster, it no longer counts as wrong. The alarm therefore ends when
+     * someone shuts down that other etcd.
      */
     synchronized void foundDown(MemberAddress address, EtcdException failure) {
         if (failure.hasCode(Status.Code.DEADLINE_EXCEEDED)) {

@@ -76,8 +76,8 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     private final SharedTimer writer = new SharedTimer("enrollment-records");
 
     /**
-     * Applies the changed records of namespaces. This needs its own thread, because parsing a large CRL would block the
-     * shared timer thread for too long.
+     * Updates the served namespaces after their stored definitions have changed. A definition can contain a large CRL,
+     * which takes long to parse, so this work must not delay the gateway's other periodic tasks.
      */
     private final SharedTimer updater = new SharedTimer("namespace-updates");
 
