@@ -53,7 +53,8 @@ class ReadmeClusterIT {
         Path home = dir.resolve(gateway.address());
         Files.createSymbolicLink(home.resolve("gateway-client"), Checkout.path("gateway-client"));
         Files.writeString(
-                home.resolve("JoinCluster.java"), readme().split("```java\n", 2)[1].split("```", 2)[0]);
+                home.resolve("JoinCluster.java"),
+                readme().split("```java\n", 2)[1].split("```", 2)[0]);
 
         ChildProcess nodes = open(gateway, block("JoinCluster.java") + "wait");
         nodes.awaitLine("node 1 is ready");
