@@ -29,6 +29,7 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -81,6 +82,20 @@ class RegistryFixturesTest {
                             + value.getValue().toStringUtf8())
                     .containsExactlyElementsOf(lines("etcd.txt"));
         }
+    }
+
+    @Test
+    void theTimeOfTheLastBackup_isRead_andWrittenBackUnchanged() throws Exception {
+        String stored = "2020-01-02T03:04:05.678Z\n";
+        Path file = Files.writeString(dir.resolve("last-backup"), stored);
+        BackupStamp stamp = new BackupStamp(dir);
+
+        Instant time = stamp.read().orElseThrow();
+        assertThat(time).isEqualTo(Instant.ofEpochMilli(1_577_934_245_678L));
+
+        Files.delete(file);
+        stamp.write(time);
+        assertThat(Files.readString(file)).isEqualTo(stored);
     }
 
     @Test
