@@ -69,8 +69,8 @@ public final class FailureCounter {
     }
 
     /**
-     * Stops counting the given number of attempts as failures of this key. Also cancels the delay that the key's latest
-     * attempt has started.
+     * Subtracts attempts from the key's failures, and cancels the key's current delay. {@link #attempt} counts every
+     * attempt as a failure in advance, so the caller refunds those that turn out not to be failures.
      */
     synchronized void refund(String key, int attempts) {
         int remaining = count(key) - attempts;

@@ -251,6 +251,17 @@ public final class StoredRecords<T> {
         }
     }
 
+    /**
+     * Removes a record, if it exists, provided that all of the {@code conditions} hold. The record is read from the
+     * store instead of the cache, because another gateway may just have written it.
+     */
+    public void remove(String key, List<Change> conditions) throws IOException {
+        Optional<T> latest = refresh(key);
+        if (latest.isPresent()) {
+            replace(key, latest.get(), null, conditions);
+        }
+    }
+
     /** Removes the matching records, each in its own transaction with the given conditions. */
     public void removeAll(Predicate<T> filter, List<Change> conditions) throws IOException {
         for (Map.Entry<String, T> record : matching(filter).entrySet()) {

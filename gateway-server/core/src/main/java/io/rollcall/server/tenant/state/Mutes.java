@@ -85,11 +85,7 @@ public final class Mutes {
 
     /** Deletes a namespace's record, if it has one, provided that all of the {@code conditions} hold. */
     public void remove(String namespace, List<Change> conditions) throws IOException {
-        // Read the store instead of the cache, because another gateway may just have written the mute.
-        Optional<Mute> latest = records.refresh(namespace);
-        if (latest.isPresent()) {
-            records.replace(namespace, latest.get(), null, conditions);
-        }
+        records.remove(namespace, conditions);
     }
 
     /**

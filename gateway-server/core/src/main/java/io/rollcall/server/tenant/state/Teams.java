@@ -63,9 +63,10 @@ public final class Teams {
     private final Interner<PrefixLock> locks = Interners.newWeakInterner();
 
     /**
-     * The lock for all changes to the team and the namespaces that have one name prefix. It makes this gateway's
-     * requests run one at a time, so that their writes do not conflict. It also keeps a team from being created while a
-     * namespace with the team's prefix is being imported from the configuration file.
+     * The lock of a name prefix. A team owns the namespaces whose names start with its prefix, so a change to the team
+     * and a change to one of those namespaces take the same lock. This gateway's requests then run one at a time, and
+     * their writes do not conflict. The lock also keeps a team from being created while a namespace with the team's
+     * prefix is being imported from the configuration file.
      */
     private record PrefixLock(String prefix) {}
 
