@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
  *   rollcall1.ADDRESSES.NAMESPACE.PIN.ID.SECRET
  * </pre>
  *
- * ADDRESSES is the comma-separated list in base64url. The join token for Kubernetes pods ends after the pin, because
- * pods present their service account's token instead of a secret.
+ * ADDRESSES is the comma-separated list of {@code addresses}, in base64url. PIN identifies the gateway's CA. The join
+ * token for Kubernetes pods ends after PIN, because pods present their service account's token instead of a secret.
  *
  * @param addresses the enrollment ports of the gateways; never empty
  * @param pin the {@link KeyFingerprint} of the gateway's CA. A client sends the secret only to a server whose

@@ -4,8 +4,8 @@ import java.util.regex.Pattern;
 
 /**
  * The rule for the name that a machine reports when it enrolls, usually its host name. The gateway cannot verify a
- * name, so it is only a label, and need not be unique. It has no spaces or punctuation, so that it cannot be mistaken
- * for a part of the message or the command in which it appears.
+ * name, so it is only a label, and need not be unique. It has no spaces, and no punctuation except dots, underscores
+ * and hyphens, so that it cannot be mistaken for a part of the message or the command in which it appears.
  */
 public final class MachineName {
     /**

@@ -46,7 +46,10 @@ public record SupervisorStatus(
      */
     public static final String CA_REQUEST_KEY = PREFIX + "ca-request";
 
-    /** The file name of the supervised command, such as {@code etcd}. Programs without a volume publish it too. */
+    /**
+     * The metadata key for the file name of the supervised command, such as {@code etcd}. The supervisor publishes it
+     * whether or not the program has a volume.
+     */
     public static final String PROGRAM_KEY = PREFIX + "program";
 
     /**

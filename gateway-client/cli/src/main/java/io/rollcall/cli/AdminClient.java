@@ -129,8 +129,8 @@ final class AdminClient {
     }
 
     /**
-     * Sends a request for a dry run, which changes nothing. If no response arrives, {@link #send} warns that the change
-     * may have been applied, but this method does not.
+     * Sends a request for a dry run. Unlike {@link #send}, this method does not report after a lost response that the
+     * change may have been applied, because a dry run changes nothing.
      */
     JsonNode preview(String path, Map<String, ?> body) {
         return call(request("POST", path, body), false);

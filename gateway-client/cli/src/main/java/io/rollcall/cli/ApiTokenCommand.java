@@ -98,8 +98,8 @@ final class ApiTokenCommand {
                     lifetime);
             try {
                 // The gateway reveals the new token only once. Create the file before the request, so that an
-                // unwritable directory cannot cause the token to be lost. A temporary file is readable only by its
-                // owner.
+                // unwritable directory cannot cause the token to be lost. The token stays private, because
+                // createTempFile makes the file readable only by its owner.
                 Path unfinished = Files.createTempFile(file.toAbsolutePath().getParent(), ".api-token", "");
                 try {
                     Files.writeString(

@@ -21,7 +21,7 @@ final class ClusterJson {
 
     private ClusterJson() {}
 
-    /** Reads the protocol's {@code ClusterSummary}. */
+    /** Asks the gateway for the cluster's health, and returns the gRPC message {@code ClusterSummary} as JSON. */
     static ObjectNode summary(GatewayClient client) {
         return Json.object(HealthCalls.summary(client));
     }

@@ -33,7 +33,9 @@ final class Confirmation {
      *
      * @param answer the text that the user must type to confirm
      */
-    @SuppressWarnings("SystemConsoleNull") // If a JDK has a console without a terminal, the input must still match.
+    // Some JDKs return a console even if there is no terminal, so the null check below is not reliable. That is
+    // harmless, because the input must still match the expected answer.
+    @SuppressWarnings("SystemConsoleNull")
     void require(Output output, String question, List<String> consequences, String answer) {
         Console terminal = isConfirmed ? null : System.console();
         if (terminal == null) {

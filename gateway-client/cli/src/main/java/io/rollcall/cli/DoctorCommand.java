@@ -69,7 +69,8 @@ final class DoctorCommand extends GatewayCommand {
                     return false; // Each step depends on the steps before it.
                 }
             }
-            return hasCheckedPeers || checkPeers(target, diagnostics); // All gateways list the same nodes.
+            // All gateways list the same nodes, so check the connections to those nodes only once.
+            return hasCheckedPeers || checkPeers(target, diagnostics);
         }
     }
 

@@ -91,7 +91,10 @@ abstract class EitherPortCommand extends AdminCommand {
         return "/namespaces/" + NamespacedCommand.segment(namespace().orElseThrow()) + "/" + route;
     }
 
-    /** Reads the statistics. As a side effect, the client fails over if its gateway is down or has stale state (R2). */
+    /**
+     * Reads the namespace's statistics, and warns if they are stale. As a side effect, the client fails over to another
+     * gateway if its current one is down or has stale state (R2).
+     */
     final Stats stats(GatewayClient client) {
         Stats stats = client.stats();
         output.warnIfStale(stats.age());

@@ -17,7 +17,7 @@ import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that all commands share for connecting and authenticating to a gateway. */
+/** The options for connecting and authenticating to the gateway's gRPC port for nodes (the node port). */
 final class GatewayOptions {
     /**
      * The parent of gRPC's and Netty's loggers. It is held in a field because java.util.logging references loggers only

@@ -129,7 +129,9 @@ public final class Main {
         line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new GroupedCommandList());
         // By default, picocli would replace an argument such as "@ops" with the content of the file "ops".
         return line.setExpandAtFiles(false)
-                .setOverwrittenOptionsAllowed(first.equals("run")) // OPTIONS overrides a systemd unit's arguments.
+                // Let 'run' accept an option twice, and use the last value. The recipes' systemd units append the
+                // user's $OPTIONS to their own arguments, so that the user can override them.
+                .setOverwrittenOptionsAllowed(first.equals("run"))
                 .setUsageHelpAutoWidth(true)
                 .registerConverter(Path.class, new PathConverter())
                 .registerConverter(Duration.class, new DurationConverter());

@@ -35,7 +35,7 @@ final class NamespaceOptions {
                     + " value, 'default', selects 1h for pods and 24h for other nodes.")
     private @Nullable Lifetime lifetime;
 
-    /** @param seconds null for the defaults */
+    /** @param seconds the lifetime, or null if the user has passed {@code default} */
     record Lifetime(@Nullable Long seconds) {}
 
     static final class LifetimeConverter implements ITypeConverter<Lifetime> {

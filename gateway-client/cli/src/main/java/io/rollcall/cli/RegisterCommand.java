@@ -111,7 +111,9 @@ final class RegisterCommand extends GatewayCommand implements SessionListener {
         while (true) {
             try {
                 if (node.host().isEmpty()) {
-                    client.stats(); // Wait for the gateway first: a VPN may still change the route to it.
+                    // The node's address is derived from the route to the gateway. That route can still change while
+                    // the network starts, for example when a VPN connects, so first wait until the gateway responds.
+                    client.stats();
                 }
                 String host = node.host().orElseGet(client::localAddress);
                 client.register(node.describe(host, text -> output.event("warning", text)), this, gateway.timeout());

@@ -142,7 +142,9 @@ final class StatusCommand extends EitherPortCommand.OnCluster {
     void run(GatewayClient client) throws InterruptedException {
         ObjectNode summary = await(
                 () -> {
-                    client.stats(); // Moves to a current gateway (R2).
+                    // Call stats() only for its side effect: the client fails over to another gateway if its current
+                    // one has stale state (R2).
+                    client.stats();
                     return ClusterJson.summary(client);
                 },
                 this::isHealthy);

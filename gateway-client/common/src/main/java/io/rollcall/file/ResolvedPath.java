@@ -119,7 +119,9 @@ final class ResolvedPath {
 
     InputStream open() throws IOException {
         if (!isExposed) {
-            return Files.newInputStream(given); // Only the kernel can resolve a name such as /dev/stdin.
+            // Only root can influence this path, so open it in the ordinary way. That also works for a special name
+            // such as /dev/stdin, which only the kernel can resolve.
+            return Files.newInputStream(given);
         } else if (unsafeLink != null) {
             throw new UnsafeLinkException(given, unsafeLink);
         } else if (failure != null) {

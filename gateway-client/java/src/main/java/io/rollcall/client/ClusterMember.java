@@ -45,8 +45,9 @@ import org.jspecify.annotations.Nullable;
  * member and create a new one.
  *
  * <p>This class is thread-safe. Only the methods that declare {@link InterruptedException}, {@link #retire},
- * {@link #fail} and {@link #close} block. A listener may call {@code close}, but must not wait in the other blocking
- * methods.
+ * {@link #fail} and {@link #close} block. A callback of a {@link SessionListener} or a {@link WatchListener} may call
+ * {@code close}. It must not wait in the other blocking methods, because a running callback delays the member's
+ * heartbeats or views.
  */
 public final class ClusterMember implements AutoCloseable {
     private static final Duration FOREVER = Duration.ofDays(100 * 365);
@@ -195,7 +196,8 @@ public final class ClusterMember implements AutoCloseable {
             starter.start(start);
             reportReady(start);
         } catch (EpochEndedException e) {
-            close(); // The end of an epoch is not the server's fault.
+            // Deregister without reporting a failure, because the epoch can end even though this node's server works.
+            close();
             throw e;
         } catch (Throwable e) {
             fail(e);
@@ -251,7 +253,9 @@ public final class ClusterMember implements AutoCloseable {
                     && !StartFinder.isSameAttempt(previous, start.get())
                     && stored == null
                     && !hasBeenReady) {
-                reports.clearLeader(); // The report describes a cluster that has been discarded (B5).
+                // The node is starting over with another cluster. Forget its leader report, which describes the cluster
+                // that it has discarded (B5).
+                reports.clearLeader();
             }
             if (stored == null) {
                 store(start.get(), start.get().bootstrap() ? EpochFile.State.BOOTSTRAPPING : EpochFile.State.JOINING);
@@ -466,8 +470,9 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /**
-     * Like {@link #close}, but the gateway lists the node as failed, so that its cluster is degraded or down (H2).
-     * Every node of the namespace can read the report, so it contains the exception's class name but not its message.
+     * Like {@link #close}, but the gateway lists the node as failed, so that its cluster is degraded or down (H2). The
+     * gateway receives the exception's class name but not its message, because every node of the namespace can read the
+     * description of the failure.
      *
      * <p>Stop the node's server before you call this method or {@code close}. Once all members have left, the gateway
      * may let a new cluster start (B4), and a server that is still running would be a second cluster.

@@ -46,8 +46,8 @@ public final class ClusterWatch implements AutoCloseable {
 
     /**
      * Waits until the latest view meets the condition, and returns that view. The condition runs on this thread, and
-     * may miss a state that lasts only briefly. The wait continues during an outage. A listener must not call this
-     * method.
+     * may miss a state that lasts only briefly. The wait continues during an outage. Do not call this method from a
+     * callback of the watch's {@link WatchListener}, because the view does not advance while that callback runs.
      *
      * @throws TimeoutException if the timeout expires. During an outage, the message includes the outage's cause.
      * @throws GatewayException if there is no view because the gateway refuses the watch, for example because of the

@@ -233,7 +233,7 @@ public final class GatewayClient implements AutoCloseable {
         return watch;
     }
 
-    /** Returns the namespace's nodes, including the caller. Nodes whose lease has expired are omitted. */
+    /** Returns the namespace's nodes, including the caller. Failed nodes are omitted. */
     public NodeList nodes() {
         return Replies.nodeList(
                 reads.read(GatewayServiceGrpc.getGetNodesMethod(), GetNodesRequest.getDefaultInstance()));

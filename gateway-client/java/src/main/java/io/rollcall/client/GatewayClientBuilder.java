@@ -115,7 +115,7 @@ public final class GatewayClientBuilder {
 
     /**
      * Sets the machine's name, which the gateway stores at the enrollment as a label, without verifying it. The default
-     * is the host name. {@link #build} throws {@link IllegalArgumentException} unless the label has the form of a host
+     * is the host name. {@link #build} throws {@link IllegalArgumentException} unless the name has the form of a host
      * name.
      */
     public GatewayClientBuilder machineName(String name) {

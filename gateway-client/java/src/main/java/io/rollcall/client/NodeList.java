@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A list of the namespace's nodes at the given revision, ordered by id. Nodes whose lease has expired are not included.
+ * A list of the namespace's nodes at the given revision, ordered by id. Failed nodes are not included.
  *
  * @param age zero if the gateway's state is current, or else the time since the gateway lost contact with etcd
  */

@@ -6,7 +6,7 @@ public enum NodeStatus {
     ACTIVE,
     /** The node has missed heartbeats or its heartbeat stream broke, but its lease has not expired yet. */
     SUSPECTED,
-    /** The node's lease has expired. */
+    /** The node's lease has expired, or the node has reported that it has failed. */
     FAILED,
     /** A status that this client version does not recognize. */
     OTHER;

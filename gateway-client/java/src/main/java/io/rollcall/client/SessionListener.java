@@ -5,10 +5,11 @@ import java.time.Instant;
 import java.util.function.Consumer;
 
 /**
- * Receives the events of a {@link NodeSession}, one at a time. The events of the first registration are delivered on
- * the thread that registers the node, and later events on a background thread. Callbacks should return quickly, because
- * a running callback delays heartbeats. If a callback throws anything, even an {@link Error}, the client logs it and
- * the session continues.
+ * Receives the events of a {@link NodeSession} or a {@link ClusterMember}, one at a time. With
+ * {@link GatewayClient#register}, the events of the first registration are delivered on the calling thread, and later
+ * events on a background thread. With {@link GatewayClient#join}, all events are delivered on a background thread.
+ * Callbacks should return quickly, because a running callback delays heartbeats. If a callback throws anything, even an
+ * {@link Error}, the client logs it and the session continues.
  *
  * <p>To be notified when other nodes join or leave, or when the leader changes, use a {@link WatchListener}.
  */

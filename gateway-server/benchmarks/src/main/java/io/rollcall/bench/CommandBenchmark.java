@@ -27,7 +27,7 @@ record CommandBenchmark(Testbed testbed) {
 
     private static Comparison.Measurement afterFirstRun(Build build, String... arguments) throws Exception {
         build.run("rollcall", arguments);
-        Thread.sleep(10_000); // The launcher fills its cache in the background.
+        Thread.sleep(10_000); // After the first run, the launcher builds a JVM class archive in the background.
         return samples ->
                 samples.add("wall time, ms", build.run("rollcall", arguments).toNanos() / 1e6);
     }

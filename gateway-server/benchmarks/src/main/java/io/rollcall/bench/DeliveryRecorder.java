@@ -50,7 +50,8 @@ final class DeliveryRecorder {
     /**
      * Returns the sorted latencies of all deliveries, in nanoseconds.
      *
-     * @throws IOException if a watch failed, no deliveries were recorded, or a watcher has received no change since the last reset
+     * @throws IOException if a watch failed, no deliveries were recorded, or a watcher has received no change since the
+     *     last reset
      */
     List<Long> delays() throws IOException {
         requireOpen();

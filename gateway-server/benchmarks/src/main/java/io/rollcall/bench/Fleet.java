@@ -41,7 +41,7 @@ final class Fleet implements Closeable {
         return ofGateway(target.nodes());
     }
 
-    /** @param nodes nodes that the caller registers */
+    /** Returns a fleet of nodes that use a gateway. The caller must register the nodes itself. */
     static Fleet ofGateway(Nodes nodes) {
         return new Fleet(nodes, HeartbeatBenchmark.KEEP_ALIVE, Nodes::heartbeat, Fleet::isAcknowledgment);
     }

@@ -77,7 +77,7 @@ final class HandshakeBurst {
         // leave the new handshakes unfinished, so the gateway would consider those clients stalled.
         while (waiting > 0 && selector.select(TIMEOUT_MILLIS) > 0) {
             for (SelectionKey ready : selector.selectedKeys()) {
-                ready.cancel(); // The next selection removes the key.
+                ready.cancel(); // The next select() removes the canceled key from selectedKeys().
                 ready.channel().configureBlocking(true);
                 int i = (Integer) ready.attachment();
                 answered += isAnswered(kind, clients.get(i).engine, sockets.get(i)) ? 1 : 0;

@@ -28,8 +28,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A member that makes the same calls as the Java client, but has no threads and keeps no view. It registers, reports
- * ready, sends heartbeats on a stream, and watches. After a failure, it backs off and resumes.
+ * A simulated cluster member that makes the same calls as the Java client, but has no threads of its own and keeps no
+ * copy of the node list. It registers, reports ready, sends heartbeats on a stream, and watches. After a failure, it
+ * backs off and resumes.
  *
  * <p>Its state is confined to one event loop. The methods that are not private may be called from any thread.
  */

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Grows one cluster to thousands of watching members, kills and restarts each gateway in turn, and then lets half of the
- * members fail together. The gateways have the default quotas, and the default timing of a managed namespace. The run
- * fails if a live member expires, or if a small cluster of another tenant stops working.
+ * Grows one cluster to thousands of watching members, kills and restarts each gateway in turn, and then lets half of
+ * the members fail together. The gateways have the default quotas, and the default timing of a managed namespace. The
+ * run fails if a live member expires, or if a small cluster of another tenant stops working.
  */
 final class LimitBenchmark {
     private static final int MEMBERS = Integer.getInteger("rollcall.members", 5_000);

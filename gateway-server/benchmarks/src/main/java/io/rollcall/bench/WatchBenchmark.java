@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * several changes in one message, so the results count delivered changes instead of messages.
  */
 record WatchBenchmark(Testbed testbed) {
-    private static final int PUBLISHERS = 64; // They share the watchers' connections.
+    private static final int PUBLISHERS = 64; // The first 64 watching nodes also publish the changes.
     private static final Workload FEW =
             new Workload(100, 50, Duration.ofSeconds(30), Duration.ofMillis(500), Duration.ofMillis(2_500), 6);
     private static final Workload MANY =

@@ -61,7 +61,7 @@ final class WatchHeader implements Marshaller<WatchNodesResponse> {
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             switch (WireFormat.getTagFieldNumber(tag)) {
                 case WatchSnapshot.COMPLETE_FIELD_NUMBER -> snapshot.setComplete(in.readBool());
-                // The gateway writes the nodes after all other fields.
+                // The gateway writes the nodes after all other fields, so skip the rest of the snapshot.
                 case WatchSnapshot.NODES_FIELD_NUMBER -> in.skipRawBytes(in.getBytesUntilLimit());
                 default -> in.skipField(tag);
             }

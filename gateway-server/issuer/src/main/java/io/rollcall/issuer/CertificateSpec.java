@@ -49,8 +49,8 @@ public final class CertificateSpec {
     }
 
     /**
-     * Returns a spec for the client certificate of a node or an operator. The certificate has the given URI as its only
-     * subject alternative name.
+     * Returns a spec for the client certificate of a node, an operator or a reader. The certificate has the given URI
+     * as its only subject alternative name.
      */
     public static CertificateSpec client(String subject, String uri) {
         return new CertificateSpec(subject)
@@ -120,7 +120,9 @@ public final class CertificateSpec {
         return with(copy -> copy.pathLength = pathLength);
     }
 
-    /** Replaces the key usages, which are constants of {@link KeyUsage}. Without arguments, the extension is omitted. */
+    /**
+     * Replaces the key usages, which are constants of {@link KeyUsage}. Without arguments, the extension is omitted.
+     */
     public CertificateSpec keyUses(int... uses) {
         return with(copy -> copy.keyUses = IntStream.of(uses).reduce(0, (a, b) -> a | b));
     }

@@ -29,8 +29,8 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds and signs X.509 certificates and revocation lists (RFC 5280). By default, the signature algorithm is chosen to
- * match the type of the issuer's key.
+ * Builds and signs X.509 certificates (RFC 5280). By default, the signature algorithm is chosen to match the type of
+ * the issuer's key.
  */
 record X509Builder(X500Name issuer, PublicKey issuerKey, PrivateKey key) {
     private static final SecureRandom RANDOM = new SecureRandom();

@@ -35,8 +35,8 @@ record AdsRequest(Optional<ResourceType> type, List<String> names, boolean hasNo
     private static final int MAX_ERROR_DETAIL_LENGTH = 300;
 
     /**
-     * @throws io.rollcall.server.base.error.RefusedException if there are too many names, a name is empty or too long, or
-     *     the resource type is missing
+     * @throws io.rollcall.server.base.error.RefusedException if there are too many names, a name is empty or too long,
+     *     or the resource type is missing
      */
     static AdsRequest of(DiscoveryRequest request) {
         if (request.getTypeUrl().isEmpty()) {

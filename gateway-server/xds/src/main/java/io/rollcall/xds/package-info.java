@@ -2,8 +2,8 @@
  * An xDS control plane. Each xDS client receives the nodes of its own namespace as endpoints.
  *
  * <p>Client requests arrive at {@code AdsApi}, which creates an {@code AdsStream} for each stream. The stream's
- * {@code AdsSession} has one {@code ResourceSubscription} per resource type, which tracks the resources that were requested and
- * sent.
+ * {@code AdsSession} has one {@code ResourceSubscription} per resource type, which tracks the resources that were
+ * requested and sent.
  *
  * <p>When the registry changes, the {@code Feed} wakes the namespace's streams. The streams read the current
  * {@code Resources} snapshot from {@code SharedResources}, which refreshes the snapshot at most once per second.

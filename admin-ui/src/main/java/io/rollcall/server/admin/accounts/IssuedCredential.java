@@ -93,6 +93,9 @@ public record IssuedCredential(String name, String access, String createdBy, Str
      * Returns whether the user may have issued a credential, directly or through API tokens. If the issuer is an API
      * token, this method looks up who created that token, and repeats the step if that is another token. It stops at a
      * name that it has already visited, because the lookups can form a cycle if a token's name was reused.
+     *
+     * <p>The search can end at a token that belongs to the gateway itself, for example because that token no longer
+     * exists. The person behind the token is then unknown and may be this user, so the result is true.
      */
     private static boolean mayBe(String user, String issuer, Map<String, String> creators) {
         Set<String> visited = new HashSet<>();

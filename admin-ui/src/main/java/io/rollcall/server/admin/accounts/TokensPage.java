@@ -68,7 +68,9 @@ public record TokensPage(TokenOperations operations, Pages pages, GatewayConfig 
     private void submit(Context ctx, Creation creation) {
         String name = Parameters.formValue(ctx, "token").toLowerCase(Locale.ROOT);
         String lifetime = Parameters.formValue(ctx, "lifetime");
-        AdminJson file = adminJson(ctx); // The secret is shown only once, so nothing may fail after its creation.
+        // Prepare admin.json before creating the token. The token's secret is shown only in this response, so it would
+        // be lost if a later step failed.
+        AdminJson file = adminJson(ctx);
         try {
             IssuedSecret token = creation.create(
                     ctx, name, lifetime.isEmpty() ? TokenOperations.DEFAULT_LIFETIME : Durations.parse(lifetime));

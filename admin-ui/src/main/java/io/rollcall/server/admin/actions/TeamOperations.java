@@ -95,9 +95,9 @@ public record TeamOperations(Accounts accounts, ApiTokens tokens, List<RoleMappi
     }
 
     /**
-     * Refuses to delete a team if an account or token has a role in one of the team's future namespaces. That is a
-     * namespace whose name has the team's prefix, but which does not exist yet. A later team of the same name could
-     * create that namespace, and the leftover role would then give access to it.
+     * Refuses to delete a team if an account or token has a role in a namespace that the team could create, but that
+     * does not exist yet. The name of such a namespace starts with the team's name and a hyphen. A later team of the
+     * same name could create that namespace, and the leftover role would then give access to it.
      */
     private void requireNoWaitingRole(Team team, EnrollmentFacade namespaces) throws ChangeRefusedException {
         String holders = roleHolders(team)
@@ -114,8 +114,9 @@ public record TeamOperations(Accounts accounts, ApiTokens tokens, List<RoleMappi
     }
 
     /**
-     * Lists who has a role in a team, or in a namespace whose name has the team's prefix. Their roles elsewhere are not
-     * revealed. Personal tokens are omitted, because they have no roles beyond those of their owners.
+     * Lists who has a role in a team, or in a namespace whose name starts with the team's name and a hyphen. Their
+     * roles elsewhere are not revealed. Personal tokens are omitted, because they have no roles beyond those of their
+     * owners.
      *
      * @return empty unless the viewer administers the team
      */

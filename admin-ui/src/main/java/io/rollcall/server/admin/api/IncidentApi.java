@@ -14,7 +14,7 @@ import java.util.List;
 public final class IncidentApi {
     private static final int MAX_PERIODS = 1_000;
 
-    /** The approximate size of a period in memory. */
+    /** The approximate size in memory of one period, which is an incident or a gap in the recording of incidents. */
     private static final long PERIOD_BYTES = 512;
 
     public void register(RoutesConfig routes) {

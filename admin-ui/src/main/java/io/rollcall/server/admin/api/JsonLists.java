@@ -22,7 +22,8 @@ final class JsonLists {
      * @param envelope the object to send, with an empty list as its last field
      * @param items the immutable contents of that list
      * @param toJson converts an item to the value that is serialized
-     * @param dataBytes the approximate size of the items in memory
+     * @param dataBytes the approximate size of the items in memory. While a long list is being downloaded, this size
+     *     counts against the caller's memory limit for downloads.
      */
     static <T> void respond(Context ctx, Object envelope, List<T> items, Function<T, Object> toJson, long dataBytes) {
         String empty = serialize(ctx.jsonMapper(), envelope);

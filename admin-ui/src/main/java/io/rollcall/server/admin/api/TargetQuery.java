@@ -10,7 +10,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The query parameters of an http_sd request, which select the nodes to list and the port to scrape.
+ * The query parameters of a request for Prometheus HTTP service discovery (http_sd). They select the nodes to list and
+ * the port to scrape.
  *
  * <pre>
  *   (no parameters)              all nodes, at their registered port

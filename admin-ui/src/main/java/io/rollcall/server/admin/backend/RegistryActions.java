@@ -86,8 +86,8 @@ public record RegistryActions(
      * received the account's latest change yet (I2).
      *
      * <p>Before it executes an action, this gateway reads all outstanding changes from the shared store. This matters
-     * if the action removes a node that was just revoked or blocked at another gateway. Without the revocation, this
-     * gateway would remove the node, but then let it register again (E4).
+     * if the action removes a node that was just revoked or blocked at another gateway. If this gateway did not know of
+     * the revocation yet, it would remove the node, but then let it register again (E4).
      *
      * @param mayOperate tests whether the given user may change the given namespace
      */

@@ -57,7 +57,7 @@ public record IncidentStrip(TimeAxis axis, double recordedFrom, List<Mark> marks
         return new Mark(period, x, Math.max(MIN_WIDTH, Math.round(10 * width) / 10.0));
     }
 
-    /** Returns the full hours that are labeled. */
+    /** Returns the times at which the time axis has a label. They are six hours apart. */
     public List<Instant> ticks() {
         return Stream.iterate(
                         roundUp(axis.start(), TICK_INTERVAL), axis.end()::isAfter, tick -> tick.plus(TICK_INTERVAL))

@@ -28,8 +28,9 @@ import java.util.TreeMap;
  * </pre>
  *
  * <p>The JSON has a bounded size: it holds at most {@value #MAX_GROUPS} namespaces and about {@value #MAX_CELLS} cells.
- * The field {@code more} counts the namespaces that did not fit. If encoding the unused ids would make the text too
- * long, the "+N" markers are omitted and {@code hasIds} is false.
+ * The field {@code more} counts the namespaces that did not fit. If there are too many nodes, {@code nodesPerCell}
+ * adjacent nodes share each cell. In that case, or if encoding the unused ids would make the text too long, the "+N"
+ * markers are omitted and {@code hasIds} is false.
  */
 public record FleetMap(int nodesPerCell, boolean hasIds, int cells, int more, List<Group> groups) {
     static final int MAX_GROUPS = 60;

@@ -21,7 +21,7 @@ import java.util.Optional;
  * The model of a namespace's page.
  *
  * @param nodes the nodes that match the request's query
- * @param changes the latest events that changed the namespace's nodes, leader or bootstrap state
+ * @param changes the namespace's latest events that record a change, such as a registration or a user's action
  * @param map the data for the fleet map, a grid with one cell per node. The map has no cells if the namespace is small,
  *     because the page then draws the nodes in a circle instead (see {@link #ring}).
  * @param hour the charts of the last hour, or empty if the namespace has no history

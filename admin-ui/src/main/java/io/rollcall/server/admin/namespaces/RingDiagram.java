@@ -41,7 +41,8 @@ public record RingDiagram(List<Mark> marks, Optional<Mark> leader, double radius
          *   <li>{@code agrees}: the report matches the recorded leader and term.
          *   <li>{@code differs}: the report names another leader or an older term.
          *   <li>{@code refused}: the report differs, and the gateway refused it.
-         *   <li>{@code unreported}: the node has sent no report, or its report is superseded.
+         *   <li>{@code unreported}: the node has sent no report, or its report is merely outdated (see
+         *       {@code ClaimView.superseded}).
          * </ul>
          */
         public String lineClass() {

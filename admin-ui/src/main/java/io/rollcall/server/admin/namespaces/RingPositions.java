@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * Assigns each node a position in a {@link RingDiagram}, which draws a namespace's nodes in a circle. A position is
- * derived from the node's id, so a node does not move when others join or leave:
+ * derived from the node's id, so a node usually stays in place when others join or leave:
  *
  * <pre>
  *   ids 11, 12, 14       ─► positions 0, 1, 3   (position 2 is left free for id 13)

@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The issues on the overview page, most severe first. Within each severity, the gateway's own issues come first, and
- * then the most recent ones, so that an old warning does not hide a new one.
+ * The issues on the overview page, most severe first. Within each severity, the issues of the gateway itself and those
+ * that several namespaces share come first. Ties are broken by time, newest first, so that an old warning does not hide
+ * a new one.
  *
  * @param now the time of rendering
  * @param rows the first {@value #MAX_ROWS} issues

@@ -46,7 +46,10 @@ final class OidcLimiter {
         return false;
     }
 
-    /** Stops counting a request as a failure, because it has succeeded. The network's earlier failures still count. */
+    /**
+     * Records that a request has succeeded. {@link #tryAcquire} counts every request as a failure in advance, and this
+     * method takes back that one failure. The network's earlier failures still count.
+     */
     synchronized void refund(String network) {
         bucket(network).addTokens(1);
         if (!isKnown(network)) {

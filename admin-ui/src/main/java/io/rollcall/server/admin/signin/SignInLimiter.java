@@ -129,7 +129,10 @@ public final class SignInLimiter {
         }
     }
 
-    /** Stops counting an attempt as a failure. Call this method if the server was too busy to check the password. */
+    /**
+     * Takes back the failure that {@link #attempt} has counted in advance. Call this method if the server was too busy
+     * to check the password.
+     */
     synchronized void refund(Client client) {
         refund(client, 1);
     }

@@ -76,8 +76,8 @@ public record SignInPage(
         try {
             // Password checks wait in one of two queues: one for clients that have signed in to the account before, and
             // one that all other clients share. A correct one-time password bypasses the limit on attempts, so its
-            // holder could flood the shared queue. Such a check therefore goes into the first queue, in which each
-            // account has a limited number of places.
+            // holder could flood the shared queue. The check of such a password therefore waits in the queue for known
+            // clients, in which each account has a limited number of places.
             account = accounts.verify(user, password, hasOneTimePassword || limiter.isKnown(client));
         } catch (PasswordHasher.BusyException e) {
             if (!hasOneTimePassword) {

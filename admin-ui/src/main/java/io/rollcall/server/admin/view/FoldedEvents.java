@@ -29,7 +29,8 @@ import java.util.regex.Pattern;
  */
 public record FoldedEvents(List<Row> rows, Optional<EventId> next, Optional<Instant> since) {
     /**
-     * The longest time between repeats in one row. After a longer pause, the event probably belongs to a new incident.
+     * The longest time between two repeats of an event that still share one row. After a longer pause, the event
+     * probably belongs to a new incident.
      */
     private static final Duration MAX_PAUSE = Duration.ofMinutes(10);
 

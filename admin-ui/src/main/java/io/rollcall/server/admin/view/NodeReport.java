@@ -21,7 +21,7 @@ public record NodeReport(
         connections = List.copyOf(connections);
     }
 
-    /** Returns the unsigned number that identifies this run of the node's process, or 0 if the client sends none. */
+    /** Returns the unsigned number that identifies the node's current session, or 0 if the client sends none. */
     public long incarnation() {
         Incarnation incarnation = node.entry().session().incarnation();
         return incarnation.implicit() ? 0 : incarnation.number();

@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param user the user's name
  * @param address the IP address of the user's browser or program
- * @param conditions the conditions for every write to the {@link RecordStore} on this user's behalf. They fail if
- *     the user's account or API token is changed or removed while the request is in progress.
+ * @param conditions the preconditions that are attached to every write to the {@link RecordStore} on this user's
+ *     behalf. They make the write fail if the user's account or API token is changed or removed while the request is in
+ *     progress.
  * @param tokenCreator see {@link Administrator#tokenCreator}
  * @param displayName see {@link Administrator#displayName}
  */

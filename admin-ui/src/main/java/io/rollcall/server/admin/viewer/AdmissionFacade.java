@@ -19,7 +19,7 @@ import java.util.Optional;
  * When a method returns, the change is durable and in effect on this gateway. Other gateways that share the
  * {@link RecordStore} apply the change shortly afterward.
  *
- * <p>A tenant's administrator may block that tenant's certificates.
+ * <p>Blocking or unblocking a certificate requires the administrator role in the certificate's namespace.
  *
  * <p>A method throws an {@link IOException} if the store did not confirm the change. The exception is a
  * {@link WriteConflictException} if another request changed the block or the actor's account first.

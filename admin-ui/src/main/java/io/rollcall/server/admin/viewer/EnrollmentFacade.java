@@ -133,7 +133,9 @@ public final class EnrollmentFacade {
                                                     .equals(found.issued().settings())))
                             .isPresent();
         } catch (IOException | IllegalArgumentException e) {
-            return false; // The attempt to change the namespace reports and audits the cause.
+            // The caller now tries to apply the settings. If the problem persists, that attempt reports it to the user
+            // and records it in the audit log.
+            return false;
         }
     }
 
@@ -305,7 +307,7 @@ public final class EnrollmentFacade {
      * administrator of all namespaces, or a {@link #delegation}. Blocks for up to ten seconds.
      *
      * @param force whether to proceed despite a {@link #deletionWarning}
-     * @return false if the deletion has started, and continues in the background
+     * @return true if the deletion is complete, or false if it continues in the background
      * @throws ChangeRefusedException if a configuration file defines the namespace, or there is nothing to delete
      */
     public boolean deleteNamespace(Actor actor, String namespace, boolean force)
@@ -384,7 +386,8 @@ public final class EnrollmentFacade {
     }
 
     /**
-     * Takes the next step of a CA rotation now. Requires an administrator of the namespace.
+     * Advances the current CA rotation by one step, without waiting for outdated nodes to renew their credentials.
+     * Requires an administrator of the namespace.
      *
      * @throws ChangeRefusedException if no rotation is in progress
      */

@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
  * of beta. To this user, all other namespaces appear not to exist.
  *
  * <p>For each request, {@link AdminFacade} {@linkplain #resolve resolves} the roles: it copies each team role to the
- * namespaces that the team currently owns. Until then, a team role grants nothing in a namespace. Never store resolved
- * roles. They identify namespaces by name, so they would also grant access to a namespace that another tenant later
- * creates under one of those names.
+ * namespaces that the team currently owns. Before this step, a team role grants nothing in any namespace. Never store
+ * resolved roles. They identify namespaces by name, so they would also grant access to a namespace that another tenant
+ * later creates under one of those names.
  *
  * @param everywhere the role in all current and future namespaces and for the gateway itself, or null if there is none
  * @param teams the roles in teams, keyed by the team's ID, so that a new team of the same name inherits none

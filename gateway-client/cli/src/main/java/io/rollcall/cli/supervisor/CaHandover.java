@@ -53,7 +53,7 @@ final class CaHandover {
      */
     static final Duration TURN = Duration.ofSeconds(3);
 
-    /** The gateway's limit for one metadata value. */
+    /** The gateway's limit for one metadata value. A longer reply is split across several metadata keys. */
     private static final int PART_LENGTH = 1024;
 
     private final ClusterCa ca;

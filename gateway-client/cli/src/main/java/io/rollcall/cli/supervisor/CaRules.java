@@ -63,9 +63,9 @@ final class CaRules {
     }
 
     /**
-     * Handles members that claim to use no CA, as the members of an adopted cluster do. A false claim would make this
-     * node's server run in plain text. The claim is therefore accepted only if this node has never been ready and has
-     * no CA of its own.
+     * Handles members that claim to use no CA, as they do in an adopted cluster (one that was formed without Rollcall).
+     * A false claim would make this node's server run in plain text. The claim is therefore accepted only if this node
+     * has never been ready and has no CA of its own.
      */
     private static Outcome followAdoptedMembers(VolumeState state, String ownCa) {
         if (state.phase().keepsData()) {

@@ -50,7 +50,7 @@ public final class ClusterCa {
      */
     private static final int MAX_BYTES = 4096;
 
-    /** The index of this bit in a certificate's key usage (RFC 5280 §4.2.1.3). */
+    /** The index of the key usage bit that allows a CA to sign certificates (RFC 5280 §4.2.1.3). */
     private static final int KEY_CERT_SIGN = 5;
 
     /**

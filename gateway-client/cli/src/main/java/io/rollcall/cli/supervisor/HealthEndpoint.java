@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HealthEndpoint implements AutoCloseable {
     /**
-     * How long the server keeps running after {@code /ready} has begun to answer 503 for a planned stop. That gives a
-     * load balancer time to remove the server, if it probes every second and acts after two failures.
+     * How long the supervised server keeps running after {@code /ready} has begun to answer 503 for a planned stop.
+     * That gives a load balancer time to remove the server, if it probes every second and acts after two failures.
      */
     private static final Duration BALANCER_DELAY = Duration.ofSeconds(3);
 

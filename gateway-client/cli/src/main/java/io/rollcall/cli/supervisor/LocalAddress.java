@@ -39,7 +39,9 @@ public final class LocalAddress {
         while (!isLocal(previous)) {
             try {
                 if (volume != null) {
-                    client.stats(); // Wait for the gateway first: a VPN may still change the route to it.
+                    // The node's address is derived from the route to the gateway. That route can still change while
+                    // the network starts, for example when a VPN connects, so first wait until the gateway responds.
+                    client.stats();
                 }
                 if (isLocal(previous)) {
                     break; // The network came up during the call.

@@ -37,7 +37,7 @@ public record LocalNode(
         return client.nodeId().orElseThrow();
     }
 
-    /** Returns the environment variables that every server and hook receives. */
+    /** Returns the environment variables that the server and its check and position commands always receive. */
     Map<String, String> variables() {
         return Map.of(
                 "ROLLCALL_NODE_ID",

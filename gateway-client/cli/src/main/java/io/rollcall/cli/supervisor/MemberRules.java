@@ -137,7 +137,10 @@ final class MemberRules {
                         .with(Mark.WITHOUT_CA, true);
             }
         } else if (!state.host().equals(self.address().host())) {
-            state = state.with(Mark.NEEDS_GATEWAY, true); // Only the gateway can distinguish a move from a copy.
+            // The node's host differs from the one that the volume remembers. The member may have moved, or this volume
+            // may be a copy whose original is still running. Only the gateway can tell which, so forbid a start without
+            // it.
+            state = state.with(Mark.NEEDS_GATEWAY, true);
         }
         // A start without the gateway uses the stored addresses of the peers. Drop those of any node that was removed
         // from --members since the last run.
@@ -189,7 +192,9 @@ final class MemberRules {
                     isBootstrapNode && view.epoch() == state.cluster().epoch();
             if (holdsGrant && view.bootstrapConfirmed()) {
                 state = state.in(Phase.MEMBER);
-                return decide(); // The rules for a member's data apply from now on.
+                // Decide again from the start, because a member is subject to more checks. For example, its data must
+                // not be missing.
+                return decide();
             } else if (now.server().isEmpty()) {
                 return startOver();
             } else if (!holdsGrant) {
@@ -386,15 +391,18 @@ final class MemberRules {
             return act(Action.SERVE, "");
         }
         if (state.phase() == Phase.ADOPTING) {
-            state = state.in(Phase.MEMBER); // All members are supervised now, so none can be running unlisted.
+            // An adopting node skips recoveries, because other members may still run without a supervisor. All members
+            // are now registered, so the adoption is over, and this node can take part in the recovery.
+            state = state.in(Phase.MEMBER);
         }
         return act(Action.STOP, "no member has a quorum; stopping the server for a recovery");
     }
 
     /**
-     * Returns whether to stop a running server for a recovery, which can read the position of the data only while the
-     * server is stopped. A server without a quorum is stopped once all members are registered and none is ready. While
-     * a member is missing, no recovery could finish, so the server keeps running and may regain its quorum.
+     * Returns whether to stop a running server for a recovery. A recovery compares how recent each member's data is,
+     * which can be read only while the member's server is stopped. A server without a quorum is stopped once all
+     * members are registered and none is ready. While a member is missing, no recovery could finish, so the server
+     * keeps running and may regain its quorum.
      */
     private boolean mustStopForRecovery(Server server) {
         Map<Integer, SupervisorStatus> others = peers.statuses(state.cluster());
@@ -471,9 +479,9 @@ final class MemberRules {
     }
 
     /**
-     * Keeps the server stopped until the given event occurs, and publishes the event as the reason. Also marks the
-     * volume, so that the server cannot start while the gateway is unreachable. Without the mark, the supervisor would
-     * start the server during a gateway outage, when it cannot see whether the event has occurred.
+     * Keeps the server stopped, and publishes what the node is waiting for ({@code event}) as the reason. Also marks
+     * the volume, so that the server cannot start while the gateway is unreachable. Without the mark, the supervisor
+     * would start the server during a gateway outage, when it cannot see whether the event has occurred.
      */
     private Decision block(String event) {
         blockedBy = event;
@@ -482,8 +490,8 @@ final class MemberRules {
     }
 
     /**
-     * Moves the data aside, and makes the node a new one. This is only for a node that has never been ready: it holds
-     * no acknowledged writes, so no operator has to approve.
+     * Moves the data aside, and resets the volume to the state of a new node. This is only for a node that has never
+     * been ready: it holds no acknowledged writes, so no operator has to approve.
      */
     private Decision startOver() {
         state = VolumeState.EMPTY.with(Mark.EMPTIED, state.has(Mark.EMPTIED));

@@ -146,7 +146,9 @@ public final class MemberSupervisor {
 
     private void report(Observation.Health health) {
         Objects.requireNonNull(membership).report(decision.state(), health);
-        if (decision.state().phase() == Phase.MEMBER) { // Attract no clients to an unconfirmed bootstrap.
+        // Tell load balancers that the server is ready only in the phase MEMBER. A bootstrapping server can pass its
+        // check earlier, but its data is discarded if the gateway does not confirm the bootstrap.
+        if (decision.state().phase() == Phase.MEMBER) {
             node.endpoint().update(health);
         }
     }
@@ -154,7 +156,8 @@ public final class MemberSupervisor {
     private void storeView(ClusterView view, Duration uptime) {
         try {
             if (viewSchedule.isDue(view, uptime, decision.action() == Action.START)) {
-                viewSchedule.recordWrite(view, uptime); // After a failure, the next change repeats the attempt.
+                // Record the write in advance, so that a failed write is retried only when the view changes again.
+                viewSchedule.recordWrite(view, uptime);
                 DurableFiles.write(volume.viewFile(), (viewFormat.apply(view) + "\n").getBytes(StandardCharsets.UTF_8));
             }
         } catch (IOException e) {
@@ -235,7 +238,7 @@ public final class MemberSupervisor {
         }
     }
 
-    /** Returns the environment of the server or a hook. */
+    /** Returns the environment variables for the server, the check command and the position command. */
     private Map<String, String> variables(Role role) {
         Decision latest = decision;
         Cluster cluster = latest.state().cluster();

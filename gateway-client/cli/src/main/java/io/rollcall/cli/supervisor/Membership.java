@@ -45,7 +45,10 @@ final class Membership {
         return node.description().metadata(metadata);
     }
 
-    /** Returns the view, or empty unless the node is connected and the view includes its registration. */
+    /**
+     * Returns the gateway's view of the namespace. Returns empty if the node is not connected, or if the view does not
+     * include its current registration yet.
+     */
     Optional<ClusterView> view() {
         SessionLoop loop = session.loop();
         return session.view()

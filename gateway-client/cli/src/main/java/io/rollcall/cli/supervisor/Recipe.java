@@ -51,10 +51,10 @@ public record Recipe(
     }
 
     /**
-     * Adds two entries to the node's metadata: the name of the server's program, and the server's recovery method. The
-     * method says whether a fully stopped cluster restarts from the member with the most recent data, or needs only a
-     * majority of its members. The gateway displays the name, and uses the method to choose its advice for repairing a
-     * broken cluster.
+     * Adds the name of the server's program to the node's metadata and, if the server has a volume, its recovery
+     * method. The method says whether a fully stopped cluster restarts from the member with the most recent data, or
+     * needs only a majority of its members. The gateway displays the name, and uses the method to choose its advice for
+     * repairing a broken cluster.
      */
     public NodeDescription describe(NodeDescription node, boolean hasVolume) {
         Map<String, String> metadata = new HashMap<>(node.metadata());

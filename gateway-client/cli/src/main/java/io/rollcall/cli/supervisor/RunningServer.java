@@ -48,8 +48,9 @@ final class RunningServer {
         try {
             while (true) {
                 Thread.sleep(check.delay().toMillis());
-                check.run(
-                        variables.apply(health.hasPassed() ? Role.RESTART : role)); // A check must not bootstrap twice.
+                // A recipe's check may itself create the cluster in the role BOOTSTRAP, as MongoDB's does. Once a check
+                // has passed, give later checks the role RESTART, so that they cannot create it again.
+                check.run(variables.apply(health.hasPassed() ? Role.RESTART : role));
                 health = check.health();
             }
         } catch (InterruptedException stopped) {

@@ -37,7 +37,9 @@ public final class ServiceManager {
         if (hasReported || socket.isEmpty()) {
             return;
         }
-        try { // Java has no Unix datagram sockets.
+        // Notify systemd through a helper program. systemd expects a message on a Unix datagram socket, which Java does
+        // not support.
+        try {
             var result = Subprocess.runHook("exec systemd-notify --ready", Map.of("NOTIFY_SOCKET", socket), TIMEOUT);
             hasReported = result.status() == 0;
             log.accept(hasReported ? "reported the start to systemd" : "cannot notify systemd: " + result.describe());

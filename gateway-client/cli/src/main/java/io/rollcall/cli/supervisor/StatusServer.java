@@ -35,9 +35,9 @@ import java.util.function.ToIntFunction;
 /**
  * An HTTP server that answers one request per connection, with only a status code.
  *
- * <p>Anyone who reaches the port can hold connections open until the limit is reached. If the server then refused new
- * connections, a load balancer's probes would fail, and it would drop a healthy member. The server closes its oldest
- * connection instead. That is unlikely to be a probe, because a probe takes only a moment.
+ * <p>Anyone who reaches the port can hold connections open until there are {@link #MAX_CONNECTIONS} of them. If the
+ * server then refused new connections, a load balancer's probes would fail, and it would drop a healthy member. The
+ * server closes its oldest connection instead. That is unlikely to be a probe, because a probe takes only a moment.
  */
 final class StatusServer implements AutoCloseable {
     static final int MAX_CONNECTIONS = 256;

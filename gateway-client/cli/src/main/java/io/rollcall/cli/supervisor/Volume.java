@@ -35,8 +35,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A member's directory, which only one supervisor can use at a time. The server has its own subdirectory, because a
- * server that copies its data from another member can delete unknown files there.
+ * A member's directory, which only one supervisor can use at a time. The server has its own subdirectory, so that it
+ * cannot delete the supervisor's files. When a server copies its data from another member, it may delete every file in
+ * its directory that it does not know.
  *
  * <pre>
  *   data/               the server's directory

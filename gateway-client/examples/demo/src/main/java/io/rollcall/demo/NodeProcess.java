@@ -82,7 +82,9 @@ final class NodeProcess {
     void kill() {
         Process running = process;
         if (running != null) {
-            running.toHandle().destroyForcibly(); // Unlike the Process, its handle leaves the output open for reading.
+            // Kill the process through its handle. Process.destroyForcibly() would also close the output stream, which
+            // another thread is still reading.
+            running.toHandle().destroyForcibly();
             process = null;
         }
     }

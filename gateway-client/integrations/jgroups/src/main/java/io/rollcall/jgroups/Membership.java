@@ -63,9 +63,9 @@ final class Membership implements AutoCloseable {
      * Waits until the gateway tells this node to join or to create the cluster.
      *
      * <p>If the node receives the bootstrap grant, this method reports the node as ready at once, before the cluster
-     * exists. Reporting later would be unsafe, because the gateway refuses the report if the grant has been lost. By
-     * then, JGroups' membership protocol (GMS) would have delivered the new cluster's first view to the application,
-     * and the cluster could no longer be discarded.
+     * exists. The node learns that it has lost the grant when the gateway refuses this report. If it created the
+     * cluster first, that would be too late: JGroups' membership protocol (GMS) would already have delivered the first
+     * view to the application, and the cluster could no longer be discarded.
      */
     ClusterStart awaitStart() throws InterruptedException {
         while (true) {

@@ -17,9 +17,9 @@ import org.apache.pekko.event.LoggingAdapter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates or joins the Pekko cluster, and reports to the gateway that the node is ready. The node reports that as soon
- * as it is a member, without waiting for Pekko's status {@code Up}. With {@code min-nr-of-members}, waiting would be a
- * deadlock: the first node is not {@code Up} until others have joined, and the others do not join until it is ready.
+ * Creates or joins the Pekko cluster, and reports to the gateway that the node is ready. The ready report does not wait
+ * until the node has Pekko's status {@code Up}. With {@code min-nr-of-members}, waiting would be a deadlock: the first
+ * node is not {@code Up} until others have joined, and the others do not join until it is ready.
  */
 final class ClusterJoiner {
     private static final long POLL_MILLIS = 100;

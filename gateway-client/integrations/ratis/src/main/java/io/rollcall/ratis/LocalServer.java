@@ -116,7 +116,10 @@ final class LocalServer implements Closeable {
                 && index <= division.getRaftLog().getLastCommittedIndex();
     }
 
-    /** Returns the term in which this peer is the ready leader, or empty if it is not. */
+    /**
+     * Returns the current term if this peer is the leader and Ratis considers it ready to serve. Otherwise returns
+     * empty.
+     */
     OptionalLong leaderTerm() {
         DivisionInfo info = division.getInfo();
         long term = info.getCurrentTerm();

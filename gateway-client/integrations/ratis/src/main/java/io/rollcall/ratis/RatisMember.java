@@ -137,7 +137,9 @@ public final class RatisMember implements Closeable {
                 gateway;
                 membership) {
             maintainUntilClosed();
-        } catch (Throwable e) { // A member that no longer reports or admits must not keep running unnoticed.
+        } catch (Throwable e) {
+            // Any failure stops the server and is reported to the application. A server that outlived this thread
+            // would seem healthy, but would no longer report the leader or add new nodes to the group.
             log.error("The Ratis server has stopped, and its storage is kept: {}", e.getMessage(), e);
             stopped.completeExceptionally(e);
         }

@@ -68,7 +68,7 @@ public interface GatewayDiscovery {
     }
 
     /**
-     * Returns the namespace's nodes, including this node if it has joined. Nodes whose lease has expired are omitted.
+     * Returns the namespace's nodes, including this node if it has joined. Failed nodes are omitted.
      */
     default List<Node> clusterNodes() {
         return membership().client().nodes().nodes().stream()

@@ -121,9 +121,11 @@ public interface Cluster extends Reloadable, AutoCloseable {
     default void advertise(int nodePort, int consolePort) {}
 
     /**
-     * Informs the other gateways that this gateway no longer admits nodes to the namespaces that are being deleted.
+     * Informs the other gateways of the namespace deletions that this gateway has seen. A deletion completes only after
+     * every running gateway has seen it and has stopped admitting nodes to the namespace.
      *
-     * @param ids the IDs of the unfinished deletions whose namespaces this gateway has stopped serving
+     * @param ids the IDs of the unfinished deletions that this gateway has seen, including the attempts to delete an
+     *     idle throwaway namespace
      */
     default void acknowledgeDeletions(Set<String> ids) {}
 

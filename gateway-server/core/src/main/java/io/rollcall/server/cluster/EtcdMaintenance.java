@@ -85,8 +85,10 @@ final class EtcdMaintenance {
                     "other gateways write a storage format that this version cannot read",
                     "this gateway does not serve nodes, and its console shows stale data",
                     "upgrade this gateway to the version that the other gateways run");
+            // A restore of etcd can bring back an earlier lease of this gateway, which then looks like another process
+            // with the same ID. Do not report a duplicate in that case.
             alarms.raiseIf(
-                    lease.isIdInUse() && !store.isRolledBack(), // a restore can bring back an earlier lease
+                    lease.isIdInUse() && !store.isRolledBack(),
                     AlarmType.DUPLICATE_GATEWAY_ID,
                     "another process uses this gateway's id, so one data directory is a copy of the other",
                     "this gateway is not ready and owns no namespaces until that process exits",

@@ -40,7 +40,10 @@ public record Branches(List<Branch> oldestFirst, long current) {
         return new Branches(oldestFirst, 0);
     }
 
-    /** Returns a copy in which future changes belong to the given branch. Called when the gateway starts. */
+    /**
+     * Returns a copy in which future changes belong to the given branch. Called when this gateway becomes the
+     * namespace's owner, and before it applies changes that the store reports.
+     */
     Branches startedAs(long number) {
         return new Branches(oldestFirst, number);
     }

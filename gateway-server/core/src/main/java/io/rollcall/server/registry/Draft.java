@@ -218,7 +218,7 @@ public final class Draft {
         }
     }
 
-    /** Replaces the state with an empty one, without a log entry. */
+    /** Replaces the state with an empty one for {@link EraseNamespace}. Adds no log entry. */
     void erase(long revision, Branches branches, Instant now) {
         state = NamespaceState.empty(revision, branches.with(revision), now);
     }

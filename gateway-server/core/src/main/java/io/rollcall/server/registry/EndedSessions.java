@@ -34,7 +34,9 @@ public record EndedSessions(HashPMap<NodeId, PStack<SessionEnd>> byNode, long de
         PStack<SessionEnd> earlier = byNode.getOrDefault(node, ConsPStack.empty());
         if (!earlier.isEmpty() && earlier.get(0).incarnation().equals(end.incarnation())) {
             earlier = earlier.minus(0);
-        } else if (!earlier.isEmpty()) { // Keep at most one address per node.
+        } else if (!earlier.isEmpty()) {
+            // To save memory, only a node's latest record keeps details such as the address. Reduce the previous record
+            // to its incarnation and reason.
             earlier = earlier.with(
                     0,
                     new SessionEnd(earlier.get(0).incarnation(), earlier.get(0).reason()));

@@ -9,9 +9,10 @@ import java.time.Instant;
  * A node's entry in the registry.
  *
  * @param statusSince the wall-clock time at which the node entered {@code status}, became unready, or ceased to be
- *     unready; for display only
+ *     unready. It is used for display and for the cluster's health, but never to expire a lease
  * @param epoch the bootstrap epoch in which the node last registered
- * @param joinedAt the wall-clock time at which this session began; for display only
+ * @param joinedAt the wall-clock time at which this session began. It is used for display and to recognize repeated
+ *     crashes, but never to expire a lease
  * @param revision the revision at which this entry last changed
  * @param timing the heartbeat interval and node timeout of the session. They are stored so that a gateway that takes
  *     over the namespace honors the lease that the node was promised, even if its own settings differ (T1)

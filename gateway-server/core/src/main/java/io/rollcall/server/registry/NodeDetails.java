@@ -58,7 +58,8 @@ public record NodeDetails(
         metadata = intern(metadata);
         clientVersion = clientVersion == null ? null : intern(clientVersion);
         run = run == null ? null : intern(run);
-        sourceAddress = host.equals(sourceAddress) ? host : sourceAddress; // Without NAT, one string serves both.
+        // Without NAT, the source address often equals the host. Use one string for both to save memory.
+        sourceAddress = host.equals(sourceAddress) ? host : sourceAddress;
     }
 
     public NodeDetails(String host, int port, List<String> capabilities, Map<String, String> metadata) {

@@ -73,8 +73,8 @@ public record RecoverCluster(NodeId id, long attempt, long memberOfEpoch, long e
         }
         long epoch = Math.max(current.epoch(), memberOfEpoch) + 1;
         draft.removeLegacyNodes(now);
-        // Record the other members as missing, so that the cluster expects them until they rejoin or are replaced or
-        // retired (H1).
+        // Record the members, including the caller, as missing, so that the cluster expects them until they rejoin or
+        // are replaced or retired (H1).
         //
         // Change the epoch last. With many members, this command is split into several commits, and the later ones may
         // fail. If an early commit had already changed the epoch, a retry would conclude that the recovery was

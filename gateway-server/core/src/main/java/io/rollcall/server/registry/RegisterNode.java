@@ -164,7 +164,9 @@ public record RegisterNode(
                     .ifPresent(holder -> draft.reset(holder, now));
         }
         if (decision.outcome() == Outcome.GRANT && !role.isJoining()) {
-            draft.set(draft.state().leader().withBootstrapNode(node.session(), now)); // B6
+            // A node that does not use the ready step may be a legacy client, which expects the bootstrap node to be
+            // the first leader. Record the node as the leader without waiting for a leader report (B6).
+            draft.set(draft.state().leader().withBootstrapNode(node.session(), now));
         }
     }
 

@@ -156,7 +156,9 @@ final class RegistryWriter implements AutoCloseable {
     void runScheduledTasks() {
         for (Runnable task = storeEvents.peek(); task != null; task = storeEvents.peek()) {
             CatchAll.failureOf(task::run).ifPresent(e -> log.error("failed to handle an event from the store", e));
-            storeEvents.remove(); // only now, so that an empty queue means that all tasks have completed
+            // Remove the task only after it has run, because afterScheduledTasks() takes an empty queue to mean that
+            // all tasks have completed.
+            storeEvents.remove();
         }
     }
 

@@ -17,7 +17,8 @@ import java.util.Optional;
  * @param incarnationNumber the incarnation (session id) of the reporting node, or 0 if the request had none
  * @param term the Raft term, 1 or more, or 0 if the report has none
  * @param now the wall-clock time, for display
- * @param isContested the result of {@link SplitDetector#record} for this report
+ * @param isContested whether the reported leader and the registry's current leader both keep reporting themselves as
+ *     the leader, in a cluster without terms. The value comes from {@link SplitDetector#record}
  */
 public record ReportLeader(
         NodeId reporter, long incarnationNumber, NodeId leader, long term, Instant now, boolean isContested)

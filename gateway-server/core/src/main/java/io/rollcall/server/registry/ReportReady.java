@@ -94,7 +94,8 @@ public record ReportReady(
             draft.put(node.with(role, now));
         }
         if (isUnready) {
-            draft.vacateLeaderOf(node, now); // B8
+            // Only a ready node can be the leader, so clear the recorded leader if it is this node (B8).
+            draft.vacateLeaderOf(node, now);
         }
         if (node.role().isLeaderEligible()) {
             draft.set(bootstrap.asConfirmed().withMember(hasDisk), now);

@@ -51,9 +51,9 @@ public final class SplitDetector implements RegistryListener {
     }
 
     /**
-     * Records a leader report, and returns whether two nodes both keep reporting themselves as the leader. Call the
-     * node that this report names A, and the registry's current leader B. The result is true if B has reported itself
-     * both before and after the last time that A reported itself.
+     * Records a leader report, and returns whether two nodes both keep reporting themselves as the leader. Let A be the
+     * leader that this report names, and let B be the registry's current leader. The result is true if B has reported
+     * itself both before and after the last time that A reported itself.
      *
      * <p>This check also applies to reports from followers. Otherwise a split could go undetected: the followers on
      * each side could change the registry's leader just before their own leader reports itself. Each leader's report

@@ -52,7 +52,7 @@ final class RefusedNodes {
      */
     private record Finding(int node, String summary, Instant since, String source) {}
 
-    /** @param refused the nodes that have a recent refusal, from which some may have recovered */
+    /** @param refused the nodes that this gateway has recently refused; some of them may have recovered since */
     RefusedNodes(NodeDiagnoser diagnoser, NamespaceName namespace, ClusterHealth cluster, Set<NodeId> refused) {
         this.diagnoser = diagnoser;
         this.namespace = namespace;

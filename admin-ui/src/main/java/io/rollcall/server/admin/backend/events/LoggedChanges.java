@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The recent changes to a namespace that this gateway's audit log already contains. The replicated history contains the
- * same changes, and the Events page must not list them twice.
+ * The recent changes to a namespace that this gateway's audit log already contains. In a gateway cluster, the Events
+ * page has a second source besides that log: the <em>replicated history</em>, which consists of the recent changes that
+ * all gateways receive through the shared store. A change can be in both sources, and must not be listed twice.
  *
  * <p>Changes are compared by all their fields, not only by revision. A gateway may log a revision and crash before
  * committing it, and the next owner then commits a different change under the same revision.

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Infers which gRPC method made a change that another gateway committed, because {@link ChangeDescriber} needs the
- * method to choose its wording. The replicated history does not record methods, so this class compares each change with
- * the state before it. Not thread-safe.
+ * method to choose its wording. This gateway receives such a change through the shared store, which does not record the
+ * method. This class therefore compares each change with the state before it. Not thread-safe.
  */
 final class MethodInference {
     private @Nullable LeaderRegister leader;

@@ -115,7 +115,7 @@ public final class ReplicatedEvents implements RegistryListener {
         owners.remove(namespace.value());
     }
 
-    /** Records a takeover for each namespace that has another owner than at the previous check. */
+    /** Records a takeover event for each namespace whose owner has changed since the previous call. */
     public void checkOwners() {
         cluster.get().ifPresent(status -> status.members().forEach(member -> checkOwner(status, member)));
     }

@@ -24,9 +24,9 @@ import java.util.stream.Collectors;
  * <p>A namespace can be deleted, and its name reused by another tenant. The new tenant must not see the earlier events,
  * nor be able to infer them from the duration or the paging of a query (I1).
  *
- * @param byStart the scopes that the query may read, grouped by a record number. The user may see only the records
- *     after that number. It marks the deletion of the earlier namespace if the name has been reused, and is 0
- *     otherwise.
+ * @param byStart maps a record number to the scopes in which the query may read only the records after that number. If
+ *     a namespace's name has been reused, the number marks the deletion of the earlier namespace. Otherwise, and for a
+ *     user who may see all namespaces, it is 0.
  */
 record Scopes(AuditReader reader, Map<Long, List<String>> byStart) {
 

@@ -60,8 +60,8 @@ final class NamespaceHour {
     }
 
     /**
-     * Returns whether the change removes a node from the registry whose session had already ended. That node was
-     * counted as a departure when its session ended, and must not be counted again.
+     * Returns whether the change removes a node whose session had already ended. That node was counted as a departure
+     * when its session ended, and must not be counted again.
      */
     private boolean isRetirement(Change change) {
         return change instanceof Change.NodeRemoved removal

@@ -234,7 +234,9 @@ public final class ChannelPool implements AutoCloseable {
         }
         hostOf(failed).refresh();
         if (failed.isResolved()) {
-            server.retire(); // The address may have left the DNS record, in which case it is never used again.
+            // Close the channel to this single IP address. The address may have been removed from the host's DNS
+            // record, and then the channel would never be used again.
+            server.retire();
         }
     }
 

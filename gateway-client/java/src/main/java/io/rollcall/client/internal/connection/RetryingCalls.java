@@ -136,7 +136,9 @@ public final class RetryingCalls {
                 } catch (StatusRuntimeException e) {
                     Status.Code code = e.getStatus().getCode();
                     GatewayException failure = server.describe(e);
-                    if (server == current) { // An earlier attempt was recorded when it exceeded its share.
+                    // Record the failure only for the latest attempt. An earlier attempt was already recorded as failed
+                    // when it used up its part of the deadline.
+                    if (server == current) {
                         current = null;
                         // If another thread shut down (retired) the channel just before this call, the failure does not
                         // mean that the gateway is unavailable. Allow this call to try the same address again.

@@ -42,8 +42,8 @@ public final class Renewer implements Renewal {
 
     /**
      * How long after a renewal a refusal of the new certificate may still count as transient. A gateway that has lost
-     * contact with etcd can refuse the certificate because it has not learned of the node's key. After this time, a
-     * load balancer has stopped using such a gateway.
+     * contact with etcd can refuse the certificate because it has not learned of the node's key. A load balancer is
+     * expected to stop using such a gateway within this time.
      */
     private static final Duration MAX_GATEWAY_LAG = Duration.ofSeconds(20);
 
@@ -203,7 +203,9 @@ public final class Renewer implements Renewal {
             }
             state = latest;
             if (needsRepair()) {
-                return false; // A repair that has failed halfway keeps its retry delay.
+                // The files have changed but are damaged, as after a repair that has failed halfway. Do not count that
+                // as a renewal, which would reset the delay before the next attempt.
+                return false;
             }
             dueAt = monotonic(latest.renewAt());
             lastFailure = null;

@@ -116,7 +116,9 @@ final class DescriptionUpdates {
     synchronized void onHeartbeat(Revision current, Revision acceptedAt) {
         if (hasChanged && (!isSameHistory(current, acceptedAt) || current.number() < acceptedAt.number())) {
             isPending = true;
-            isThrottled = true; // Gateways that disagree must not cause a busy loop.
+            // Throttle the updates. If the node alternates between gateways with different histories, every heartbeat
+            // triggers an update and every update a heartbeat, which would be a busy loop.
+            isThrottled = true;
         }
     }
 

@@ -155,7 +155,9 @@ public final class LegacyJoin {
                 member.reportReady(start, until(deadline));
                 return start;
             } catch (EpochEndedException e) {
-                reported = null; // The application has not seen this start, so the node can wait for the next one.
+                // The application has not been told to create or join the ended cluster, so it has nothing to discard,
+                // and the node can wait for the next cluster.
+                reported = null;
             }
         }
     }

@@ -64,7 +64,9 @@ public final class LegacyLeaderReports implements ReplyObserver {
     private record Claim(OptionalLong term, Revision revision, long incarnation) {
         boolean isSupersededBy(LeaderState seen, int self) {
             if (seen.getTerm() < term.orElse(0)) {
-                return incarnation != UNSENT; // After an accepted report, only an operator lowers the term (L1).
+                // If the gateway has accepted this claim and now shows a lower term, an operator has cleared the leader
+                // (L1). If the claim is still unsent, a lower term is expected.
+                return incarnation != UNSENT;
             }
             return seen.getTerm() > term.orElse(0) || (seen.hasLeaderId() && seen.getLeaderId() != self);
         }
@@ -87,13 +89,19 @@ public final class LegacyLeaderReports implements ReplyObserver {
         check();
     }
 
-    /** Sends a report. If it has a term and is accepted, the node becomes a member of the epoch (B7). */
+    /**
+     * Reports to the gateway that {@code leaderId} is the leader. If the report has a term and is accepted, it shows
+     * that this node has joined the cluster. This node's later registrations then present the cluster's epoch, so that
+     * the node cannot receive a bootstrap grant or enter a newer cluster (B7).
+     */
     public LeaderReport report(int leaderId, OptionalLong term) {
         synchronized (sending) {
             if (term.orElse(1) < 1) {
                 throw new IllegalArgumentException("term: " + term.getAsLong() + " (expected: 1 or more)");
             }
-            adoptGrant(); // This report supersedes a grant that no heartbeat has followed yet.
+            // The node may have just received a bootstrap grant. Handle it now, because otherwise the next heartbeat
+            // would turn it into a claim to be the leader, which would overwrite this newer report.
+            adoptGrant();
             // Replace the remembered report before the call. Even if the call fails, a new election has happened, and
             // the result of the previous one must not be repeated.
             setClaim(leaderId == nodeId ? new Claim(term, loop.current().revision(), UNSENT) : null);

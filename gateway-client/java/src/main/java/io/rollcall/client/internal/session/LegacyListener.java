@@ -33,7 +33,10 @@ final class LegacyListener implements SessionListener {
         target = listener;
     }
 
-    /** Receives the member's loop, which a legacy session needs and the public API does not expose. */
+    /**
+     * Stores the {@link SessionLoop} of the member that this listener belongs to. {@link LegacyJoin} needs that loop,
+     * and gets it through this listener because {@code ClusterMember} does not expose it.
+     */
     void attach(SessionLoop memberLoop) {
         loop = memberLoop;
     }

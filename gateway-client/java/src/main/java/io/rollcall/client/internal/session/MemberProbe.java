@@ -57,7 +57,8 @@ final class MemberProbe {
             }
             return false;
         } catch (UnknownHostException e) {
-            return false; // The name of a pod is deleted with the pod.
+            // Count a member with an unknown host name as gone, because a pod's DNS name is deleted with the pod.
+            return false;
         }
     }
 

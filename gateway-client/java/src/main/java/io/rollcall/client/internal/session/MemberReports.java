@@ -297,7 +297,8 @@ public final class MemberReports {
         synchronized (this) {
             isLeaderDue = hasNews || !isSettled;
             answeredAt = response.getRevision();
-            repeatIfUndone(); // The watch may have been faster than the reply.
+            // While the call was in flight, the watch may already have shown a later change that undid this report.
+            repeatIfUndone();
         }
         if (!isSettled) {
             repeatAfter(loop.interval());

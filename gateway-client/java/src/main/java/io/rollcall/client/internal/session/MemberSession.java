@@ -88,7 +88,7 @@ public final class MemberSession {
                 && loop.latest()
                         .filter(known -> StartFinder.isOutdated(known, view))
                         .isPresent()) {
-            loop.sendHeartbeatSoon(); // The response states why the session has ended.
+            loop.sendHeartbeatSoon();
         }
     }
 

@@ -48,9 +48,12 @@ public sealed class RegisteredSession implements NodeSession permits LegacySessi
             loop.join(timeout);
         } catch (Throwable e) {
             if (e instanceof GatewayException && !Thread.currentThread().isInterrupted()) {
-                loop.close(); // The gateway would refuse another call too, or delay it beyond the timeout.
+                // Do not try to deregister. The gateway would refuse that call too, or delay it beyond the timeout.
+                loop.close();
             } else {
-                loop.closeAndLeave(); // An attempt may have registered the node, and even obtained the grant.
+                // Deregister, because an unfinished attempt may have registered the node, and even obtained the
+                // bootstrap grant.
+                loop.closeAndLeave();
             }
             throw e;
         }

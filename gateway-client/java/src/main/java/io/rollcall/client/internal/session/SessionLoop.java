@@ -51,9 +51,10 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>{@link #join} runs on the caller's thread. After that, {@link #step} runs only on the session's thread. Each step
- * sends a heartbeat or a registration, and schedules the next step. Updates are sent by these steps too, because an
- * update is a registration, and the gateway could mistake a concurrent one for another process that replaces the node.
- * The other methods may be called from any thread.
+ * sends a heartbeat or a registration, and schedules the next step. The steps also send changes to the node's
+ * description (updates). An update is a registration too, so if it were sent concurrently with a step, the gateway
+ * could mistake one of the two for another process that replaces the node. The other methods may be called from any
+ * thread.
  */
 public final class SessionLoop {
 
@@ -396,9 +397,9 @@ public final class SessionLoop {
                 }
             }
             case SESSION_END_REMOVED -> end(SessionState.EVICTED);
-            // After a reset of the namespace, a member must stop instead of registering again. The gateway refuses
-            // members of an older epoch, but that is not enough here: it can also cancel a bootstrap grant without
-            // changing the epoch, and would then accept a member of the abandoned cluster.
+            // After a reset of the namespace, a member must stop instead of registering again. The member cannot rely
+            // on being refused for its old epoch. The gateway also answers RESET when it cancels a bootstrap grant
+            // without changing the epoch, and would then accept a member of the abandoned cluster.
             case SESSION_END_RESET -> {
                 if (memberOfEpoch != 0) {
                     end(SessionState.EPOCH_ENDED);

@@ -56,7 +56,10 @@ public final class RecordTypes {
         };
     }
 
-    /** Returns whether a gateway would refuse the record. A gateway ignores the kinds that it does not know. */
+    /**
+     * Returns whether a gateway would refuse the record. A gateway ignores the kinds that it does not know, and
+     * tolerates damage in records that only describe the past, such as incidents.
+     */
     public static boolean isDamaged(RawRecord record) {
         return Stream.of(Kind.values())
                 .filter(record::hasKind)

@@ -118,11 +118,11 @@ final class ServeCommand extends Subcommand {
             gateway.watchConfig(source, hangUp);
             Optional<Path> password = gateway.consolePasswordFile();
             onExit.set(() -> shutDown(gateway));
-            LogQueue.STDERR.drain(); // On a terminal, the next lines must follow the log of the start.
+            LogQueue.STDERR.drain(); // On a terminal, the startup log must appear before the lines below.
             password.ifPresent(file -> out().println("Console sign-in: user admin, password in " + file));
             out().println(readyLine(gateway));
         } catch (IOException | RuntimeException | Error e) {
-            onExit.set(() -> {}); // keeps the exit code of the failure
+            onExit.set(() -> {}); // The shutdown hook must not replace the failure's exit code with 0.
             lifecycle.closeAfter(e);
             throw e;
         }

@@ -26,8 +26,8 @@ import java.util.Set;
 /** Creates files in a configuration directory, with permissions that do not depend on the umask. */
 record ConfigDirectory(Path path) {
     /**
-     * The group of the user as which the Debian package runs the gateway. The package's configuration directory has
-     * root as its owner, and this group as its group.
+     * The Unix group under which the Debian package runs the gateway. The package's configuration directory is owned by
+     * root and by this group.
      */
     private static final String SERVICE_GROUP = "rollcall";
 

@@ -12,9 +12,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * Tracks the number of a namespace's open calls and the memory that they hold.
  *
  * <ul>
- *   <li>The counter {@code open} holds two values: the number of calls (limited by {@code Quotas.calls}) and their total
- *       memory (limited by {@code Quotas.callMemory}). A call's memory consists of a fixed amount, its headers, and any
- *       memory that the service retains for it ({@link CallMemory}).
+ *   <li>The counter {@code open} holds two values: the number of calls (limited by {@code Quotas.calls}) and their
+ *       total memory (limited by {@code Quotas.callMemory}). A call's memory consists of a fixed amount, its headers,
+ *       and any memory that the service retains for it ({@link CallMemory}).
  *   <li>The counter {@code buffered} holds the total size of unread replies and incomplete requests (limited by
  *       {@code Quotas.bufferedBytes}).
  * </ul>
@@ -121,8 +121,8 @@ public final class OpenCalls {
     }
 
     /**
-     * Reserves buffer space for a reply. The space stays reserved until {@link #releaseReply} is called. A reply that is
-     * larger than the quota is accepted if nothing else is buffered.
+     * Reserves buffer space for a reply. The space stays reserved until {@link #releaseReply} is called. A reply that
+     * is larger than the quota is accepted if nothing else is buffered.
      *
      * @throws RefusedException if the namespace would exceed {@code Quotas.bufferedBytes}
      */

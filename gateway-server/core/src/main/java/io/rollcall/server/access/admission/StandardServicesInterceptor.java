@@ -36,7 +36,8 @@ public final class StandardServicesInterceptor implements ServerInterceptor {
     }
 
     /**
-     * @throws io.rollcall.server.base.error.RefusedException if a string field exceeds {@value #MAX_NAME_LENGTH} characters
+     * @throws io.rollcall.server.base.error.RefusedException if a string field exceeds {@value #MAX_NAME_LENGTH}
+     *     characters
      */
     private static Message sanitize(Message message) {
         Message.Builder sanitized = message.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance());

@@ -141,8 +141,8 @@ public final class Connections {
     }
 
     /**
-     * @param listener receives the credentials of each connection that closes, if a token was accepted on that
-     *     connection. The listener runs on an event loop, so it must not block.
+     * Sets the listener that receives the credentials of each connection that closes, if a token was accepted on that
+     * connection. The listener runs on an event loop, so it must not block.
      */
     public void onClosed(BiConsumer<Caller, CredentialUse> listener) {
         onClosed = listener;

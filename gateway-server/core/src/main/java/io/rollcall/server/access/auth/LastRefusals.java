@@ -173,9 +173,9 @@ public final class LastRefusals implements RegistryListener {
                             .isEmpty()) {
                 tables.passed(changed.node().id(), Stage.REGISTRATION);
             } else if (entry.change() instanceof Change.NodeRemoved removed) {
-                // Forget the refusals of a removed node. The node may have recovered since it was refused, in which
-                // case only its later heartbeats show that the refusal is outdated. Removing the node erases the record
-                // of those heartbeats, so the old refusal would look like a current problem.
+                // Forget the refusals of a removed node. If a node recovers after a refusal, the only evidence may be
+                // that it has sent heartbeats since. Removing the node erases that evidence, so an old refusal would
+                // look like a current problem.
                 tables.passed(removed.node(), Stage.REGISTRATION);
             }
         }

@@ -52,7 +52,7 @@ public record HandshakeFailure(
         CERTIFICATE_BLOCKED(true),
         /** An administrator has revoked the enrolled identity. */
         KEY_REVOKED(true),
-        /** The identity has enrolled a later key. */
+        /** The certificate's key is outdated, because the same identity has since enrolled another key. */
         KEY_SUPERSEDED(true),
         /**
          * The certificate's key is not enrolled in its managed namespace. Either the enrolled identity was removed, or
@@ -83,7 +83,7 @@ public record HandshakeFailure(
         TIMEOUT(false),
         /** The client closed the connection during the handshake. */
         CLOSED(false),
-        /** The gateway's log has the cause. */
+        /** The handshake failed for any other reason. The gateway's log has the details. */
         OTHER(false);
 
         private final boolean isCertificateFailure;

@@ -49,9 +49,9 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
     private static final int CRL_SIGN = 6; // index of the cRLSign bit in KeyUsage (RFC 5280 §4.2.1.3)
 
     /**
-     * Caches the most recently parsed large CRL file of each namespace, and the one that applies to the other gateways
-     * of a gateway cluster. Parsing a large file takes seconds. Without this cache, each new file would be parsed
-     * twice: once to validate it, and again after it has been stored.
+     * Caches the most recently parsed version of each large CRL file. There is at most one entry for each namespace,
+     * and one for {@code peer-crl}, the file that revokes certificates of gateways. Parsing a large file takes seconds.
+     * Without this cache, each new file would be parsed twice: once to validate it, and again after it has been stored.
      */
     private static final Cache<String, Parsed> LATEST =
             Caffeine.newBuilder().softValues().build();
@@ -234,7 +234,7 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
         // Find the new CRLs that can keep the certificates on the active CRL revoked. Normally, these are all CRLs with
         // the same issuer name. The exception is a namesake, which is an unverified CRL whose issuer has the same name
         // as a CA in the bundle. A namesake is never applied to the CAs in the bundle, or to the certificates that they
-        // issue directly. So it does not count if the active CRL revokes such certificates.
+        // issue directly. If the active CRL revokes such certificates, a namesake therefore cannot take its place.
         boolean acceptsNamesakes = active.isNamesake() || !concernsAnchor;
         List<ParsedCrl> enforced = crls.stream()
                 .filter(crl -> crl.issuer().equals(active.issuer()) && (acceptsNamesakes || !crl.isNamesake()))

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
  *
  * @param positions the indexes of the path's certificates in the chain that the client sent. Keeping the parsed
  *     certificates instead would cost about 5 kB per connection.
- * @param validFromMillis the time at which the certificate that expires at {@code validUntilMillis} became valid
+ * @param validFromMillis the start of the validity period of the path's earliest-expiring certificate, in milliseconds
+ *     since the epoch
  * @param validUntilMillis the earliest expiry time of any certificate on the path, including the trust anchor, in
  *     milliseconds since the epoch
  */

@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * Tracks when the active certificates, CAs and CRLs expire, and provides those times for the metrics. Raises an alarm
  * when one of them is about to expire, and another when one of the gateway's own certificates has expired.
  *
- * <p>Once a CA or CRL of a namespace or of the peer gateways has expired,
- * {@link io.rollcall.server.access.trust.TrustAlarms} raises the alarm instead of this class.
+ * <p>For the CAs and CRLs that verify a namespace's clients or the other gateways, this class only warns in advance.
+ * Once they have expired, {@link io.rollcall.server.access.trust.TrustAlarms} raises the alarm.
  *
  * <p>{@link #current} may be called from any thread.
  */
@@ -61,7 +61,7 @@ public final class FileExpiry implements Reloadable {
     private Set<Optional<NamespaceName>> warned = Set.of();
     private volatile List<ExpiringFile> current = List.of();
 
-    /** Runs the first check. */
+    /** Creates the tracker, and immediately checks when the files expire. */
     public FileExpiry(
             GatewayConfig config,
             TrustPolicies policies,
@@ -81,7 +81,10 @@ public final class FileExpiry implements Reloadable {
         checkExpiry();
     }
 
-    /** Returns the files as of the latest check. */
+    /**
+     * Returns the certificate, CA and CRL files that the latest check has found, together with the current CAs of the
+     * managed namespaces.
+     */
     public List<ExpiringFile> current() {
         return Stream.concat(current.stream(), policies.managed().flatMap(FileExpiry::filesOf))
                 .toList();

@@ -28,9 +28,9 @@ public record LikelyCause(Enum<?> reason) {
         if (refusal.isPresent() && !refusal.get().at().plus(tolerance).isBefore(use.activeAt())) {
             return Optional.of(new LikelyCause(refusal.get().cause()));
         }
-        // No refusal explains the missing heartbeats. A credential may still have expired, because Rollcall's clients
-        // do not send expired credentials, so the gateway has nothing to refuse. Check whether a credential expired at
-        // about the time when the node last used it.
+        // No refusal explains the missing heartbeats. However, Rollcall's clients do not send expired credentials, so a
+        // credential can expire without causing a refusal. Check whether a credential expired at about the time when
+        // the node last used it.
         return Arrays.stream(CredentialType.values())
                 .filter(type -> type.lifetime(use).hasEnded(now))
                 .filter(type -> !type.lifetime(use).end().isAfter(use.activeAt().plus(tolerance)))

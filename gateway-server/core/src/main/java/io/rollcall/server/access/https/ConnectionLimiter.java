@@ -78,8 +78,9 @@ final class ConnectionLimiter implements Connection.Listener {
      * Starts tracking a new connection. For each socket, Jetty reports a TLS connection and then the HTTP connections
      * on top of it. This method ignores the HTTP connections, so that the socket is counted once.
      *
-     * <p>A load balancer passes on the client's real address in a PROXY protocol header. Until that header has arrived,
-     * the socket counts against the limit for the load balancer's own address.
+     * <p>Each socket counts against the limit for its client's network. Behind a load balancer, the client's real
+     * address arrives in a PROXY protocol header. Until it does, the socket counts against the limit for the load
+     * balancer's own address.
      */
     @Override
     public void onOpened(Connection connection) {

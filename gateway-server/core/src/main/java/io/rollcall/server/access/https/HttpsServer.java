@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>{@link ConnectionLimiter} enforces the timeouts and connection limits, and {@link RequestLimiter} enforces the
- * limits per user, namespace and network.
+ * limits per user, tenant and client network.
  *
  * @param balancers the addresses of the load balancers. Only their connections may start with a PROXY protocol header.
  * @param maxVersion {@code HTTP_2} or {@code HTTP_1_1}

@@ -72,8 +72,8 @@ final class UntrustedConnections {
         }
         // The total limit is exceeded. Evict from the busiest network only if it uses a significant part of that limit.
         // A flood may be spread over many networks with one connection each. Pending requests count too, so an ordinary
-        // client with one connection and one request would then be the busiest network, and must not be singled out for
-        // that.
+        // client with one connection and one request would then be the busiest network, and would be evicted instead of
+        // the flood.
         Group busiest = Collections.max(byNetwork.values(), Comparator.comparingInt(other -> other.weight));
         return busiest.weight > limits.maxTotal() / SMALL_SHARE_DIVISOR
                 ? busiest.evictionCandidate()

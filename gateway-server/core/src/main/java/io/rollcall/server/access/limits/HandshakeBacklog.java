@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * complete. So once the oldest entry has waited for {@link #OVERLOAD_DELAY}, the newest one is served first ("adaptive
  * LIFO"). This applies both among the networks and among the sockets of one network.
  *
- * <p>A network that floods the port would always be the newest, and would then get every handshake. Each network may
- * therefore skip ahead of older ones only once per {@link #RETRY_INTERVAL}.
+ * <p>Under overload, a network that floods the port would always be the newest, and so would get every handshake. Each
+ * network may therefore skip ahead of older ones only once per {@link #RETRY_INTERVAL}.
  *
  * @param <N> the type that identifies a network
  * @param <S> the type of the sockets

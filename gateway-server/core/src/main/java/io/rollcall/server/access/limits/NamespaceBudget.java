@@ -49,8 +49,9 @@ public final class NamespaceBudget {
     private static final int NODE_BYTES = 2 << 10;
 
     /**
-     * The number of bytes that are charged for the copies of each byte of a node's metadata. The copies take two bytes
-     * in Java strings, one in the encoded node list, and one in the history of changes that is kept for watches.
+     * The gateway keeps several copies of a node's metadata, and charges this many bytes for the copies of each byte:
+     * two bytes in Java strings, one in the encoded node list, and one in the history of changes that is kept for
+     * watches.
      */
     private static final int METADATA_COPIES = 4;
 

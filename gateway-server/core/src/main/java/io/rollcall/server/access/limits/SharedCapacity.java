@@ -16,11 +16,12 @@ import java.util.function.Supplier;
  * capacity that the account occupies is called its claim, and is {@code max(share, stored + max(prepaid, open))}. A
  * namespace can therefore open connections up to the prepaid amount without borrowing more.
  *
- * <p>A small part of the capacity is kept for the shares of namespaces that do not exist yet. What remains after that
- * part and the existing shares can be lent. Any account may borrow from the first three quarters of it. The last
- * quarter is called the reserve, and is lent only to small accounts, which are those that have borrowed little. The
- * reserve protects a small tenant whose nodes restart, and so release their capacity for a moment. Without the reserve,
- * a large tenant could borrow all of that capacity, and the nodes could not register again.
+ * <p>A small part of the capacity is kept for the shares of namespaces that do not exist yet. The capacity that is
+ * neither in that part nor in an existing share is lendable. Any account may borrow from the first three quarters of
+ * the lendable capacity. The last quarter is called the reserve, and is lent only to small accounts, which are those
+ * that have borrowed little. The reserve protects a small tenant whose nodes restart, and so release their capacity for
+ * a moment. Without the reserve, a large tenant could borrow all of that capacity, and the nodes could not register
+ * again.
  *
  * <p>A team could drain the reserve with many small namespaces, so all of its accounts together may take no more from
  * the reserve than one small account may. What the team has borrowed outside the reserve does not count toward this
@@ -49,8 +50,8 @@ public final class SharedCapacity {
     private final AtomicLong claimed = new AtomicLong();
 
     /**
-     * The amount that each team has borrowed from the reserve. Empty while nobody uses the reserve. Guarded by
-     * {@code this}.
+     * The amount that each team has borrowed from the reserve, which is the part of the capacity that is lent only to
+     * small accounts. Empty while nobody uses the reserve. Guarded by {@code this}.
      */
     private final Map<Borrower, Long> reserveLoans = new HashMap<>();
 
@@ -82,8 +83,8 @@ public final class SharedCapacity {
     }
 
     /**
-     * Returns whether the resource is exhausted: either only the reserve is left, or an account was refused within the
-     * last {@link #QUIET_POLLS} calls of this method.
+     * Returns whether the resource is exhausted: either only the reserve for small accounts is left, or an account was
+     * refused within the last {@link #QUIET_POLLS} calls of this method.
      */
     boolean pollExhausted() {
         return pollsUntilQuiet.getAndDecrement() > 0 || claimed() > reserveStart();

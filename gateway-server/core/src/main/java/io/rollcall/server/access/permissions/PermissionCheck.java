@@ -53,8 +53,8 @@ final class PermissionCheck {
      * if the method permits operators.
      *
      * @param field the name of the request field that holds the node id
-     * @throws io.rollcall.server.base.error.RefusedException BAD_FIELD if the node id is out of range, or NOT_PERMITTED if
-     *     the caller may not act on the node
+     * @throws io.rollcall.server.base.error.RefusedException BAD_FIELD if the node ID is out of range, or NOT_PERMITTED
+     *     if the caller may not act on the node
      */
     static void requireMayActOn(Permission permission, Caller caller, String field, int node) {
         if (node < 0) {

@@ -10,7 +10,10 @@ public final class TokenPresenter {
     private final String spiffeId;
     private final String thumbprint;
 
-    /** When a token was last verified without charging the {@link SignatureBudget}, or 0 if none was. */
+    /**
+     * Each connection may periodically have one token verified without charging its namespace's
+     * {@link SignatureBudget}. This is the time of the last such verification, or 0 if there has been none.
+     */
     volatile long lastFreeVerificationMillis;
 
     /** @param spiffeId the SPIFFE ID in {@code certificate}, which a token's subject must match */

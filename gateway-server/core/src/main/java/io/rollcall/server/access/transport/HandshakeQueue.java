@@ -193,8 +193,8 @@ final class HandshakeQueue {
      *
      * <p>Beginning several handshakes in one turn matters behind a load balancer. There, all waiting sockets appear to
      * come from one network, because the client's real address is in the PROXY header, which is read only after the
-     * handshake has begun. Until then, the queue cannot treat the clients fairly. If it began only one handshake at a
-     * time, a client that opens a flood of connections would delay all others.
+     * handshake has begun. The queue can therefore treat clients fairly only once their handshakes have begun. If it
+     * began only one handshake at a time, a client that opens a flood of connections would delay all others.
      */
     private void runBacklogTurn(long nanos) {
         long start = ticker.read();

@@ -54,8 +54,8 @@ public final class TrustPolicyLoader {
     private final Map<NamespaceName, RemoteJwks> activeSources = new ConcurrentHashMap<>();
 
     /**
-     * The trial fetches that {@link #probeKeys} has started, by JWKS URL. If its caller must not block, that method
-     * returns before the fetch has finished. When the caller retries, the method finds the result here.
+     * The trial fetches that {@link #probeKeys} has started, by JWKS URL. A caller that must not block does not wait
+     * for its fetch, and calls {@code probeKeys} again later. That later call finds the fetch's result here.
      */
     private final AsyncCache<RemoteJwks.Endpoint, Optional<String>> probes =
             Caffeine.newBuilder().expireAfterWrite(Duration.ofMinutes(1)).buildAsync();
@@ -207,9 +207,9 @@ public final class TrustPolicyLoader {
         Set<NamespaceName> unserved = new TreeSet<>();
         if (policies.isEmpty()) {
             unserved.addAll(configured);
-            // The alarm should also name the namespaces that are not served because their stored data or trust files
-            // are unusable. Each of those already has an alarm of its own, so collect their names from the active
-            // alarms. A new gateway without any namespace finds no names, and so raises no alarm.
+            // The NO_NAMESPACE_SERVED alarm lists the namespaces that should be served. Add those whose stored data or
+            // trust files are unusable. Each of them already has an alarm of its own, so take their names from the
+            // active alarms. On a new gateway without any namespace, the list stays empty and no alarm is raised.
             alarms.all().stream()
                     .map(Alarm::subject)
                     .filter(alarm ->

@@ -45,8 +45,8 @@ public final class ReadService {
     /**
      * Returns a future with the namespace's state once that state has reached {@code seenRevision}, as
      * {@link ReadBarrier#read} does. If the current gRPC call is canceled, the gateway stops waiting, and the future
-     * never completes. A client therefore cannot accumulate waiting reads by canceling calls: their number is limited
-     * by the namespace's quota on open calls (I4).
+     * never completes. A read thus waits only while its call is open, so the namespace's quota on open calls also
+     * limits the number of waiting reads (I4).
      */
     public static CompletableFuture<NamespaceState> await(NamespaceRegistry namespace, long seenRevision) {
         CompletableFuture<NamespaceState> state = namespace.barrier().read(seenRevision);

@@ -15,8 +15,9 @@ import io.rollcall.v1.RecoverClusterResponse;
 import java.time.Clock;
 
 /**
- * Implements the RecoverCluster method (S4). The caller must not be an ephemeral node, which this class checks. The
- * caller must also have been a member of the cluster, which the {@link RecoverCluster} command checks. Thread-safe.
+ * Implements the RecoverCluster method, with which a node recovers its cluster from the node's own data (S4). This
+ * class checks that the node is not ephemeral. The {@link RecoverCluster} command checks that the node has been a
+ * member of the cluster. Thread-safe.
  */
 public final class RecoveryService {
     private final Registry registry;

@@ -279,7 +279,8 @@ public final class ConfigReader {
             return found;
         }
         // The "namespaces" section may be omitted if master-key-file is set. That setting enables managed namespaces,
-        // which are not declared in the configuration file, and the gateway may have no others.
+        // which are not declared in the configuration file. A gateway that has only managed namespaces therefore has
+        // nothing to put in the section.
         if (!tree.isObject() && !(tree.isMissingNode() && isPresent(Setting.MASTER_KEY_FILE))) {
             problems.add("namespaces: missing (expected: a map of namespace names, each with trust-bundle, jwks and"
                     + " issuer; use {} for no namespaces)");

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Parses the values of the console's settings. Each method throws an {@link IllegalArgumentException} if it cannot. */
+/**
+ * Parses the values of the console's settings. Each method throws an {@link IllegalArgumentException} if the value is
+ * invalid.
+ */
 final class ConsoleValues {
     private static final int HTTPS_PORT = 443;
     private static final int MAX_PORT = 65_535;

@@ -30,7 +30,10 @@ public record ExternalTrust(NamespaceName name, Map<String, String> options, Map
     public static final String FORCE = "force-replace";
     public static final String DISCOVERY = "discovery-credentials";
 
-    /** All keys that {@link #options} can have. The keys are part of the stored format, so they must not change. */
+    /**
+     * The keys of {@link #options} that are written to the store, which are all keys except {@link #FORCE}. They are
+     * part of the stored format, so they must not change.
+     */
     public static final Set<String> OPTION_KEYS = Set.of(JWKS, RSA_ALGORITHM, ISSUER, BINDING, DISCOVERY);
 
     /** All keys that {@link #files} can have. The keys are part of the stored format, so they must not change. */

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  * @param settings the gateway-wide settings
  * @param ownSettings the quotas, bootstrap policy and lease timing of each namespace in the configuration file
  * @param explicitTimeouts the gateway-wide {@code heartbeat-interval} and {@code node-timeout}, each present only if
- *     the configuration sets it explicitly. A new managed namespace copies the values that are present. Otherwise it
- *     uses the defaults for managed namespaces, which are shorter than the gateway-wide defaults.
+ *     the configuration sets it explicitly. A new managed namespace copies the values that are present. For an absent
+ *     value, it uses the defaults for managed namespaces, which are shorter than the gateway-wide defaults.
  */
 public record GatewayConfig(
         Settings settings,

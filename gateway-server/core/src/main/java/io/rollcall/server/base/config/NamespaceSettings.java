@@ -103,7 +103,7 @@ public record NamespaceSettings(Map<String, String> values) {
      * Applies changes, and validates the result.
      *
      * <p>The result always includes a bootstrap policy. If the namespace has none of its own, the current gateway-wide
-     * policy is copied. Otherwise, a later change of the gateway-wide policy, such as from {@code once} to
+     * policy is copied. Without that copy, a later change of the gateway-wide policy, such as from {@code once} to
      * {@code when-empty}, could let a new cluster replace the namespace's existing one.
      *
      * <p>The result has either both {@code heartbeat-interval} and {@code node-timeout} or neither, because the allowed

@@ -19,8 +19,8 @@ import java.util.function.Function;
  * that {@value #PER_SECOND} are sent per second. A connection can have only a limited number of open calls, so the
  * delay slows down a client that retries in a tight loop, and protects other tenants from that client.
  *
- * <p>For example, suppose that a tenant has used up its burst. Its next refusal is delayed by about 3 ms, the one after
- * that by 6 ms, and so on up to 10 s. Refusals for other tenants are still sent immediately.
+ * <p>For example, suppose that a tenant has used up its burst. Its first delayed refusal waits for about 3 ms, the next
+ * one for 6 ms, and so on up to 10 s. Refusals for other tenants are still sent immediately.
  *
  * <p>A delay should not turn a refusal into a timeout. If the caller's deadline is at least a second away, the refusal
  * is therefore sent before that deadline. Thread-safe. Delayed refusals are sent on the scheduler's thread.

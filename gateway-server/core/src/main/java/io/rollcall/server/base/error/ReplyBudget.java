@@ -8,8 +8,8 @@ package io.rollcall.server.base.error;
 @FunctionalInterface
 public interface ReplyBudget {
     /**
-     * A budget that skips the memory check and accepts every reply. Use it for replies that are not sent over a
-     * network.
+     * A budget that skips the memory check and accepts every reply. The peer port uses it for replies to other
+     * gateways.
      */
     ReplyBudget UNLIMITED = reply -> {};
 

@@ -1,4 +1,4 @@
-/** Access to the operating system and the process: files and their permissions, limits, native libraries, version. */
+/** Access to the operating system and the process: files and their permissions, limits and native libraries. */
 @NullMarked
 package io.rollcall.server.base.system;
 

@@ -9,8 +9,8 @@ import java.util.function.Function;
  * Runs a task and catches anything that it throws. Use this class instead of {@code catch (Throwable)} on threads that
  * serve the whole gateway and must survive a failed task.
  *
- * <p>Running out of memory is the exception: if the task throws an {@link OutOfMemoryError} of any kind, or an
- * exception that was caused by one, this class exits the process.
+ * <p>A thread does not survive running out of memory, however. If the task throws an {@link OutOfMemoryError} of any
+ * kind, or an exception that was caused by one, this class exits the process.
  */
 @CheckReturnValue
 public final class CatchAll {

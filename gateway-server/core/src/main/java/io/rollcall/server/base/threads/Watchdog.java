@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  *   ticks without progress   action (with the default limit)
  *   1 to 29                  none
  *   30                       notify the listener, which raises an alarm and reports NOT_SERVING to callers
- *   33                       exit the process with code 1, so that a supervisor can restart it
+ *   33                       exit the process with code 1, so that a service manager can restart it
  * </pre>
  *
  * <p>The watchdog counts ticks rather than elapsed time. A pause of the whole process (SIGSTOP, a suspended laptop)

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * {@link NoOwnerRetry} deadline passes. The caller's credentials are revalidated before each retry (I2).
  *
  * <p>Threading: the first attempt runs on the call's thread, and retries run on the worker threads of
- * {@link NoOwnerRetry}. Streaming calls are not intercepted, because they implement their own waiting. Neither
- * are health checks, whose purpose is to report that there is no owner.
+ * {@link NoOwnerRetry}. Streaming calls are not intercepted, because they implement their own waiting. Health checks
+ * are not intercepted either, because they must report a missing owner instead of waiting for one.
  */
 public record AwaitOwnerInterceptor(NoOwnerRetry retryPolicy, Credentials credentials) implements ServerInterceptor {
 

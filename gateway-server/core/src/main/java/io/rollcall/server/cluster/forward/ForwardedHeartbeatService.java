@@ -176,7 +176,8 @@ public final class ForwardedHeartbeatService extends PeerServiceImplBase {
                                 .map(state -> state.revision())
                                 .orElse(0L)))
                 .exceptionally(refused -> {
-                    OutOfMemory.exitOrRefuse(refused); // The future would swallow the error.
+                    // Exit the process if the heap is exhausted, because this handler would otherwise hide the error.
+                    OutOfMemory.exitOrRefuse(refused);
                     return HeartbeatOutcome.newBuilder();
                 })
                 .thenApply(outcome -> outcome.setNumber(heartbeat.getNumber()).build());

@@ -133,8 +133,9 @@ public final class PeerForwarding implements Forwarding {
 
     private void checkPeers() {
         // When this gateway has lost contact with etcd, it asks the other gateways for their latest revisions to learn
-        // whether it has missed a change. In that situation, however, they close their links to it. So check the links
-        // first, which reopens them in time for the comparison.
+        // whether it has missed a change. Its membership record expires during the outage, so those gateways refuse its
+        // heartbeat streams, and its links to them count as closed. checkPeers() reopens closed links, so call it
+        // before the comparison.
         network.checkPeers();
         replicas.compareIfOverdue(network.links());
     }

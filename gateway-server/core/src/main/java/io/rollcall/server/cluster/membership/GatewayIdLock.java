@@ -56,8 +56,9 @@ public record GatewayIdLock(Etcd etcd, EtcdKeys keys, String gateway, String dir
      * holder's lease expires, the ID is free. If the holder updates its membership record, as a running gateway does
      * every five seconds, this method throws.
      *
-     * <p>In both cases, the holder has not handed over its namespaces in an orderly way. Their next owners therefore
-     * extend the nodes' leases, as after any crash, so that no node expires early (T1).
+     * <p>Whether the holder's etcd lease is revoked or expires, the holder has not handed over its namespaces in an
+     * orderly way. The gateways that take those namespaces over therefore extend the nodes' leases, as after any crash,
+     * so that no node expires early (T1).
      *
      * @throws IOException if the holder is running; the message explains what to do
      */

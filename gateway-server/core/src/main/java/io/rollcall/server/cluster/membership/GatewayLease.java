@@ -10,8 +10,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The etcd lease to which this gateway's keys are attached. One key lists the gateway as running, and the others mark
- * the gateway as the owner of slots (groups of namespaces). The lease is kept alive while the gateway runs, and
- * is replaced if it expires or is revoked. A lease is used only if it holds the {@link GatewayIdLock}.
+ * the gateway as the owner of slots (groups of namespaces). The lease is kept alive while the gateway runs, and is
+ * replaced if it expires or is revoked. The gateway uses a lease only after it has attached the {@link GatewayIdLock}
+ * to that lease.
  *
  * <p>Threading: {@link #tick} and {@link #renew} must be called from one thread. The other methods may be called from
  * any thread.

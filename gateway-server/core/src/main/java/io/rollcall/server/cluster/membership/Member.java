@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
  * @param peers the address to which other gateways connect
  * @param peerId the SPIFFE ID that the gateway presents on its peer port
  * @param format the newest {@link StoredFormat} that the gateway can read
- * @param settings the settings that must match on all gateways, by name
+ * @param settings a hash of the gateway's value for each setting that must match on all gateways, by the setting's name
  * @param cannotWrite whether the gateway cannot write its audit log, and would refuse all changes as an owner
- * @param deletions the IDs of the unfinished deletions whose namespaces the gateway has stopped serving
+ * @param deletions the IDs of the unfinished namespace deletions that the gateway has seen. A deletion completes only
+ *     after every running gateway has seen it.
  * @param reachability the peers that the gateway cannot reach
  * @param hasSteppedDown whether the gateway has stopped claiming slots (groups of namespaces) because it is
  *     partitioned from other gateways

@@ -80,12 +80,12 @@ public final class MemberPublisher {
         peerAddress = address;
     }
 
-    /** Sets this gateway's values of the settings that must be identical on all gateways, by name. */
+    /** Sets the hashes of this gateway's values for the settings that must be identical on all gateways, by name. */
     public void reportSettings(Map<String, String> latest) {
         settings = latest;
     }
 
-    /** Returns the values that were last passed to {@link #reportSettings}. */
+    /** Returns the hashes that were last passed to {@link #reportSettings}. */
     public Map<String, String> settings() {
         return settings;
     }
@@ -95,7 +95,7 @@ public final class MemberPublisher {
         isWritable = latest;
     }
 
-    /** Sets the IDs of the unfinished namespace deletions for which this gateway has stopped serving the namespace. */
+    /** Sets the IDs of the unfinished namespace deletions that this gateway has seen. */
     public void reportDeletions(Set<String> latest) {
         deletions = latest;
     }

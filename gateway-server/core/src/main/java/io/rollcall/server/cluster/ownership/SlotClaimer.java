@@ -218,8 +218,8 @@ public final class SlotClaimer implements CommitFence, KeyListener {
                 update.ifPresent(updates::add);
                 if (update.isPresent() && assignment.shouldYield()) {
                     // This gateway cannot write its audit log, so it would normally hand over all of its slots.
-                    // However, no other gateway has claimed this vacant slot, and a handover would only leave the slots
-                    // vacant again. Claim the slot, and postpone the next handover.
+                    // However, no other gateway has claimed this vacant slot, so slots that are handed over now would
+                    // probably stay vacant too. Claim the slot, and postpone the next handover.
                     nextYieldAt = now + rules.rebalanceDelay().toNanos();
                 }
             }

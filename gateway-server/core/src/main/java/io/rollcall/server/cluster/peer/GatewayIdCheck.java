@@ -79,7 +79,9 @@ final class GatewayIdCheck implements ServerInterceptor {
         return new SimpleForwardingClientCallListener<>(listener) {
             @Override
             public void onHeaders(Metadata headers) {
-                reached.remove(peer); // A refusal consists only of trailers.
+                // A gateway that refuses a misrouted call sends only trailers. Headers therefore show that this call
+                // has reached the intended peer.
+                reached.remove(peer);
                 super.onHeaders(headers);
             }
 

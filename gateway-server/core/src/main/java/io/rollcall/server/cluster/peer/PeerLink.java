@@ -75,8 +75,8 @@ public final class PeerLink implements AutoCloseable {
      * Forwards an administrator's console action to the peer.
      *
      * @param interceptor receives the call's trailers before the future completes
-     * @return a future with the outcome. The future fails with a {@link io.rollcall.server.base.error.RefusedException} if
-     *     the action definitely had no effect, or with a {@link TimeoutException} if the result is unknown.
+     * @return a future with the outcome. The future fails with a {@link RefusedException} if the action definitely had
+     *     no effect, or with a {@link TimeoutException} if the result is unknown.
      */
     CompletableFuture<ActionOutcome> act(AdministratorAction action, ClientInterceptor interceptor) {
         CompletableFuture<ActionOutcome> result = new CompletableFuture<>();

@@ -101,7 +101,8 @@ public final class PeerPortTls {
         if (!problems.check(() -> requireConfigured(config))) {
             return;
         }
-        if (config.issuesPeerCertificate()) { // The certificate does not exist before the start.
+        if (config.issuesPeerCertificate()) {
+            // The gateway issues its own peer certificate when it starts, so only the CAs and CRLs can be checked now.
             problems.check(() -> new PeerTrust(config, clock));
             return;
         }

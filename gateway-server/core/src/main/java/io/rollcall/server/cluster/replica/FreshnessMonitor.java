@@ -50,9 +50,10 @@ final class FreshnessMonitor {
                 "etcd is unreachable or has no quorum (" + failure + ")",
                 EFFECT,
                 "check this gateway's connection to etcd, and that a majority of the etcd members are running, with 'etcdctl endpoint health --cluster'");
+        // A gateway stops applying changes permanently if etcd was rolled back or has a newer storage format. Another
+        // alarm reports that cause, so do not also report the resulting lag.
         alarms.raiseIf(
-                laggingProbes > CATCH_UP_PROBES
-                        && isReplicating.getAsBoolean(), // otherwise another alarm has the cause
+                laggingProbes > CATCH_UP_PROBES && isReplicating.getAsBoolean(),
                 AlarmType.REPLICA_LAG,
                 "etcd responds, but this gateway has not applied the latest changes",
                 EFFECT,

@@ -72,8 +72,8 @@ public final class ReplicaTasks implements Closeable {
     }
 
     /**
-     * Stops the tasks, and saves the state of the rollback detector one last time. Close the {@link EtcdStore} first,
-     * so that the saved state includes its last commits.
+     * Stops the tasks, and saves one last time which versions of the etcd keys this gateway has seen (see
+     * {@link SeenStateSaver}). Close the {@link EtcdStore} first, so that the saved state includes its last commits.
      */
     @Override
     public void close() throws IOException {

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The <em>members</em> are the leader-eligible nodes. A member with a disk that has stopped or failed is
  * <em>missing</em>: the cluster still expects it, even after it has left the node list. Nodes that are not
- * leader-eligible, such as listed services, appear in the counts. They decide whether the cluster is down only in a
- * namespace without members.
+ * leader-eligible, such as listed services, appear in the counts. If the namespace has members, however, only the
+ * members determine whether the cluster is down.
  *
  * <p>Some rules differ between clusters, and depend on the {@link ClusterKind}.
  */

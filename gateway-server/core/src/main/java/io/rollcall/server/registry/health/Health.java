@@ -8,7 +8,10 @@ public enum Health {
     DOWN,
     /** The cluster serves, but a node or the leader is missing, a node keeps crashing, or two nodes claim to lead. */
     DEGRADED,
-    /** This gateway's copy of the state may be outdated, so the gateway cannot judge the cluster's health (H3). */
+    /**
+     * The gateway cannot judge the cluster's health, because its copy of the state may be outdated, or because it
+     * cannot write to the store (H3).
+     */
     UNKNOWN,
     /**
      * No node has failed, but the cluster is still assembling. Either some nodes are joining for the first time, or the

@@ -83,7 +83,9 @@ public final class DuplicateNodeDetector implements RegistryListener {
     @Override
     public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
         if (entries.isEmpty()) {
-            return; // The erasure of a deleted namespace follows end(), and must not add the name again.
+            // The erasure of a deleted namespace is a commit without entries. It arrives after end() has removed the
+            // namespace from the map, and must not add the namespace again.
+            return;
         }
         TrackedNodes nodes = namespaces.computeIfAbsent(namespace, name -> new TrackedNodes());
         long now = ticker.read();

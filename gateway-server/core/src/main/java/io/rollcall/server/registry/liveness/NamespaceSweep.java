@@ -189,7 +189,9 @@ final class NamespaceSweep {
      * it is switching to renewed credentials. Such a node may also have crashed, so it is protected only after it has
      * been marked as suspected.
      *
-     * <p>{@link #MAX_RECONNECT_TIME} keeps a gateway that crashes repeatedly from postponing an expiry forever.
+     * <p>Each loss of a gateway starts the protection again, so a gateway that crashes repeatedly could postpone an
+     * expiry forever. The protection therefore ends once the node has been silent for {@link #MAX_RECONNECT_TIME} plus
+     * its node timeout.
      */
     private boolean mayBeInBacklog(Lease lease, long lastBacklog) {
         return (lease.awaitsFirstHeartbeat() || (lease.isSuspected() && lease.brokenStream() != null))

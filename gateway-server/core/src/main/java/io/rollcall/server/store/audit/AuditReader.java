@@ -116,7 +116,10 @@ public final class AuditReader implements AutoCloseable {
         void accept(Row row) throws IOException;
     }
 
-    /** Passes all records after the given ID to the consumer in order, including those that are added meanwhile. */
+    /**
+     * Passes all records after the given ID to the consumer in order. Records that are added during the call may or may
+     * not be included.
+     */
     void forEachAfter(long id, RowConsumer consumer) throws IOException {
         List<Row> batch = batch(AFTER_ID, id);
         while (!batch.isEmpty()) {

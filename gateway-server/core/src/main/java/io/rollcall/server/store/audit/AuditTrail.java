@@ -164,7 +164,8 @@ public final class AuditTrail {
                         unconfirmed = lastChanges;
                     })));
         } catch (IOException | RuntimeException e) {
-            unconfirmed = IdRange.NONE; // other records will get these IDs
+            // The write has failed, so later records will reuse these IDs. Those records must not be hidden.
+            unconfirmed = IdRange.NONE;
             throw e;
         } finally {
             lock.unlock();
@@ -360,8 +361,8 @@ public final class AuditTrail {
     }
 
     /**
-     * Sets a listener to call after each logged event, except for registry changes. The listener receives the event's
-     * namespace, if any, and must not block.
+     * Sets a listener to call after each logged event, except for registry changes and checkpoints. The listener
+     * receives the event's namespace, if any, and must not block.
      */
     public void onEvent(Consumer<Optional<NamespaceName>> newListener) {
         listener = newListener;

@@ -11,8 +11,8 @@ import io.rollcall.etcd.TxnResponse;
 import java.util.List;
 
 /**
- * The etcd operations that the gateway uses. Each call makes one attempt and times out after a few seconds.
- * Thread-safe.
+ * The etcd operations that the gateway uses. Each request times out after a few seconds. Only reads of keys may be
+ * retried automatically; every other call makes one attempt. Thread-safe.
  */
 public interface Etcd extends AutoCloseable {
     /** Reads keys with a linearizable read. */

@@ -30,7 +30,7 @@ final class EtcdEndpoints {
 
     private final Set<MemberAddress> responsive = new HashSet<>();
     /**
-     * The addresses that timed out when the client last contacted all etcd members. A failover avoids them, because
+     * The addresses that timed out when the gateway last checked all etcd addresses. A failover avoids them, because
      * trying one would cost another timeout.
      */
     private final Set<MemberAddress> hung = new HashSet<>();
@@ -129,9 +129,9 @@ final class EtcdEndpoints {
     }
 
     /**
-     * Records that an address did not respond when the client contacted all etcd members. If this address has raised an
-     * alarm because it led to the wrong etcd cluster, it no longer counts as wrong. The alarm therefore ends when
-     * someone shuts down that other etcd.
+     * Records that an address did not respond when the gateway checked all etcd addresses. If the address led to the
+     * wrong etcd cluster before, this method forgets that. The gateway's alarm about the wrong cluster therefore ends
+     * when someone shuts that cluster down.
      */
     synchronized void foundDown(MemberAddress address, EtcdException failure) {
         if (failure.hasCode(Status.Code.DEADLINE_EXCEEDED)) {

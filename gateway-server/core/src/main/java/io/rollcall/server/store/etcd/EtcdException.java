@@ -118,7 +118,8 @@ public final class EtcdException extends IOException {
     /** Returns true if the call may succeed later without a change to the configuration, or to etcd's data. */
     public boolean isTemporary() {
         if (isDefinite()) {
-            // etcd forgets its auth tokens when it restarts.
+            // An authentication error can be temporary, because etcd forgets its auth tokens when it restarts. A new
+            // login then succeeds.
             return hasCode(Status.Code.UNAUTHENTICATED) || hasDescription(OVERLOADED);
         }
         return mayBeInFlight()

@@ -97,7 +97,9 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
                 return decode(kind, name(value), value);
             } catch (IOException e) {
                 log.error("cannot read the record of kind {} with key {} from etcd", kind, name(value), e);
-                return damaged(value); // The listener must stop using the previous value.
+                // Report a placeholder that is not valid JSON, so that the listener stops using the record's previous
+                // value.
+                return damaged(value);
             }
         }
 

@@ -85,7 +85,8 @@ final class PendingCommit {
             return readOutcome(etcd, noSpace);
         }
         boolean isFirst = !mayBeInFlight;
-        mayBeInFlight = true; // also if the call throws an unexpected exception
+        // Set the flag before the call, so that it is also set if the call throws an unexpected exception.
+        mayBeInFlight = true;
         TxnResponse response;
         try {
             response = etcd.txn(request);

@@ -90,7 +90,9 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     private void applySnapshot(Snapshot snapshot) {
         damaged.clear();
         damaged.addAll(snapshot.damaged().keySet());
-        damaged.forEach(commits::remove); // The namespace's key may no longer exist.
+        // Forget the latest commit of each damaged namespace, because its etcd key may no longer exist. If the key does
+        // exist, the loop below records the commit again.
+        damaged.forEach(commits::remove);
         for (KeyValue value : snapshot.watched()) {
             NamespaceName namespace = keys.commitNamespace(value.getKey()).orElse(null);
             if (namespace != null) {
@@ -215,9 +217,9 @@ final class Replica implements Etcd.Listener, AutoCloseable {
 
     private void applyCommit(NamespaceName namespace, KeyValue value) throws IOException {
         LatestCommit known = commits.getOrDefault(namespace, new LatestCommit(0, 0));
-        // Skip a commit that this gateway has already recorded, unless the namespace is marked as damaged. If this
-        // gateway has erased a damaged namespace, it has already recorded that commit, but only the code below removes
-        // the mark.
+        // Skip a commit that this gateway has already recorded, unless the namespace is in the set "damaged". When this
+        // gateway erases a damaged namespace, it records the erasing commit itself. The watch event for that commit
+        // must still reach the code below, which removes the namespace from the set.
         if (value.getModRevision() <= known.etcdRevision() && !damaged.contains(namespace)) {
             return; // already applied: this gateway made the commit, or the event is a duplicate
         }

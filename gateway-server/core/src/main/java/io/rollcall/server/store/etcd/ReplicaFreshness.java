@@ -37,10 +37,10 @@ public final class ReplicaFreshness implements Freshness {
     public static final Duration STALE_AFTER = Duration.ofMillis(3_500);
 
     /**
-     * A grace period for catching up with etcd. A gateway stops serving if its copy of the state is stale and another
-     * gateway has reported a change that the copy lacks, but only after it has lacked the change for this long. After
-     * an outage or an election in etcd, the gateways reconnect at slightly different times. Without the grace period,
-     * the slower ones would close their clients' streams.
+     * How long a gateway may lack a change that another gateway has reported. After this time, the gateway stops
+     * serving if its copy of the state is also stale. The delay is needed because the gateways reconnect at slightly
+     * different times after an outage or an election in etcd. Without it, the slower ones would close their clients'
+     * streams.
      */
     public static final Duration CATCH_UP_TIME = Duration.ofSeconds(1);
 
@@ -105,9 +105,9 @@ public final class ReplicaFreshness implements Freshness {
          * Records that this watch has applied all changes up to {@code revision}, and that readers can see them.
          *
          * @param changeRevision the revision of the latest applied change that affects how the gateway serves clients,
-         *     or 0 if there is none. This revision is reported to other gateways, and one that is cut off from etcd
-         *     stops serving if it lacks the change. After loading a snapshot, pass the snapshot's revision, because a
-         *     snapshot does not show when keys were deleted.
+         *     or 0 if there is none. This revision is reported to the other gateways. A gateway that is cut off from
+         *     etcd stops serving if it lacks the change. After loading a snapshot, pass the snapshot's revision. The
+         *     latest change may have been a deletion, and a snapshot does not show when keys were deleted.
          */
         void advance(long revision, long changeRevision) {
             synchronized (ReplicaFreshness.this) {

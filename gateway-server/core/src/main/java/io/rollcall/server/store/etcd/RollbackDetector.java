@@ -146,7 +146,9 @@ public final class RollbackDetector {
                 if (value == null || !includes(value, entry.getValue())) {
                     return Optional.of(describeLoss(key, entry.getValue()));
                 }
-            } else if (value != null && !includes(value, entry.getValue())) { // a slot's key expires with its lease
+            } else if (value != null && !includes(value, entry.getValue())) {
+                // A slot's key counts as lost only if it exists in an older version. A missing key proves nothing,
+                // because the key expires with its owner's lease.
                 slotLoss = Optional.of("etcd has lost a change of a slot's owner");
             }
         }
@@ -199,8 +201,9 @@ public final class RollbackDetector {
     /**
      * Updates the remembered versions after a watch event that is not a new commit. If the event writes one of the keys
      * that this class tracks, the new version is remembered. If the event deletes a key, the key is forgotten, so that
-     * later checks do not mistake its absence for a rollback. That includes a commit's key, which only an operator
-     * would delete. The exception is a slot's key, whose deletion is remembered as a new version.
+     * later checks do not mistake its absence for a rollback. Even the key of a namespace's latest commit is forgotten,
+     * although only an operator would delete it. The exception is the key that names a slot's owner, whose deletion is
+     * remembered as a new version.
      */
     void changed(Event event) throws IOException {
         if (event.getType() == Event.EventType.PUT || event.getKv().getKey().startsWith(keys.slots())) {

@@ -8,7 +8,8 @@ import java.util.Map;
  * the components are stored as JSON field names, so they must not change.
  *
  * @param registry the registry id, or an empty string if none has been seen yet
- * @param replaced the earlier ids of this registry, which adoptions of an etcd snapshot have replaced
+ * @param replaced the earlier ids of this registry. After etcd was restored from a snapshot, {@code adopt-restore}
+ *     gives the registry a new id
  * @param keys the latest version of each key, by the key's {@linkplain EtcdKeys#name name}
  */
 record SeenKeys(String registry, List<String> replaced, Map<String, Version> keys) {

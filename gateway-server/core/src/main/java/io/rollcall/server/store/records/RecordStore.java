@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *   API_TOKEN_NAME      backup-job           ─▶ the key of the gateway token that has this name
  *                       team/ID or user/HASH ─▶ the keys of all tokens of this owner
  *   API_TOKEN_USE       SHA-256 of the token ─▶ {"at": the time of its last use}
- *   IMPORTED_TOKEN      SHA-256 of the token ─▶ the time of the import, which outlasts the token
+ *   IMPORTED_TOKEN      SHA-256 of the token ─▶ when the token was imported; kept after its removal
  *   SESSION             SHA-256 of the id    ─▶ {"user": "anna", …}
  *   CERTIFICATE_BLOCK   alpha/node/3/1f2e3d  ─▶ {"by": "anna", "reason": "stolen", …}
  *   TRUST_CHUNK         alpha/SHA-256        ─▶ {"content": part of a large CRL, …}

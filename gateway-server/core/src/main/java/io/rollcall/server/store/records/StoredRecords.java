@@ -82,10 +82,10 @@ public final class StoredRecords<T> {
     private final Object[] locks = Stream.generate(Object::new).limit(256).toArray();
 
     /**
-     * The keys of the records that this gateway has written or read directly, and whose change notification has not
-     * arrived yet. Until it arrives, an earlier notification for such a key may carry an older value than the cache. A
-     * key is removed from this set when a notification matches its cached value. The set has a size limit, because a
-     * store that only one gateway uses never sends notifications.
+     * The keys of the records whose cached value may be newer than the store's change notifications. That happens when
+     * this gateway writes a record, or reads it directly from the store. A notification that arrives afterward may
+     * still carry an older value. A key is removed from this set when a notification matches its cached value. The set
+     * has a size limit, because a store that only one gateway uses never sends notifications.
      */
     private final Set<String> aheadOfNotifications = Collections.newSetFromMap(
             Caffeine.newBuilder().maximumSize(1_000).<String, Boolean>build().asMap());
@@ -96,6 +96,7 @@ public final class StoredRecords<T> {
      * @param json the JSON that the store holds for this record. It normally encodes {@code value}. If
      *     {@link #replaceBestEffort} could update only the cache, it is the record's previous JSON, or null if the
      *     store has no such record.
+     * @param isStored false if {@code value} is only in the cache, and {@link #flush} has yet to write it to the store
      */
     private record Cached<T>(T value, @Nullable String json, boolean isStored) {}
 

@@ -158,7 +158,9 @@ final class Sqlite {
             }
         }
         long version = Queries.number(connection, "PRAGMA user_version");
-        file.requireReleasedSchema(version); // The version may be only in the write-ahead log.
+        // Check the schema version as SQLite reports it. The version in the file's header can be outdated, because the
+        // latest change may be only in the write-ahead log.
+        file.requireReleasedSchema(version);
         if (version == 0) {
             throw file.damaged("it has no Rollcall tables");
         }

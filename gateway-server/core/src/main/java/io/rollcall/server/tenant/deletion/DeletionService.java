@@ -202,7 +202,9 @@ public final class DeletionService implements Reloadable, AutoCloseable {
                     complete(name, records);
                 }
                 if (deletions.find(name).filter(NamespaceDeletion::isComplete).isPresent()) {
-                    enrollment.refresh(name); // The old credentials must be refused before the name is served again.
+                    // Reload the namespace's record before the name can be served again, so that the gateway no longer
+                    // accepts the credentials of the deleted namespace.
+                    enrollment.refresh(name);
                     deletions.tryEnd(name);
                 }
                 failing.remove(name);

@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores a record of each namespace deletion, and applies those records at this gateway. When a record arrives, the
- * gateway stops serving the namespace. It can serve the name again once the record is marked as complete, and its own
- * copy of the registry no longer has the old data. Thread-safe.
+ * gateway stops serving the namespace. The namespace's owner then erases the data, and marks the record as complete. A
+ * gateway can serve the name again once the record is complete, and its own copy of the registry no longer has the old
+ * data. Thread-safe.
  */
 final class Deletions {
     private final DamagedRecords store;
@@ -44,8 +45,8 @@ final class Deletions {
     private final StoredRecords<NamespaceDeletion> records;
 
     /**
-     * The deletions that have begun but not yet ended at this gateway. Each future is completed when its deletion ends.
-     * Updates are guarded by {@code this}.
+     * The deletions that have begun but not yet ended at this gateway. A deletion ends when the gateway may serve the
+     * namespace's name again, and its future is completed then. Updates are guarded by {@code this}.
      */
     private final Map<NamespaceName, CompletableFuture<Boolean>> pending = new ConcurrentHashMap<>();
 
@@ -99,9 +100,12 @@ final class Deletions {
     }
 
     /**
-     * Stops serving the namespace that the deletion record names, unless this gateway has already handled this
-     * deletion. This applies even if the record is already marked as complete. This gateway may have been disconnected
-     * during the whole deletion, and may still hold the old namespace's data.
+     * Stops serving the namespace that a deletion record names. Does nothing if this gateway has already handled that
+     * deletion.
+     *
+     * <p>The namespace's owner marks the record as complete after it has erased the data. Even a complete record stops
+     * the namespace from being served here, because this gateway may have been disconnected during the whole deletion,
+     * and may still hold the old namespace's data.
      */
     private synchronized void apply(NamespaceDeletion deletion) {
         NamespaceName name = new NamespaceName(deletion.namespace());
@@ -116,8 +120,9 @@ final class Deletions {
     }
 
     /**
-     * Ends a pending deletion at this gateway, so that the name can be used again. Does nothing until the deletion is
-     * marked as complete, and this gateway's copy of the registry no longer has the namespace's data.
+     * Ends a pending deletion at this gateway, so that the name can be used again. Does nothing until the namespace's
+     * owner has marked the deletion as complete, and this gateway's copy of the registry no longer has the namespace's
+     * data.
      */
     synchronized void tryEnd(NamespaceName name) {
         NamespaceDeletion deletion = find(name).orElse(null);

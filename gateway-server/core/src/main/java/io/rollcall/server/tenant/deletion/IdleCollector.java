@@ -157,7 +157,9 @@ final class IdleCollector {
                 owned.add(record.id());
                 Verdict verdict = observe(record, nodes);
                 if (verdict != Verdict.UNKNOWN && markOf(record).isPresent()) {
-                    due.add(0, record); // Goes first, because it refuses nodes until it is handled.
+                    // A namespace that is marked as closing refuses nodes until it is deleted or reopened, so handle it
+                    // first.
+                    due.add(0, record);
                 } else if (verdict == Verdict.DELETE) {
                     due.add(record);
                 }

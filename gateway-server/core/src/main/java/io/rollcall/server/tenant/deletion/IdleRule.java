@@ -69,7 +69,9 @@ public final class IdleRule {
     record Observation(ClusterHealth cluster, List<Certificate> certificates, Instant time) {
         static Observation of(
                 ClusterHealth cluster, ManagedNamespace namespace, EnrollmentState enrollment, Instant time) {
-            if (cluster.state().liveCount() > 0) { // A running cluster is not scanned every second.
+            if (cluster.state().liveCount() > 0) {
+                // A namespace with a live node is not idle, whatever its certificates are. Skip the scan of its
+                // identities, which would otherwise run every second.
                 return new Observation(cluster, List.of(), time);
             }
             List<Certificate> certificates = enrollment.identities().all(namespace.ref()).stream()

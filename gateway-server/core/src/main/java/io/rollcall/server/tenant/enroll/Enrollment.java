@@ -297,7 +297,9 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         kubernetesKeys.check(rule);
     }
 
-    /** Like {@link #applyChanges}, but first reads the namespace's record from the store. */
+    /**
+     * Reads the namespace's record from the store, and then updates the trust policies and quotas of all namespaces.
+     */
     public void refresh(NamespaceName name) throws IOException {
         state.namespaces().findLatest(name.value());
         served.update();

@@ -158,10 +158,9 @@ final class EnrollmentLimits {
      * Obtains a permit to write an enrollment to the store. The number of permits is limited, both in total and per
      * tenant. The caller must close the permit after the write.
      *
-     * <p>A limit per namespace would not protect a team's namespaces from each other, because several busy namespaces
-     * could together take all of the team's permits. A namespace is busy if its enrollments exceed the rate
-     * {@link #GUARANTEED_WRITES}. All busy namespaces of a team therefore share one limit, which leaves a quarter of
-     * the team's permits for its other namespaces.
+     * <p>A team's namespace counts as busy if its enrollments exceed the rate {@link #GUARANTEED_WRITES}. All busy
+     * namespaces of a team share one limit, which leaves a quarter of the team's permits for its other namespaces. With
+     * a separate limit for each, several busy namespaces could together take all of the team's permits.
      */
     FairPool.Permit startWrite(Ref namespace) throws EnrollmentRefusedException {
         Tenant tenant = tenants.of(namespace.name());

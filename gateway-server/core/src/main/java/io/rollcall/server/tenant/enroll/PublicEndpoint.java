@@ -138,7 +138,8 @@ public final class PublicEndpoint {
         Digest latest = digest;
         if (!latest.inputs().equals(inputs)) {
             latest = new Digest(inputs, computeDigest());
-            if (inputs.equals(digestInputs())) { // A reload may have run in between.
+            if (inputs.equals(digestInputs())) {
+                // Cache the digest only if no reload has changed the addresses or CAs while it was being computed.
                 digest = latest;
             }
         }

@@ -24,8 +24,9 @@ import java.util.stream.Stream;
  *
  * <p>When an operator installs a certificate from a new CA, the gateway at first keeps presenting the previous
  * certificate, and distributes the new {@code tls-ca} to the nodes. It keeps retrying the reload, which succeeds once
- * all nodes have the new CA. The CA is then recorded in the store as accepted, and the gateway no longer checks whether
- * all nodes have it. Otherwise a single node without that CA could later keep the gateway from starting.
+ * all nodes have the new CA. The gateway then records in the store that the CA is accepted, and no longer checks
+ * whether all nodes have it. If the check were repeated at each start, a single node without that CA could keep the
+ * gateway from starting.
  */
 final class ServerChainGuard {
     private static final String KEY = "accepted";

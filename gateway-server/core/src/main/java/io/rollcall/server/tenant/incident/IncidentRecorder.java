@@ -157,7 +157,7 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
                         : new Pending(stored, entry == null ? ticker.read() : entry.writableAt));
     }
 
-    @SuppressWarnings("ReferenceEquality") // A result is reused until the namespace's health changes.
+    @SuppressWarnings("ReferenceEquality") // ClusterHealth.of returns the same object until it is outdated.
     private void observe(NamespaceName name, Pending entry, ClusterHealth seen, Supplier<List<Issue>> issues) {
         if (seen.health() == Health.UNKNOWN) {
             return;
@@ -214,7 +214,9 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
         }
         Optional<ClusterStatus> gateways = cluster.status();
         if (gateways.filter(status -> !status.unownedNamespaces().isEmpty()).isPresent()) {
-            return; // Leave a gap, because no gateway would notice a fault in a namespace without an owner.
+            // No gateway would notice a fault in a namespace that has no owner. Do not store this period as observed,
+            // so that users see that incidents may be missing.
+            return;
         }
         boolean isAlone =
                 gateways.stream().flatMap(ClusterStatus::peers).findAny().isEmpty();

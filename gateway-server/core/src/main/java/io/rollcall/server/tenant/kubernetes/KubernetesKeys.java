@@ -143,7 +143,9 @@ public final class KubernetesKeys {
             return Optional.empty();
         }
         if (keys.keysOrNull() == null) {
-            keys.onUnknownKey(); // Pods that are waiting should not depend on the next periodic fetch.
+            // The gateway has no usable keys. Request an early fetch, so that pods need not wait for the next periodic
+            // one.
+            keys.onUnknownKey();
         }
         try {
             return Optional.of(new SignedToken(

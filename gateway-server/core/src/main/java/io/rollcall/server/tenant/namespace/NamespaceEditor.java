@@ -259,7 +259,9 @@ public final class NamespaceEditor {
         ExternalTrust trust = definition.trust();
         try {
             NamespaceRecord previous = records.findLatest(trust.name().value()).orElse(null);
-            if (importsWithoutRoom.remove(trust.name())) { // Check the memory first, to avoid parsing a large CRL.
+            if (importsWithoutRoom.remove(trust.name())) {
+                // The previous import of this namespace failed for lack of memory. Check the memory first, so that each
+                // retry does not parse a large CRL only to fail again.
                 records.reserve(
                                 previous,
                                 draft(previous, Source.FILE, trust, definition.settings())
@@ -288,7 +290,9 @@ public final class NamespaceEditor {
             importsWithoutRoom.add(trust.name());
             throw new IllegalArgumentException(NamespaceBudget.NO_ROOM, noRoom);
         } finally {
-            served.update(trust.name()); // At startup, this serves the previous record if the files are refused.
+            // Update the served namespace even if the import has failed. At startup, the gateway then serves the
+            // namespace from the record that was stored earlier.
+            served.update(trust.name());
         }
     }
 

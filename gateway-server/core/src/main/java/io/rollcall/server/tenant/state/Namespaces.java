@@ -96,7 +96,9 @@ public final class Namespaces {
      */
     public void updateTenant(String name, @Nullable String lastTeam) {
         Tenants tenants = budget.tenants();
-        synchronized (tenants) { // Keeps a deletion from overwriting the tenant of a new namespace.
+        synchronized (tenants) {
+            // A new namespace may take the name of a deleted one. The lock keeps a concurrent call for the deleted
+            // namespace from overwriting the new namespace's tenant.
             find(name)
                     .ifPresentOrElse(
                             record -> tenants.put(name, record.team()), () -> tenants.putDeleted(name, lastTeam));

@@ -3,7 +3,7 @@ package io.rollcall.server.tenant.state;
 import java.security.SecureRandom;
 import java.util.stream.Collectors;
 
-/** Generates the ids of namespaces and join tokens. */
+/** Generates the ids of namespaces, teams and join tokens. */
 public final class RandomIds {
     private static final int LENGTH = 12;
     private static final int RADIX = 36;
