@@ -112,6 +112,10 @@ class ClusterHealthTest {
             join 1, crash 1, wait 900, join 1                       | forming 0/1  |
             etcd 5, stop 5, unready 1 2 3 4                         | down 0/5     | stopped cannot_serve
             etcd 3, stop 1 2 3, join 1 2                            | down 0/3     | stopped
+            etcd 3, expire 2 3, unready 1, join 2                   | down 0/3     | no_heartbeats
+            etcd 3, expire 2 3, unready 1, awaitCa 2                | down 0/3     | no_heartbeats
+            etcd 3, expire 2 3, unready 1, join 2 3                 | down 0/3     | cannot_serve rejoining
+            etcd 5, expire 4 5, unready 1 2 3, join 4               | down 0/5     | no_heartbeats cannot_serve
             ratis 3, stop 3, withdraw 1, wait 90                    | down 2/3     | stopped no_leader
             ratis 3, stop 1, wait 90                                | degraded 2/3 | stopped no_leader
             ratis 3, expire 1, wait 90                              | degraded 2/3 | no_heartbeats
@@ -252,6 +256,25 @@ class ClusterHealthTest {
         assertThat(Splitter.on(", ").split(phrases))
                 .filteredOn(issues().get(0).toString()::contains)
                 .containsExactlyInAnyOrder(expected == null ? new String[0] : expected.split(", "));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            etcd 3, expire 2 3, unready 1         | true  | true
+            etcd 3, expire 2 3, unready 1, join 2 | true  | true
+            etcd 3, stop 1 2 3, join 1 2          | false | false
+            etcd 3, expire 3                      | false | false
+            galera 3, expire 2 3, unready 1       | true  | false
+            ratis 3, expire 1 2                   | true  | false
+            """)
+    void aLostQuorum_isReportedThroughoutTheRepair_withTheOrderOfItsSteps(
+            String history, boolean hasLostQuorum, boolean hasOrder) {
+        play(history);
+
+        Issue issue = issues().get(0);
+
+        assertThat(issue.summary().contains("lost its quorum")).isEqualTo(hasLostQuorum);
+        assertThat(issue.remedy().contains("whose disks are intact")).isEqualTo(hasOrder);
     }
 
     @ParameterizedTest(name = "{0}")

@@ -120,7 +120,9 @@ public record ClusterIssues(
                 summary + (cluster.hasLostQuorum() ? ", and the cluster has lost its quorum" : ""),
                 earliest(nodes),
                 consequence(reason, ids.size()),
-                advice.remedy(reason) + (reason == Reason.SERVER_FAILED ? warningAboutRestart() : ""),
+                advice.remedy(reason)
+                        + (reason == Reason.SERVER_FAILED ? warningAboutRestart() : "")
+                        + (cluster.hasLostQuorum() ? advice.orderOfRepair() : ""),
                 lastResort(reason, advice),
                 ids,
                 nodes.get(0).message());

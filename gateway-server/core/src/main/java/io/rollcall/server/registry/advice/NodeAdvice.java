@@ -47,6 +47,16 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, int node, Machine m
         };
     }
 
+    /**
+     * Returns a clause to append to the remedy for a cluster that has lost its quorum, or an empty string. An empty
+     * etcd or MongoDB server must be added to the member list, and that change needs a quorum.
+     */
+    String orderOfRepair() {
+        return kind == ClusterKind.SUPERVISED
+                ? "; begin with the members whose disks are intact, because an empty replacement needs a quorum to join"
+                : "";
+    }
+
     /** Returns the next step for a node that keeps crashing, but is ready in between. */
     String forRestartLoop() {
         return readLog() + ", to find out why the process exits or is killed, for example for lack of memory;"

@@ -327,10 +327,21 @@ public final class ClusterHealth {
                         .isEmpty();
     }
 
-    /** Returns whether at least half of the members have stopped, failed or gone silent. */
+    /**
+     * Returns whether at least half of the members are absent, because they have stopped, failed or gone silent.
+     *
+     * <p>If a member has kept running but cannot serve while another is absent, the members that are starting again
+     * count as absent too. Such a member may be an empty replacement, which cannot join until the cluster has a quorum.
+     * Counting it as present would hide the lost quorum, and put the blame on the member that has kept running.
+     */
     public boolean lacksMajority() {
         long absent = awaitedMembers().filter(node -> node.reason().isAbsence()).count();
-        return 2 * absent >= awaitedMembers().count() + readyMembers;
+        long unready = awaitedMembers()
+                .filter(node -> node.reason() == NodeHealth.Reason.CANNOT_SERVE)
+                .count();
+        long members = awaitedMembers().count() + readyMembers;
+        long present = absent > 0 && unready > 0 ? readyMembers + unready : members - absent;
+        return 2 * present <= members;
     }
 
     /** Returns whether some members are running, but are too few to serve. */
