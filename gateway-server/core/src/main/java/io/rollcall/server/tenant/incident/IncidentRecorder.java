@@ -63,10 +63,15 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
     private final SharedTimer thread = new SharedTimer("incident-recorder");
     private final Set<NamespaceName> changed = ConcurrentHashMap.newKeySet();
 
-    // Only the recorder's thread uses the remaining fields.
+    // After start(), only the recorder's thread uses the remaining fields.
     private final Map<NamespaceName, Pending> pending = new HashMap<>();
     private long extensionDueAt;
-    private boolean hasObserved;
+
+    /**
+     * Whether this gateway can rule out a recent outage of all gateways. That is so if another gateway was running when
+     * this one started, or once this one has stored its first observation.
+     */
+    private boolean isContinuous;
 
     /**
      * The stored and the latest version of a namespace's incident log. The recorder keeps this object only while the
@@ -116,6 +121,8 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
 
     /** @param causes returns the issues that explain a cluster's health */
     public void start(Registry registry, BiFunction<NamespaceName, ClusterHealth, List<Issue>> causes) {
+        // The other gateway may stop before the first tick, as in a fast rolling restart. That is no outage.
+        isContinuous = hasPeer(cluster.status());
         thread.repeat(() -> tick(registry, causes), TICK);
     }
 
@@ -218,15 +225,17 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
             // so that users see that incidents may be missing.
             return;
         }
-        boolean isAlone =
-                gateways.stream().flatMap(ClusterStatus::peers).findAny().isEmpty();
         extensionDueAt = ticker.read() + ObservedTime.INTERVAL.toNanos();
         try {
-            observedTime.extend(clock.instant().truncatedTo(ChronoUnit.SECONDS), isAlone && !hasObserved);
-            hasObserved = true;
+            observedTime.extend(clock.instant().truncatedTo(ChronoUnit.SECONDS), !isContinuous && !hasPeer(gateways));
+            isContinuous = true;
         } catch (IOException e) {
             log.debug("Cannot store that incidents are being recorded; will retry: {}", e.getMessage());
         }
+    }
+
+    private static boolean hasPeer(Optional<ClusterStatus> gateways) {
+        return gateways.stream().flatMap(ClusterStatus::peers).findAny().isPresent();
     }
 
     private boolean isDue(long nanos) {
