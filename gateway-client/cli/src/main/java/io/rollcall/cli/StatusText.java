@@ -49,7 +49,7 @@ record StatusText(Output output) {
         String software = text(status, "software");
         output.line(text(status, "namespace") + (software.isEmpty() ? "" : " (" + software + ")") + ": "
                 + text(status, "health") + ", " + Formats.readyCount(status) + " ready"
-                + (status.hasNonNull("run") ? " in run " + text(status, "run") : ""));
+                + describeRun(status));
         if (status.hasNonNull("mute")) {
             output.line(Formats.mute(status.path("mute")));
         }
@@ -71,6 +71,13 @@ record StatusText(Output output) {
         status.path("issues").forEach(this::printIssue);
     }
 
+    private static String describeRun(JsonNode status) {
+        if (!status.hasNonNull("run")) {
+            return "";
+        }
+        return (text(status, "health").equals("empty") ? "; the last run was " : " in run ") + text(status, "run");
+    }
+
     void printIncidents(JsonNode list, Instant from) {
         JsonNode incidents = list.path("incidents");
         if (incidents.isEmpty()) {
@@ -79,6 +86,11 @@ record StatusText(Output output) {
             output.table(
                     List.of("NAMESPACE", "HEALTH", "FROM (UTC)", "TO (UTC)", "CAUSE"),
                     incidents.valueStream().map(StatusText::incidentRow).toList());
+        }
+        if (incidents.valueStream().anyMatch(incident -> text(incident, "health")
+                .equals("down"))) {
+            output.note("If a cluster was degraded for less than a minute before or after it was down, that time is"
+                    + " listed as down too.");
         }
         JsonNode recordedSince = list.path("recorded_since");
         if (Instant.parse(recordedSince.asText()).isAfter(from)) {

@@ -48,9 +48,11 @@ class IncidentsIT {
 
             awaitIncidents(cluster.admin, name, "down ongoing server_failed");
             assertThat(revision(cluster)).isEqualTo(revision);
-            assertThat(cluster.admin.ok("status --since 24h").out())
+            AdminCli.Result list = cluster.admin.ok("status --since 24h");
+            assertThat(list.out())
                     .containsPattern(
                             name + " +down +\\S+ \\S+ +now +the server failed on node 1.* reports \"<b>disk full\"");
+            assertThat(list.err()).contains("that time is listed as down too");
             assertThat(cluster.admin.ok("status alpha --since 24h").out()).contains("No incidents.");
             cluster.admin.assertFails("status --since 24h --check", 2, "cannot be combined with --check");
             cluster.admin.assertFails("status --since 24h --credentials dir", 2, "with --credentials");

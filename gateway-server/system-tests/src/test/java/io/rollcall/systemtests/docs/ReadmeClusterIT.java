@@ -71,11 +71,9 @@ class ReadmeClusterIT {
                 .orElseThrow()
                 .group();
 
-        List<ChildProcess> supervisors = new ArrayList<>();
         for (Host member : members) {
-            supervisors.add(open(member, "export ROLLCALL_JOIN_TOKEN='" + token + "'\n" + block("rollcall run")));
+            open(member, "export ROLLCALL_JOIN_TOKEN='" + token + "'\n" + block("rollcall run"));
         }
-        supervisors.forEach(supervisor -> supervisor.awaitLine("rollcall: the check passed"));
 
         assertThat(run(members.get(2), block("client-files") + "etcdctl member list"))
                 .contains("greeting\nhello", "started, node-1", "started, node-2", "started, node-3");

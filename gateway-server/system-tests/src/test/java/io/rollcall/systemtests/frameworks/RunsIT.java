@@ -101,6 +101,10 @@ class RunsIT {
 
             first.close();
             assertThat(second.awaitStart(TIMEOUT)).isEqualTo(new ClusterStart(2, true, false, List.of()));
+
+            second.reportReady(second.awaitStart(TIMEOUT), TIMEOUT);
+            second.close();
+            assertThat(cli.ok("status lab").out()).startsWith("lab: empty, 0 of 0 ready; the last run was seed-2");
         }
     }
 
