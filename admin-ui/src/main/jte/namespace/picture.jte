@@ -13,7 +13,7 @@
     <p class="legend">
         @if(ring.get().leader().isPresent())<span><span class="leader" aria-hidden="true">★</span>leader</span>@endif
         @for(var state : NodeState.values())@if(summary.cluster().count(state) > 0)@template.part.state(state = state.label())@endif@endfor
-        @for(var line : List.of(Map.entry("agrees", "report agrees"), Map.entry("differs", "report differs"), Map.entry("refused", "report refused"), Map.entry("unreported", "no report")))
+        @for(var line : List.of(Map.entry("agrees", "report agrees"), Map.entry("differs", "report differs"), Map.entry("refused", "report refused"), Map.entry("unreported", "follower")))
         @if(ring.get().hasLine(line.getKey()))<span><svg class="line" viewBox="0 0 18 12" aria-hidden="true"><path class="spoke ${line.getKey()}" d="M0 6h18"/></svg>${line.getValue()}</span>@endif
         @endfor
     </p>

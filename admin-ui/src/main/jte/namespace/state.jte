@@ -20,12 +20,16 @@
             @if(summary.term() > 0)<span class="small">Last term: ${Formats.number(summary.term())}</span>@endif
         @endif
     </p>
+    !{long unregistered = model.nodes().count(State.OFFLINE) - summary.cluster().count(NodeState.OFFLINE);}
+    <%-- If all nodes are ready, the counts by state would only repeat the verdict's "3 of 3 ready". --%>
+    !{boolean showsCounts = summary.cluster().ready() < summary.cluster().total();}
+    @if(showsCounts || unregistered > 0 || model.nodes().count(State.OUTDATED) > 0)
     <p data-testid="members">
-        @template.part.counts(counts = summary.cluster()::count)
-        !{long unregistered = model.nodes().count(State.OFFLINE) - summary.cluster().count(NodeState.OFFLINE);}
+        @if(showsCounts)@template.part.counts(counts = summary.cluster()::count)@endif
         @if(unregistered > 0)<a class="small" id="show-offline" href="?state=offline">${Formats.number(unregistered)} offline and not counted</a>@endif
         @if(model.nodes().count(State.OUTDATED) > 0)<a class="small" id="show-outdated" href="?state=outdated">${Formats.number(model.nodes().count(State.OUTDATED))} outdated</a>@endif
     </p>
+    @endif
     @if(summary.run().isPresent())<p data-testid="run">Run <code>${summary.run().get()}</code></p>@endif
     <p class="small" data-testid="epoch">Epoch ${Formats.number(summary.epoch())}, ${model.bootstrapLabel()}. Bootstrap policy: <span class="nowrap">${summary.bootstrapPolicy()}</span></p>
     @if(model.mayMute() && summary.mute().isEmpty())<a class="button" id="mute" href="/namespaces/${summary.name()}/mute">Mute…</a>@endif

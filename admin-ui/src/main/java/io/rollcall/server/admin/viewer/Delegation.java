@@ -54,7 +54,9 @@ public record Delegation(@Nullable Team team, String hint) {
     static Delegation of(RoleBindings access, Optional<Team> owner, boolean isExternal, Collection<String> fields) {
         if (owner.isEmpty()) {
             String prefixes = String.join("- or ", access.teamsWith(Role.ADMINISTRATOR));
-            return new Delegation(null, " The names of your team's namespaces start with " + prefixes + "-.");
+            return new Delegation(
+                    null,
+                    " Your role in a team is enough only for namespaces whose names start with " + prefixes + "-.");
         }
         if (isExternal) {
             return new Delegation(null, " A team cannot do this in a namespace that has an external CA.");

@@ -77,7 +77,8 @@ class NodePagesTest extends GatewayConsoleTest {
     /** Verifies that signed-in users with the same roles share one cached rendering of a page. */
     @Test
     void refresh_isRenderedOnce_forViewersWithTheSameAccess() throws IOException {
-        fixture.register("alpha", 7, nodes(200));
+        // No node has failed, because the gateway would record that incident a moment later, and so outdate the page.
+        fixture.register("alpha", 7, nodes(9));
         Browser other = fixture.signedIn("ben", "viewer", "alpha");
         Browser operator = fixture.signedIn("olga", "operator", "alpha");
         continueAsViewerOfAlpha();
@@ -200,6 +201,18 @@ class NodePagesTest extends GatewayConsoleTest {
         fixture.advanceTime(Duration.ofMinutes(minutes));
         fixture.gateway.sample(6 * minutes);
         browser = fixture.signedIn();
+    }
+
+    @Test
+    void theCountsByState_appearOnlyIfSomeNodeIsNotReady() throws IOException {
+        fixture.register("alpha", 1, List.of(TestNode.leader(1), TestNode.node(2), TestNode.node(3)));
+        assertThat(browser.get("/namespaces/alpha").body())
+                .contains("3 of 3 ready")
+                .doesNotContain("data-testid=\"members\"");
+
+        fixture.register("alpha", 1, List.of(TestNode.leader(1), TestNode.node(2), TestNode.failed(3)));
+        assertThat(browser.get("/namespaces/alpha").body())
+                .containsPattern("data-testid=\"members\">\\s*.*>1</span> failed");
     }
 
     @Test

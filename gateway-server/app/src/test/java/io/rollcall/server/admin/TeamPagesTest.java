@@ -96,7 +96,7 @@ class TeamPagesTest {
         assertThat(submit(403, anna, "/create-namespace", "name=ml-db&lifetime=1h&quota_nodes=9"))
                 .contains("cannot set quota-nodes");
         assertThat(submit(403, anna, "/create-namespace", "name=db&lifetime=2h"))
-                .contains("namespaces start with ml-", "value=\"db\"", "value=\"2h\"");
+                .contains("names start with ml-", "value=\"db\"", "value=\"2h\"");
         submit(303, anna, "/create-namespace", "name=ml-db&lifetime=1h");
 
         TestEnrollment enrollment = new TestEnrollment(fixture);

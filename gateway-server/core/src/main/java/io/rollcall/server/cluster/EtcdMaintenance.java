@@ -124,7 +124,7 @@ final class EtcdMaintenance {
                     AlarmType.ETCD_VERSION,
                     warning,
                     "this etcd bug can cause an unnecessary failover to another gateway",
-                    "upgrade etcd to 3.4.31, 3.5.13 or later");
+                    "upgrade etcd to 3.5.13 or later, or to 3.4.31");
         } catch (IOException e) {
             log.debug("etcd health check failed", e); // FreshnessMonitor raises the alarm if etcd is unreachable
         }

@@ -160,7 +160,7 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          * and then disarm etcd's NOSPACE alarm.
          */
         ETCD_SPACE,
-        /** A bug in this etcd version can cause unnecessary failovers. Upgrade to 3.4.31, 3.5.13 or later. */
+        /** A bug in this etcd version can cause unnecessary failovers. Upgrade to 3.5.13 or later, or to 3.4.31. */
         ETCD_VERSION,
         /**
          * The gateways do not compact etcd's history, because other applications may store keys in the same etcd.
