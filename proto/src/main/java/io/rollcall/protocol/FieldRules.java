@@ -8,8 +8,8 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * The protocol's fixed limits on the text that a node sends. The gateway enforces them, and the client checks them
- * before it accepts an update. Messages never quote the text, which may be malicious.
+ * The protocol's fixed limits on the text that a node sends. The gateway enforces them. The client also checks them, as
+ * soon as the application describes its node. Error messages never quote the text, which may be malicious.
  *
  * @param refusal creates the exception that a failed check throws, from a message that names the field
  */

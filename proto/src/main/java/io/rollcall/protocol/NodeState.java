@@ -24,8 +24,8 @@ public enum NodeState {
      * {@code rollcall node watch} call this method, so that they show the same state.
      *
      * @param status the status of the node's lease, as the gRPC API reports it: "active", "suspected" or "failed"
-     * @param isJoining whether the node has not reported ready yet. Also true for a node that has reported ready, but
-     *     whose cluster is still being created or whose epoch has ended
+     * @param isJoining whether the node has not reported ready yet. Also true for a leader-eligible node that has
+     *     reported ready, if the bootstrap node is still joining, or if the node belongs to an epoch that has ended
      */
     public static NodeState of(String status, boolean isUnready, boolean isJoining) {
         if (!status.equals("active")) {

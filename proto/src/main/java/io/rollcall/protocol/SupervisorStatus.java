@@ -53,9 +53,10 @@ public record SupervisorStatus(
     public static final String PROGRAM_KEY = PREFIX + "program";
 
     /**
-     * The metadata key that shows how the cluster starts again after a full stop. The value is {@value #BY_POSITION} if
-     * the recipe has a position command, which finds the member with the most recent data, and otherwise
-     * {@value #BY_MAJORITY}. Programs without a volume omit this key.
+     * The metadata key that shows how the cluster starts again after all of its servers have stopped. The value is
+     * {@value #BY_POSITION} if the recipe has a position command, so that the cluster restarts from the member with the
+     * most recent data. Otherwise it is {@value #BY_MAJORITY}: the cluster works again once a majority of its members
+     * is running. Programs without a volume omit this key.
      */
     public static final String RECOVERY_KEY = PREFIX + "recovery";
 
@@ -63,8 +64,8 @@ public record SupervisorStatus(
     public static final String BY_POSITION = "position";
 
     /**
-     * The metadata key under which a client library publishes why its member is unready. When a status is read from
-     * metadata that has no entry for the {@code check} component, this key's value becomes the status's {@code check}.
+     * The metadata key under which a client library publishes why its member is unready. {@link #of} uses this reason
+     * as the status's {@code check}, unless the node has also published a failing health check.
      */
     public static final String UNREADY_REASON_KEY = PREFIX + "unready-reason";
 

@@ -285,7 +285,7 @@ public final class AdminConsole implements AutoCloseable {
 
     /**
      * Stores the API token whose hash is in {@code admin-token-sha256}. This method blocks while it accesses the store.
-     * It returns immediately if an earlier call has just imported the same hash.
+     * It returns immediately if the hash has not changed since the last successful call.
      */
     void importToken(GatewayConfig config) throws IOException {
         Optional<String> hash = config.get(Setting.ADMIN_TOKEN_SHA256);

@@ -129,8 +129,8 @@ final class AdminClient {
     }
 
     /**
-     * Sends a request for a dry run. Unlike {@link #send}, this method does not report after a lost response that the
-     * change may have been applied, because a dry run changes nothing.
+     * Sends a request for a dry run. If the response is lost, {@link #send} warns that the change may have been
+     * applied. This method omits that warning, because a dry run changes nothing.
      */
     JsonNode preview(String path, Map<String, ?> body) {
         return call(request("POST", path, body), false);

@@ -261,9 +261,9 @@ final class Diagnostics implements AutoCloseable {
     }
 
     /**
-     * Turns a failed call into a finding for the given check. One refusal is an exception: a gateway whose state is
-     * outdated refuses every call with {@code GATEWAY_BEHIND}, which says nothing about the check that made the call.
-     * That refusal is therefore reported under the name "state".
+     * Turns a failed call into a finding for the given check. A gateway whose state is outdated refuses every call with
+     * {@code GATEWAY_BEHIND}, which says nothing about the check that made the call. That refusal is therefore reported
+     * under the name "state" instead.
      */
     private static Finding failedCall(String step, GatewayException failure) {
         return failure.reason().equals(Optional.of("GATEWAY_BEHIND"))

@@ -37,7 +37,10 @@ final class Formats {
         return node.path("capabilities").valueStream().map(JsonNode::asText).toList();
     }
 
-    /** Returns why a node is not ready, followed by the message that the node has reported, or an empty string. */
+    /**
+     * Returns why a node is not ready, followed by any message that the node has reported. Returns an empty string if
+     * there is neither a reason nor a message.
+     */
     static String reason(JsonNode node) {
         return (node.path("reason").asText().replace('_', ' ') + quotation(node, " ")).strip();
     }

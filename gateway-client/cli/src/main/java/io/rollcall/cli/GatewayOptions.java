@@ -154,8 +154,9 @@ final class GatewayOptions {
 
     /** Loads the credentials and returns a client, which connects on its first call. */
     GatewayClient open() {
-        // For an enrolled directory, pass no gateway addresses, so that the client reads them from the directory
-        // itself. It does that after it has renewed expired credentials, and the renewal may bring newer addresses.
+        // An enrolled credentials directory stores the gateway addresses, and a renewal may update them. Pass no
+        // addresses in that case, so that the client first renews any expired credentials, and then reads the addresses
+        // from the directory.
         return open(
                 targets == null && key == null && token == null && enrollment().isPresent() ? List.of() : targets());
     }

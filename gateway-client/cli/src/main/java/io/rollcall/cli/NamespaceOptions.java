@@ -15,8 +15,8 @@ import picocli.CommandLine.Option;
 final class NamespaceOptions {
 
     /**
-     * The keys that the option {@code --kubernetes} accepts. Each key is a field name of the administration API, with
-     * hyphens in place of underscores.
+     * The keys that the option {@code --kubernetes} accepts, apart from {@link #CA_KEY}. Each key is a field name of
+     * the administration API, with hyphens in place of underscores.
      */
     static final List<String> RULE_KEYS =
             List.of("namespace", "service-account", "stateful-set", "node-ids", "issuer", "jwks");

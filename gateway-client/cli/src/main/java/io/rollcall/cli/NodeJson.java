@@ -12,8 +12,8 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /**
- * Converts the nodes of a view to the administration API's schema {@code Node}. It omits the fields that only the
- * administration API provides, such as a node's enrollment.
+ * Converts the nodes of a view to the administration API's schema {@code Node}. The result omits the fields that only
+ * the administration API provides, such as a node's enrollment.
  */
 final class NodeJson {
 

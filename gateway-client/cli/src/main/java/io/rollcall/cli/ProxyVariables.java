@@ -14,9 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects an HTTP proxy from environment variables such as {@code https_proxy}, as the Python client does. It follows
- * the rules of gRPC's C core. Like curl, it also reads {@code HTTPS_PROXY} and {@code NO_PROXY}, and uses no proxy if
- * {@code no_proxy} is {@code *}.
+ * Selects an HTTP proxy from environment variables such as {@code https_proxy}. Like the Python client, this class
+ * follows the rules of gRPC's C core. Like curl, this class also reads {@code HTTPS_PROXY} and {@code NO_PROXY}, and
+ * uses no proxy if {@code no_proxy} is {@code *}.
  */
 final class ProxyVariables extends ProxySelector {
     private static final int HTTPS_PORT = 443;

@@ -82,9 +82,10 @@ final class ResolvedPath {
             firstOfOtherUser = Objects.requireNonNullElse(firstOfOtherUser, entry);
             linkOfOtherUser = entry.isLink() ? entry.path() : linkOfOtherUser;
         } else if (linkOfOtherUser != null) {
-            // A link that another user owns has led to a file or directory that root owns, so the link is unsafe.
-            // Checking only whether a link leaves its directory would miss this case, because a shared directory such
-            // as /tmp holds the files of both users.
+            // Another user's link has led to a file or directory that root owns. That user could thus make this process
+            // read one of root's files, so the link is unsafe. The check in follow() is not enough, because it catches
+            // only targets that are absolute or contain "..". In a shared directory such as /tmp, a plain file name can
+            // also lead to one of root's files.
             unsafeLink = linkOfOtherUser;
         }
         isExposed |= !isRoots || (!entry.isLink() && (entry.mode() & WRITABLE_BY_GROUP_OR_OTHERS) != 0);

@@ -61,8 +61,9 @@ public record ProxyRule(HostPort proxy, Optional<PasswordAuthentication> credent
     }
 
     /**
-     * Decodes the user or the password of a URL. {@link URLDecoder} is meant for forms: it turns a plus sign into a
-     * space, and refuses a percent sign that starts no escape. Both are escaped first, so that they stay unchanged.
+     * Decodes the user name or the password in a URL. {@link URLDecoder} is meant for forms: it turns a plus sign into
+     * a space, and refuses a percent sign that starts no escape. This method escapes those two signs first, so that
+     * they stay unchanged.
      */
     private static String decode(String text) {
         return URLDecoder.decode(

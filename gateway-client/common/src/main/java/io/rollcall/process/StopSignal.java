@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Lets a long-running program stop cleanly on SIGTERM or Ctrl-C. By default, the JVM exits with 143 after SIGTERM,
- * which systemd counts as a failure. A library must not use this class, because it halts the JVM.
+ * which systemd counts as a failure. This class halts the JVM, so a library must not use it.
  */
 public final class StopSignal {
     private static final int TIMEOUT_SECONDS = 20;
@@ -17,8 +17,9 @@ public final class StopSignal {
 
     /**
      * Runs a command on the calling thread, and interrupts that thread on SIGTERM or Ctrl-C. The process then exits
-     * with this method's result. However, if the interrupted command throws an unrelated exception, or does not stop
-     * within {@value #TIMEOUT_SECONDS} s, the process exits with the JVM's default code for the signal, such as 143.
+     * with this method's result. However, if the interrupted command throws an exception that the interrupt did not
+     * cause, or does not stop within {@value #TIMEOUT_SECONDS} s, the process exits with the JVM's default code for the
+     * signal, such as 143.
      *
      * @return the command's exit code, or 0 if the command was interrupted
      */

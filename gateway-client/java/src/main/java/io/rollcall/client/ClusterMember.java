@@ -44,10 +44,10 @@ import org.jspecify.annotations.Nullable;
  * its listener also receives {@link SessionListener#epochEnded}. To start again, leave the old cluster, close the
  * member and create a new one.
  *
- * <p>This class is thread-safe. Only the methods that declare {@link InterruptedException}, {@link #retire},
- * {@link #fail} and {@link #close} block. A callback of a {@link SessionListener} or a {@link WatchListener} may call
- * {@code close}. It must not wait in the other blocking methods, because a running callback delays the member's
- * heartbeats or views.
+ * <p>This class is thread-safe. The only methods that block are {@link #retire}, {@link #fail}, {@link #close} and
+ * those that declare {@link InterruptedException}. A callback of a {@link SessionListener} or a {@link WatchListener}
+ * may call {@code close}. It must not wait in the other blocking methods, because a running callback delays the
+ * member's heartbeats or views.
  */
 public final class ClusterMember implements AutoCloseable {
     private static final Duration FOREVER = Duration.ofDays(100 * 365);
@@ -150,8 +150,8 @@ public final class ClusterMember implements AutoCloseable {
 
     /**
      * Passes this member's views to the listener, without opening a second stream to the gateway. If there already is a
-     * view, the listener receives it on this thread. Closing the returned watch only removes the listener, and the
-     * views stop when the session ends.
+     * view, the listener receives it on the calling thread. The listener receives views until the session ends or the
+     * returned watch is closed. Closing the watch does not affect the member.
      *
      * <p>The listener must return quickly. The member uses the same stream to learn when to start and whether the
      * gateway has recorded its reports, and receives no view while the listener runs.

@@ -56,8 +56,9 @@ import org.jspecify.annotations.Nullable;
  * member.awaitEnd();
  * }</pre>
  *
- * <p>A read includes every change that this client has already seen, even at another gateway (R1). If a gateway has
- * lost contact with etcd, the client moves to a fresher gateway. If there is none, results report their age (R2).
+ * <p>A read includes every change that this client has already seen, even at another gateway (R1). A gateway that has
+ * lost contact with etcd may have outdated state, so the client then moves to a gateway whose state is more recent. If
+ * there is none, each result says how old the gateway's state is (R2).
  *
  * <p>This class is thread-safe. Methods that call the gateway block for at most the configured deadline, and throw
  * {@link GatewayException} if the gateway refuses the call or is unreachable. Interrupting the calling thread cancels
@@ -121,8 +122,9 @@ public final class GatewayClient implements AutoCloseable {
 
     /**
      * Returns the local IP address that this machine uses to connect to the gateways, or to their proxy. Unless there
-     * is NAT, other nodes can usually reach this machine at that address. The result is a loopback address only if no
-     * gateway is reached from any other local address. Blocks for DNS lookups.
+     * is NAT, other nodes can usually reach this machine at that address. If the routes to the gateways use different
+     * local addresses, a loopback or link-local address is chosen only if there is no other kind. Blocks for DNS
+     * lookups.
      *
      * @throws GatewayException if no gateway address can be resolved and routed to. This failure is transient.
      */
@@ -277,8 +279,9 @@ public final class GatewayClient implements AutoCloseable {
 
     /**
      * Resets the namespace's bootstrap state and increments its epoch, so that a new cluster can be bootstrapped.
-     * Requires an operator certificate. The request names the epoch that it ends, so a retry at another address cannot
-     * reset the namespace twice. Such a retry fails with the reason {@code EPOCH_MISMATCH}.
+     * Requires an operator certificate. If a gateway's reply is lost, the client may repeat the request at another
+     * gateway address. That cannot reset the namespace twice, because the request names the epoch to end. If that epoch
+     * has already ended, the call fails with the reason {@code EPOCH_MISMATCH}.
      *
      * @param reason the reason to record in the audit log, 1 to 512 characters
      * @param force whether to reset even if nodes are still running. Members then leave their cluster, and

@@ -77,7 +77,9 @@ public final class NodeDescription {
 
     /**
      * Returns a copy in which the node declares that it already belongs to the cluster that was bootstrapped in
-     * {@code epoch}. Use this when a legacy node restarts and still has its Raft log.
+     * {@code epoch}. Use this when a node that joins through the legacy {@code GatewayDiscovery} interface restarts and
+     * still has its Raft log. {@link GatewayClient#join} refuses such a description, and reads the epoch from an epoch
+     * file instead.
      */
     public NodeDescription memberOfEpoch(long epoch) {
         return new NodeDescription(host, port, capabilities, metadata, epoch, leaderEligible, run);

@@ -22,9 +22,10 @@ public interface SessionListener {
     default void registered(Registration registration) {}
 
     /**
-     * Called when the gateway states that the node's lease has expired, or that it has no record of the session. Other
-     * nodes have not seen this node for a while. The session then registers again. An {@link #outage} alone does not
-     * cause this call, because time during which the gateway is down does not count against a lease (T4).
+     * Called when the gateway states that the node's lease has expired, or that it has no record of the session. The
+     * session then registers again, and until it has done so, other nodes do not see this node as live. An
+     * {@link #outage} alone does not cause this call, because time during which the gateway is down does not count
+     * against a lease (T4).
      */
     default void leaseLost() {}
 

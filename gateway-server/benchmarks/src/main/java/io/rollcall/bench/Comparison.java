@@ -53,8 +53,8 @@ final class Comparison {
     }
 
     /**
-     * Warms up the servers by putting load on them in turn. Each Java server gets the given total time, and etcd gets a
-     * fifth of that time.
+     * Warms up the servers by putting load on them in turn. Each Java server gets the given total time. etcd has no
+     * just-in-time compiler to warm up, and gets only a fifth of that time.
      */
     static void warmUp(Collection<Target> targets, Duration total, WarmUp warmUp)
             throws IOException, InterruptedException {

@@ -153,8 +153,9 @@ final class Installation {
     }
 
     /**
-     * Sends an HTTPS POST request on a new connection. This method writes HTTP/1.0 to a socket, because the JDK's HTTP
-     * clients would reuse connections and TLS sessions.
+     * Sends an HTTPS POST request on a new connection, so that the measured cost of a renewal includes a full TLS
+     * handshake. This method writes HTTP/1.0 to a socket, because the JDK's HTTP clients would reuse connections and
+     * TLS sessions.
      */
     private JsonNode post(int port, String path, String headers, String body) throws IOException {
         try (SSLSocket socket = (SSLSocket) sockets.createSocket(InetAddress.getLoopbackAddress(), port)) {

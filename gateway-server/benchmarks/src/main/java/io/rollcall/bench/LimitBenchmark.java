@@ -158,7 +158,8 @@ final class LimitBenchmark {
 
     /**
      * One phase of the benchmark, with its measurements. The phase begins when this object is created, and ends when
-     * the large cluster has settled.
+     * the large cluster has settled: the gateway lists exactly the running members as active, and each of them has
+     * received the latest revision and an acknowledgment of a new heartbeat.
      */
     private final class Phase {
         private final String name;

@@ -94,9 +94,9 @@ record X509Builder(X500Name issuer, PublicKey issuerKey, PrivateKey key) {
                     case "EdDSA" -> "Ed25519";
                     default -> "SHA256withECDSA";
                 };
-        // For an ECDSA signature, use the JVM's highest-priority security provider if it supports ECDSA. In a gateway,
-        // that provider is Conscrypt, which does. In all other cases, use Bouncy Castle instead of the JDK, because the
-        // JDK's ECDSA is slow and the JDK does not recognize the algorithm name "SHA256withRSAandMGF1".
+        // For an ECDSA signature, use the JVM's highest-priority security provider if it supports ECDSA, as Conscrypt
+        // does in a gateway. In all other cases, use Bouncy Castle instead of the JDK, because the JDK's ECDSA is slow
+        // and the JDK does not recognize the algorithm name "SHA256withRSAandMGF1".
         Provider preferred = Security.getProviders()[0];
         boolean usesPreferred =
                 algorithm.equals("SHA256withECDSA") && preferred.getService("Signature", algorithm) != null;

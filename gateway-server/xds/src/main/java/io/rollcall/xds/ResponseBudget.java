@@ -13,10 +13,11 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Limits how many bytes of responses a namespace has in flight (sent but not yet flushed). When a large update goes to
- * many clients, this budget makes their streams take turns. The namespace also has a separate quota of buffered bytes,
- * and a stream that exceeds that quota is refused instead of delayed. Sending the update to all clients at once would
- * exceed the quota, and most streams would be refused.
+ * Limits how many bytes of responses a namespace has in flight (sent but not yet flushed).
+ *
+ * <p>Each namespace has a quota of buffered bytes, and a stream that would exceed it is refused. If a large update were
+ * sent to many clients at once, most of their streams would therefore be refused. This budget, which is separate from
+ * the quota, makes the streams take turns instead.
  *
  * <p>For example, with 5,000 nodes and 1,000 clients, each response is 190 KB. About 170 responses are in flight at a
  * time. Whenever a response is flushed, waiting streams can proceed.

@@ -99,8 +99,8 @@ public final class Accounts {
     }
 
     /**
-     * Returns the account if the password is correct, even if it {@linkplain #isPasswordExpired has expired}. An
-     * unknown name takes as long to check as a wrong password.
+     * Returns the account if the password is correct, even if the password {@linkplain #isPasswordExpired has expired}.
+     * An unknown name takes as long to check as a wrong password.
      *
      * @param isKnownClient whether a user has signed in from this client before; such clients have their own queue for
      *     password checks, so a flood of other sign-ins does not delay them
@@ -220,7 +220,8 @@ public final class Accounts {
 
     /**
      * Applies an administrator's change, unless another administrator has changed the account since {@code seen} was
-     * read. If only the user's password has changed, the change is applied to the latest record.
+     * read. If the user has merely chosen a new password in the meantime, that is no conflict, and the administrator's
+     * change is applied to the updated account.
      */
     private void edit(Account seen, Function<Account, @Nullable Account> edit, List<Change> conditions)
             throws IOException {

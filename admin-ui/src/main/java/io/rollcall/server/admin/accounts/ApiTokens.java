@@ -29,9 +29,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores API tokens, keyed by the SHA-256 hashes of their secrets. Thread-safe.
  *
- * <p>All queries return tokens with their current roles. They omit tokens that have ended because their
- * {@link TokenOwner} was removed or has changed. An expired token remains listed for 30 days, but is removed earlier if
- * a new token needs its name, or if the owner has reached the maximum number of tokens.
+ * <p>A token's roles can change after it was stored: an account's personal token always has the roles that the account
+ * has now, and roles in deleted teams are dropped. All queries return tokens with these current roles. They omit a
+ * token if its owner was removed, or if the owner's {@link TokenOwner#version} has changed, for example with a new
+ * password.
+ *
+ * <p>An expired token remains listed for 30 days, but is removed earlier if a new token needs its name, or if the owner
+ * has reached the maximum number of tokens.
  *
  * <pre>
  *   Authorization: Bearer rollcall_J3n0…  ─▶ SHA-256 hash ─▶ stored record (name, owner, roles, expiry time)
@@ -134,8 +138,8 @@ public final class ApiTokens {
     }
 
     /**
-     * Returns the tokens that pass the filter, sorted by owner and name. The filter sees each token as it is stored,
-     * before its current roles are filled in.
+     * Returns the tokens that pass the filter, sorted by owner and name. The filter sees the roles that were stored
+     * with each token, which may differ from the current roles in the result.
      */
     public List<Listed> list(Predicate<ApiToken> filter) {
         List<Listed> found = new ArrayList<>();
@@ -182,6 +186,8 @@ public final class ApiTokens {
     /**
      * Stores a new token.
      *
+     * @param conditions what must still be true in the store for the write to succeed, such as that the requesting
+     *     user's account is unchanged
      * @return the token's secret, which cannot be retrieved later
      * @throws ChangeRefusedException see {@link #requireRoom}
      * @throws WriteConflictException if one of the conditions fails
@@ -226,11 +232,12 @@ public final class ApiTokens {
     }
 
     /**
-     * Returns whether an old token no longer works, because it has expired or its owner's {@link TokenOwner#version}
-     * has changed, for example with a new password.
+     * Returns whether an owner's {@code old} token no longer works at the time when the token {@code newer} is being
+     * created. That is the case if the old token has expired, or if the owner's {@link TokenOwner#version} has changed,
+     * for example with a new password.
      *
-     * <p>The owner's current version is taken from the token that is being created, because the cached account may be
-     * out of date. If that version is wrong, the write conditions make the creation fail.
+     * <p>The owner's current version is taken from {@code newer}, because the cached account may be out of date. If the
+     * version in {@code newer} is itself outdated, the conditions passed to {@link #create} make the write fail.
      */
     private static boolean hasEnded(ApiToken old, ApiToken newer) {
         return old.isExpired(newer.createdAt())
@@ -281,11 +288,11 @@ public final class ApiTokens {
     }
 
     /**
-     * Stores the API token whose hash is in the gateway's configuration. If the token already exists, it keeps its
-     * roles and lifetime.
+     * Imports the API token whose hash is in the gateway's configuration. Each hash can be imported only once. If the
+     * hash belongs to a stored token that was created in another way, that token keeps its roles and lifetime.
      *
      * <p>A newly configured token must replace the previous one. All configured tokens have the same
-     * {@link ApiToken#createdBy}, so the transaction also removes every other token with that creator.
+     * {@link ApiToken#createdBy}, so this method removes every other token with that creator in the same transaction.
      *
      * @throws WriteConflictException if the token was imported before
      */

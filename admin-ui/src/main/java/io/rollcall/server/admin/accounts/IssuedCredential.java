@@ -37,9 +37,9 @@ public record IssuedCredential(String name, String access, String createdBy, Str
      *       may have received them from a colleague.
      * </ul>
      *
-     * <p>The credentials of nodes are omitted, because a single join token can enroll a whole cluster of them. Personal
-     * tokens are omitted, because they lose their roles together with the account. If an API token has issued a
-     * credential, the list has that credential before the token.
+     * <p>The credentials of nodes are omitted, because they could be very numerous: a single join token can enroll a
+     * whole cluster. Personal tokens are omitted, because they lose their roles together with the account. If an API
+     * token has issued a credential, the list has that credential before the token.
      *
      * @param remaining the roles that the account keeps; if it loses none, the result is empty
      */
@@ -94,8 +94,9 @@ public record IssuedCredential(String name, String access, String createdBy, Str
      * token, this method looks up who created that token, and repeats the step if that is another token. It stops at a
      * name that it has already visited, because the lookups can form a cycle if a token's name was reused.
      *
-     * <p>The search can end at a token that belongs to the gateway itself, for example because that token no longer
-     * exists. The person behind the token is then unknown and may be this user, so the result is true.
+     * <p>The search can end at a token instead of a person, for example because that token no longer exists. If no user
+     * or team owns that token, its name does not show who was behind it. That may have been this user, so the result is
+     * true.
      */
     private static boolean mayBe(String user, String issuer, Map<String, String> creators) {
         Set<String> visited = new HashSet<>();

@@ -16,8 +16,9 @@ import java.util.function.Supplier;
  *
  * <p>Hashing is expensive, so concurrency is limited, separately for two groups of clients. Clients that have never
  * signed in may together run two hash computations at a time, with up to 32 more waiting. Clients that have signed in
- * before may together run one computation, with up to eleven waiting. Those eleven places are divided among tenants,
- * and a request counts toward the tenants in which its account has roles.
+ * before may together run one computation, with up to eleven waiting. Of those twelve places, four are reserved for the
+ * gateway's administrators, and eight are divided among tenants. A request counts toward one of the tenants in which
+ * its account has roles.
  *
  * <p>A flood of sign-ins therefore uses at most 57 MiB and 46 threads, and does not lock out an administrator who has
  * signed in before.

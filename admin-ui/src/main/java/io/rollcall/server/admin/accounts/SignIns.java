@@ -21,8 +21,8 @@ public interface SignIns {
     record SignIn(TokenOwner owner, RoleBindings access, Optional<Instant> end, Change condition) {}
 
     /**
-     * Returns the values for a new personal token from the session of a browser's request. Responds with 401 if the
-     * session has just ended.
+     * Looks up the session of a browser's request, and returns the values that a new personal token copies from it.
+     * Responds with 401 if the session has just ended.
      */
     SignIn of(Context ctx);
 

@@ -123,9 +123,9 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
         ApiToken token = found.token();
         UserAction action = action(ctx, AccountChange.REVOKE_API_TOKEN, "revoke-own-token", token.qualifiedName());
         actions.execute(ctx, action, () -> {
-            // An administrator is revoking an OIDC user's token. That user has no account that could be removed, and
-            // could create another token from an open session. So also end the user's sessions, and remove the user's
-            // other tokens.
+            // If an administrator revokes an OIDC user's token, also end that user's sessions and remove the user's
+            // other tokens. Otherwise, the user could create a new token from an open session. The administrator cannot
+            // prevent that by removing the account, because an OIDC user has none.
             if (token.owner().type() == TokenOwner.Type.OIDC_USER
                     && !owner.equals(CallerNames.principal(viewer.name()))) {
                 signIns.endAllOf(owner, viewer.conditions());
@@ -140,12 +140,14 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
     }
 
     /**
-     * Returns the action to record in the audit log when a token is created or revoked. If the user administers all
-     * namespaces, the action is the {@link AccountChange} {@code central}. Otherwise, it is an ordinary action with the
-     * name {@code ofTenant}.
+     * Returns the action to record in the audit log when a token is created or revoked. For an administrator of all
+     * namespaces, it is recorded as an {@link AccountChange}. For any other user, it is an ordinary action.
      *
      * <p>The audit log keeps account changes in a separate hash chain of limited size. If tenants could write to that
      * chain, they could push older records out of it by creating many tokens.
+     *
+     * @param central the account change to record for an administrator of all namespaces
+     * @param ofTenant the name of the action to record for any other user
      */
     private static UserAction action(Context ctx, AccountChange central, String ofTenant, String details) {
         return Viewer.isGlobalAdministrator(ctx) ? central.action(details) : new UserAction(ofTenant, details);

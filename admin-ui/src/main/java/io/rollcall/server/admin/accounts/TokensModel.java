@@ -29,10 +29,11 @@ public record TokensModel(
         Form submitted) {
 
     /**
-     * A token that was just created, with the {@code admin.json} that the user can download.
+     * A token that was just created. The user can download it as {@code admin.json}, the file from which
+     * {@code rollcall} reads the token, the console's URL and the gateway's CA.
      *
-     * @param mayHaveProxy whether the URL in {@code admin.json} may lead to a proxy that presents its own certificate
-     *     instead of the gateway's
+     * @param mayHaveProxy whether that URL may lead to a proxy that presents its own certificate instead of the
+     *     gateway's. If so, the page also offers the file without the gateway's CA.
      */
     public record Issued(IssuedSecret token, AdminJson file, boolean mayHaveProxy) {}
 

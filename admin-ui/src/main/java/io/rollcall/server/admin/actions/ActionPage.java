@@ -52,8 +52,8 @@ public record ActionPage(Pages pages, AuditedActions actions) {
     }
 
     /**
-     * Like {@link #execute}, for a change that consists of several operations. This method does not check the user's
-     * role.
+     * Like {@link #execute}, for a change that consists of several operations. The caller must check the user's role,
+     * because this method does not.
      */
     void submit(Context ctx, ActionForm form, Change change) {
         String reason = Parameters.formValue(ctx, "reason");

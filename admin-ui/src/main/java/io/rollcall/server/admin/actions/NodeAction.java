@@ -31,8 +31,8 @@ public enum NodeAction {
     /** Locks out the holder of the credentials. */
     REVOKE,
     /**
-     * Removes a node that holds no lease from the registry, and deletes its enrolled key. Another node can then use the
-     * id.
+     * Removes the node from the registry, and deletes its enrolled key, so that another node can use the id. The node
+     * must not hold a lease.
      */
     REMOVE;
 

@@ -114,9 +114,9 @@ public record TeamOperations(Accounts accounts, ApiTokens tokens, List<RoleMappi
     }
 
     /**
-     * Lists who has a role in a team, or in a namespace whose name starts with the team's name and a hyphen. Their
-     * roles elsewhere are not revealed. Personal tokens are omitted, because they have no roles beyond those of their
-     * owners.
+     * Lists who has a role in a team, or in a namespace whose name is reserved for the team. A name is reserved if it
+     * starts with the team's name and a hyphen. The list does not reveal roles in other teams or namespaces. Personal
+     * tokens are omitted, because they have no roles beyond those of their owners.
      *
      * @return empty unless the viewer administers the team
      */

@@ -121,8 +121,8 @@ public record AccountApi(AccountOperations accountOperations, TokenOperations to
     }
 
     /**
-     * Parses one role and its scope. Granting a role in all namespaces requires an explicit flag. If an empty list
-     * meant "all", a script that sends one by mistake would grant access to everything.
+     * Parses one role and its scope. Granting a role in all namespaces requires an explicit flag. If an empty list of
+     * namespaces meant "all", a script that sends such a list by mistake would grant access to everything.
      */
     private static RoleBindings oneRole(AdminFacade gateway, JsonBody body) {
         Role role = Role.withLabel(body.requiredText(ROLE))

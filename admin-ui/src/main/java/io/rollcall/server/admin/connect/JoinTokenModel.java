@@ -69,8 +69,8 @@ public record JoinTokenModel(JoinTokenRecord token, List<JoinStep> steps, Instan
     }
 
     /**
-     * Returns whether the node has completed the last step of the checklist. The result stays true even if the gateway
-     * later refuses another machine that uses the same join token.
+     * Returns whether the node has completed the last step of the checklist. Earlier steps are ignored, because the
+     * step "Join token" also shows a problem if the gateway later refuses another machine that uses the same token.
      */
     public boolean isComplete() {
         return steps.get(steps.size() - 1).isDone();

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The model of the cards on the Settings tab that only a managed namespace has.
+ * The model of the additional cards that the Settings tab shows for a managed namespace.
  *
  * @param nodes the namespace's node list
  * @param access the signed-in user's roles

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * A group of server-sent event streams that all receive the same events. Streams share a group if they subscribe to the
  * same namespaces and their users have the same roles.
  *
- * <p>Each event carries the sum of the revisions of the subscribed namespaces. The group keeps the latest summary of
- * each namespace, so it can update that sum without reading the unchanged namespaces.
+ * <p>Each event carries a single revision. If the group subscribes to several namespaces, this is the sum of their
+ * revisions. The group keeps the latest summary of each namespace, so it can update that sum without reading the
+ * unchanged namespaces.
  *
  * <p>Guarded by the lock of {@link ChangeBroadcaster}, but a closing stream removes itself without that lock.
  */

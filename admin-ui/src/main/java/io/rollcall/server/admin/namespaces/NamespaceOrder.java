@@ -10,8 +10,8 @@ import java.util.Comparator;
 @SuppressWarnings("ImmutableEnumChecker") // The comparators are stateless.
 public enum NamespaceOrder {
     /**
-     * Lists the namespaces that have issues first, ordered by their most severe issue. Ties are broken by the cluster's
-     * health, worst first.
+     * By the severity of each namespace's worst issue, and then by the cluster's health, both worst first. Namespaces
+     * without issues come last.
      */
     SEVERITY(Comparator.comparing(
                     (NamespaceSummary namespace) -> namespace.worstSeverity().orElse(null), nullsLast(naturalOrder()))

@@ -16,8 +16,8 @@ import java.util.Optional;
  *
  * @param capability a capability that must match exactly
  * @param text the search text. A node matches if its id starts with this text, or if the text occurs (ignoring case) in
- *     the node's name, its address, a capability, or a metadata entry such as {@code zone=north}. An identity such as
- *     {@code node/3} and the id of a join token must match exactly.
+ *     the node's name, its address, a capability, or a metadata entry such as {@code zone=north}. A node also matches
+ *     if the text equals its identity, such as {@code node/3}, or the id of the join token with which it enrolled.
  */
 public record NodeFilter(Optional<State> state, String capability, String text) {
 

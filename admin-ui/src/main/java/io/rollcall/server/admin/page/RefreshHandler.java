@@ -101,8 +101,8 @@ final class RefreshHandler {
 
     /**
      * Caches a page that was rendered for a full page load. The browser requests a refresh as soon as that page has
-     * opened its event stream. The cache entry saves rendering the page again for this refresh. It also ensures that
-     * the refresh does not return older content than the browser already shows.
+     * opened its event stream, and the cache entry saves rendering the page again. The entry also replaces any earlier
+     * rendering with the same key, from which the refresh would get older content than the browser already shows.
      */
     void cache(RenderKey key, RenderedView view) {
         rendered.put(key, view);

@@ -49,9 +49,10 @@ public record ValidityChart(List<Bar> bars, long today, Duration ahead) {
     }
 
     /**
-     * Returns {@code expired}, {@code expiring} or {@code valid}. A certificate counts as expiring during the last
-     * third of its lifetime. That period is at least 7 days and at most 30 days. It depends on the lifetime because a
-     * fixed 30 days would flag short-lived certificates long before their renewal is due.
+     * Returns {@code expired}, {@code expiring} or {@code valid}. A certificate counts as expiring during a warning
+     * period before its expiry. That period is a third of the certificate's lifetime, but at least 7 days and at most
+     * 30 days. The period depends on the lifetime because a fixed 30 days would flag short-lived certificates long
+     * before their renewal is due.
      */
     private static String state(CertificateValidity certificate, Duration remaining) {
         if (remaining.isNegative()) {

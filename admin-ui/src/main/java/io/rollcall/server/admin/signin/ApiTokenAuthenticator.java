@@ -63,8 +63,8 @@ public final class ApiTokenAuthenticator {
                                     ? token.owner().displayName()
                                     : null,
                             facades.forRoles(token.access()),
-                            // This check fails once the token has changed. A change to the token's roles therefore
-                            // closes the event streams that were opened with the token.
+                            // The viewer's event streams are closed once this returns false. That happens after any
+                            // change to the token, including a change to its roles.
                             () -> tokens.find(secret).equals(found),
                             conditions)
                     .attachTo(ctx);

@@ -34,7 +34,8 @@ public record BrowserSession(
     /**
      * The details of an OIDC sign-in.
      *
-     * @param browser the ID that the concurrent sign-in attempts of one browser share
+     * @param browser a random ID that the concurrent sign-in attempts of one browser share. If the user also signs in
+     *     from another tab, this ID identifies the session that the new one replaces.
      * @param signOutUrl the URL that ends the user's session at the provider, or null if the provider has none
      */
     public record Oidc(

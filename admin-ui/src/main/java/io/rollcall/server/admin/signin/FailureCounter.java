@@ -35,8 +35,8 @@ public final class FailureCounter {
     }
 
     /**
-     * Returns a counter for password attempts. It allows the same number of attempts without delay as the sign-in page
-     * allows for one account.
+     * Returns a counter for the attempts of a signed-in user to enter the current password, which is required to change
+     * it. The delays begin after as many failures as for one account on the sign-in page.
      */
     public static FailureCounter forPasswords(Ticker ticker) {
         return new FailureCounter(ticker, SignInLimiter.FREE_ATTEMPTS_PER_ACCOUNT);

@@ -277,8 +277,9 @@ public final class Sessions implements SignIns {
      * reached the per-user limit, evicts that user's least recently used session. If the total limit has been reached,
      * evicts a session of the tenant that has the most sessions.
      *
-     * <p>A session that records a different account version than this gateway knows is not removed for that reason
-     * alone. The session may be valid, and this gateway may just not have received the account's latest change yet.
+     * <p>A session also counts as invalid if its {@link #version} differs from that of its account, but this method
+     * does not remove it for that reason. The session may have been created at another gateway, after a change to the
+     * account that this gateway has not received yet.
      */
     private synchronized void evict(String user) {
         sessions.matching(this::isExpired).values().forEach(this::remove);
@@ -300,8 +301,8 @@ public final class Sessions implements SignIns {
     /**
      * Returns the order in which sessions are evicted when there are too many. The function {@code group} assigns the
      * sessions to groups, for example by tenant, and the sessions of the largest group are evicted first. A tenant with
-     * many users therefore displaces only its own sessions (I4). A session that belongs to several groups is ranked by
-     * the smallest of them.
+     * many users therefore displaces only its own sessions (I4). If a user has roles in several tenants, the session
+     * belongs to several groups, and is ranked by the smallest of them.
      */
     private Comparator<StoredSession> busiestFirst(List<StoredSession> all, Function<Payer, Object> group) {
         Multiset<Object> counts = HashMultiset.create();

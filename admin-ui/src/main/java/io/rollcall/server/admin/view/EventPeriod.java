@@ -32,8 +32,8 @@ public record EventPeriod(Optional<Instant> from, Optional<Instant> to) {
     }
 
     /**
-     * Returns the exclusive upper bound of this period, as an event ID. All events in the period have lower IDs, and
-     * all later events have the same ID or a higher one.
+     * Returns the exclusive upper bound of this period, as an event ID. The IDs of all events in the period are below
+     * this bound, and those of later events are not.
      */
     EventId end() {
         return new EventId(

@@ -7,9 +7,10 @@ import java.util.OptionalLong;
 /**
  * An event from the audit log, or from the replicated state of a gateway cluster.
  *
- * @param line the number of the event's record in its audit chain, or empty if there is no record or the user
+ * @param line the sequence number of the event's audit record, or empty if there is no such record or the console user
  *     may not see that number
- * @param namespace the namespace, or empty if the event has none or the caller is not authenticated
+ * @param namespace the namespace whose users may see the event, or empty if only users with access to all namespaces
+ *     may see it
  * @param summary a summary of the whole event, in one sentence without a final period
  * @param descriptions one sentence for each registry change in the event, or a single sentence for other kinds of
  *     events

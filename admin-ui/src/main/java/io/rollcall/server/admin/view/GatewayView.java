@@ -9,8 +9,8 @@ import java.util.List;
  * The state of the gateway itself.
  *
  * @param address the address to which nodes connect, as {@code host:port}
- * @param issues the gateway-wide issues, together with the issues of any namespace that is missing from the console's
- *     list of namespaces
+ * @param issues the gateway-wide issues, together with the issues of namespaces that the gateway does not serve,
+ *     because the console does not list those namespaces
  */
 public record GatewayView(
         String version,

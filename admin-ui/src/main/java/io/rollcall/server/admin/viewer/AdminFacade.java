@@ -109,14 +109,16 @@ public final class AdminFacade {
 
     /**
      * Returns another user's stored roles, with each role in a team extended to the team's current namespaces. If this
-     * facade's user cannot manage accounts, the roles are returned unchanged.
+     * facade's user cannot manage accounts, the roles are returned unchanged, because the result could otherwise reveal
+     * the names of other teams' namespaces.
      */
     public RoleBindings resolve(RoleBindings stored) {
         return access.canManageAccounts() ? new AdminFacade(backend, stored).access : stored;
     }
 
     /**
-     * Returns the bindings that grant a role in a team, or empty if the team does not exist or the user may not see it.
+     * Builds a set of roles that consists only of {@code role} in the given team, for example for a new API token.
+     * Returns empty if the team does not exist or the user may not see it.
      */
     public Optional<RoleBindings> teamRole(String team, Role role) {
         return backend.enrollment()
@@ -197,8 +199,8 @@ public final class AdminFacade {
     }
 
     /**
-     * Returns the registry ID, which was generated when the store was created. Two revisions can be compared only if
-     * they belong to the same registry ID.
+     * Returns the registry ID, which is generated when the store is created, and replaced when the store is restored.
+     * Two revisions can be compared only if they belong to the same registry ID.
      */
     public String registryId() {
         return backend.registry().id();
@@ -312,9 +314,10 @@ public final class AdminFacade {
         Predicate<EnrolledIdentity> outdated = enrollment().outdated(name, now);
         for (EnrolledIdentity identity : identities) {
             Optional<NodeRow> node = Optional.ofNullable(rows.get(identity.name()));
-            // The time of an identity's last renewal is written to the store at most every ten minutes, so a restart or
-            // another gateway may hide a later renewal. The time is certain only if this is the only gateway, and the
-            // renewal happened since it started.
+            // A gateway keeps the time of an identity's last renewal in memory, and normally writes it to the store at
+            // most every ten minutes. This gateway may therefore be unaware of a renewal at another gateway, or of one
+            // before its own restart. The time is exact only if this is the only gateway, and the renewal happened
+            // since it started.
             boolean isExact = !isClustered && !identity.renewedAt().isBefore(backend.startedAt());
             IdentityRow enrolled = new IdentityRow(identity, identity.state(now), outdated.test(identity), isExact);
             rows.put(

@@ -21,8 +21,8 @@ import java.util.Optional;
  *
  * <p>Blocking or unblocking a certificate requires the administrator role in the certificate's namespace.
  *
- * <p>A method throws an {@link IOException} if the store did not confirm the change. The exception is a
- * {@link WriteConflictException} if another request changed the block or the actor's account first.
+ * <p>A method throws an {@link IOException} if the store did not confirm the change. If another request changed the
+ * block or the actor's account first, the method throws the subclass {@link WriteConflictException}.
  */
 public final class AdmissionFacade {
     /**

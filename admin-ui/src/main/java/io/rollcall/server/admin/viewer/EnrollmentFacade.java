@@ -43,8 +43,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The part of {@link AdminFacade} for namespaces, their join tokens and their enrolled identities. When a
- * method returns, its change is durable and in effect on this gateway. The queries never block.
+ * The part of {@link AdminFacade} for namespaces, their join tokens and their enrolled identities. When a method
+ * returns, its change is durable and in effect on this gateway. A query blocks only if its comment says so.
  *
  * <p>A change throws {@link ChangeRefusedException} if the namespace is not managed, or for the reasons that the method
  * lists. It throws {@link IOException} if the store did not confirm the change. That exception is a
@@ -314,9 +314,9 @@ public final class EnrollmentFacade {
             throws IOException, ChangeRefusedException {
         Administrator by = authorize(actor, NamespaceName.GATEWAY, () -> delegation(namespace, List.of()));
         if (!access.allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY)) {
-            // A team's administrator must not delete a namespace whose stored record is damaged. The deleter discards a
-            // damaged record unconditionally, so it would skip the write conditions that enforce this user's
-            // permission. requireManaged reads the record, and throws if it is damaged.
+            // The user acts as a team's administrator, so each write must carry the conditions that enforce this
+            // permission. If the namespace's record is damaged, the deleter discards it without checking any
+            // conditions. Refuse that case here: requireManaged reads the record, and throws if it is damaged.
             ManagedNamespace seen = requireManaged(namespace);
             by = by.requiring(namespaces().records().condition(seen.ref()));
         }
@@ -369,13 +369,15 @@ public final class EnrollmentFacade {
 
     /**
      * Starts replacing a namespace's CA. The rotation then completes automatically. Requires an administrator of the
-     * namespace.
+     * namespace or, if {@code immediately} is set, of all namespaces.
      *
      * @param immediately whether the new CA starts signing certificates at once, without waiting until all nodes trust
-     *     it. This option also recovers a namespace whose master key was lost or replaced, so it requires an
-     *     administrator of all namespaces.
+     *     it. An immediate rotation does not need the old CA's key, so it also repairs a namespace after the gateway's
+     *     master key was lost or replaced.
      * @return the updated namespace, which includes the schedule of the rotation
-     * @throws ChangeRefusedException if a rotation is in progress, or the master key is missing or wrong
+     * @throws ChangeRefusedException if the master key is missing. An ordinary rotation is also refused if the master
+     *     key is wrong or another rotation is in progress. An immediate one is refused if the namespace already trusts
+     *     the maximum number of CAs.
      */
     public ManagedNamespace rotateCa(Actor actor, String namespace, boolean immediately)
             throws IOException, ChangeRefusedException {

@@ -13,8 +13,8 @@ import java.io.IOException;
 import java.time.Duration;
 
 /**
- * The part of {@link AdminFacade} that changes a namespace's registry of nodes, or mutes its cluster. Both require the
- * operator role. A method may block for a few seconds, and its change is durable when it returns.
+ * The part of {@link AdminFacade} that changes a namespace's registry of nodes, or mutes its cluster. These actions
+ * require the operator role. A method may block for a few seconds, and its change is durable when it returns.
  */
 public final class RegistryFacade {
     private final RegistryActions actions;

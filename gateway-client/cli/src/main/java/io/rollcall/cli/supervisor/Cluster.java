@@ -7,9 +7,9 @@ import java.util.regex.Pattern;
  *
  * @param id a random ID that the supervisor assigns. The epoch alone does not identify the cluster, because a
  *     reinstalled gateway counts epochs from 1 again.
- * @param serverId the ID that the server itself, such as etcd, uses for the cluster. It reveals differences that
- *     {@code id} cannot: all adopted clusters have the same {@code id}, and data that was restored from a backup may
- *     form a new cluster.
+ * @param serverId the ID that the server itself, such as etcd, uses for the cluster. It distinguishes clusters that
+ *     have the same {@code id}. For example, all clusters that were formed without Rollcall and then adopted share one
+ *     fixed {@code id}, and data that was restored from a backup may form a new cluster.
  */
 record Cluster(long epoch, String id, String serverId) {
     static final Cluster NONE = new Cluster(0, "", "");

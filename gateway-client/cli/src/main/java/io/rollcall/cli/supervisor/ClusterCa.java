@@ -35,10 +35,12 @@ import org.bouncycastle.util.IPAddress;
  * credentials for this, because those can expire while the gateway is down. Each member has these files on its volume:
  *
  * <pre>
- *   rollcall-ca.pem             the CA. Its first key signs, and all of its certificates are trusted.
- *   rollcall-tls/ca.pem         those certificates
+ *   rollcall-ca.pem             the CA's key and certificate. While the CA is being replaced, the file holds both CAs.
+ *                               The first one then signs, and both are trusted.
+ *   rollcall-tls/ca.pem         the certificates from rollcall-ca.pem, without the keys
  *   rollcall-tls/member.pem     this member's certificate and key
- *   rollcall-tls/server.pem     a certificate and key that name no user, for a port that serves applications
+ *   rollcall-tls/server.pem     a certificate and key for a port that serves applications. The certificate has no
+ *                               common name, which etcd would treat as a user name.
  *   rollcall-tls/allow-clients  created by a recipe whose server can distinguish an application from a member
  * </pre>
  */
@@ -137,7 +139,8 @@ public final class ClusterCa {
             write(directory.resolve("ca.pem"), trusted, "rw-r--r--");
         }
         // When MariaDB 10.11.18 copies the data to a joining member (a state transfer), it requires the common name of
-        // that member's certificate to be among the certificate's DNS names. So "root" is a DNS name too.
+        // that member's certificate to be among the certificate's DNS names. The common name, MEMBER_USER, is therefore
+        // added as a DNS name too.
         certify("member.pem", host, CertificateSpec.server(MEMBER_SUBJECT).host(MEMBER_USER));
         certify("server.pem", host, CertificateSpec.server("O=Rollcall,OU=server"));
     }

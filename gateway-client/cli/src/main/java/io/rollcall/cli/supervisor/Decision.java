@@ -13,8 +13,9 @@ import java.util.TreeMap;
  * publishes {@code status} and performs the action.
  *
  * @param message explains the action in the log, or is empty
- * @param role the role of a server that starts or runs
- * @param peers the other nodes that the gateway listed when the decision was made, or empty without the gateway
+ * @param role the role in which the server is about to start or was started, or empty if it is not running or starting
+ * @param peers the other nodes that the gateway listed when the decision was made, or empty if the supervisor had no
+ *     usable node list, as during an outage of the gateway
  * @param recovery this node's part in a recovery, if one is in progress
  * @param missingCa the fingerprint of the CA to request from the other members, or empty
  * @param donorSeenAt the supervisor's uptime at the last moment when another member's server might have been running. A

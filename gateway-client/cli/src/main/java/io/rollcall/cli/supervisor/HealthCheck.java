@@ -17,10 +17,9 @@ final class HealthCheck {
     private static final int MAX_FAILURES = 3;
 
     /**
-     * The number of times that a ready server stays ready although its check command could not be started. That
-     * happens, for example, if the machine cannot create a process, and it says nothing about the server's health.
-     * Beyond this number, each such attempt counts as a failed check, so that an unchecked server does not stay ready
-     * forever.
+     * The maximum number of checks that are skipped for a ready server because the check command cannot be started.
+     * That happens, for example, if the machine cannot create a process, and says nothing about the server's health.
+     * Each further attempt counts as a failed check, so that an unchecked server does not stay ready forever.
      */
     private static final int MAX_SKIPPED_CHECKS = 60;
 
@@ -119,9 +118,9 @@ final class HealthCheck {
     }
 
     /**
-     * Returns the outcome of the checks so far. If the result shows a lost quorum, the supervisor may stop the server.
-     * To rule out a short network partition, the result shows it only after three checks in a row have printed "quorum
-     * lost".
+     * Returns the outcome of the checks so far. A lost quorum can make the supervisor stop the server, which a short
+     * network partition must not cause. This method therefore reports a lost quorum only after three checks in a row
+     * have printed "quorum lost".
      */
     Observation.Health health() {
         OptionalLong term = isReady() ? leaderTerm : OptionalLong.empty();

@@ -10,8 +10,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers {@code /ready} and {@code /leader} with 200 or 503, for load balancers. The answers come from the latest local
- * check, so a request reaches neither the server nor the gateway.
+ * Answers {@code /ready} and {@code /leader} with 200 or 503, for load balancers. The answers come from the
+ * supervisor's latest health check of its server, so a request causes no call to that server or to the gateway.
  */
 public final class HealthEndpoint implements AutoCloseable {
     /**

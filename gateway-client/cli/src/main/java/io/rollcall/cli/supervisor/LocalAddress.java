@@ -19,8 +19,9 @@ public final class LocalAddress {
      * previous address if this machine still has it, so that a restart needs neither the gateway nor DNS (S1). In all
      * other cases, the result is the local address from which this machine connects to the gateway.
      *
-     * @param volume the member's volume, or null for a service. A service does not wait for a response from the
-     *     gateway. It needs only a network route to the gateway, so it starts even if the gateway is down.
+     * @param volume the member's volume, or null if the node is a service, which is a program without a volume. A
+     *     service does not wait for a response from the gateway. It needs only a network route to the gateway, so it
+     *     starts even if the gateway is down.
      * @throws GatewayException if the gateway refuses the node
      */
     public static String await(

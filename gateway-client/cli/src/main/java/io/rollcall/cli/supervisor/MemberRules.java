@@ -24,20 +24,21 @@ import java.util.OptionalInt;
  * fields hold the decision while it is being made. The methods call each other as follows:
  *
  * <pre>
- *   decide                      refuses a wrong volume ({@link VolumeRules}), and then follows the session:
+ *   decide                      refuses a wrong volume ({@link VolumeRules}), and then acts on the session's state:
  *     register                  there is no session yet
- *     withoutGateway            serves, waits, or restarts a member from what its volume remembers
- *     withGateway               serves, bootstraps, or looks for a role:
+ *     withoutGateway            keeps the server running, waits, or restarts it from what the volume remembers
+ *     withGateway               keeps the server running, bootstraps, or chooses the role in which to start it:
  *       findRole                joins or restarts, unless an address or a cluster is in conflict
  *         offerPosition         no member is ready, and the server needs a {@link Recovery}
  *     retire, startOver         the epoch has ended
  *     lockOut                   the node's key was refused
  *
  *   start                       precedes every start, and waits for the cluster's CA ({@link CaRules})
- *   serve                       follows the checks of a running server
+ *   serve                       acts on the results of a running server's health checks
  * </pre>
  *
- * <p>{@link Phase} draws the transitions. {@code MemberRulesTest} has a row for each branch.
+ * <p>The documentation of {@link Phase} has a diagram of the volume's phases and their transitions.
+ * {@code MemberRulesTest} has a test case for each branch of these methods.
  */
 final class MemberRules {
     /**
@@ -56,9 +57,9 @@ final class MemberRules {
     private static final Duration DONOR_WAIT = Duration.ofMinutes(1);
 
     /**
-     * How long the supervisor delays reporting its start to the service manager while its server is not ready and the
-     * gateway is unreachable. The report lets a rolling restart stop the next member. Without the gateway, the
-     * supervisor cannot see the other members, so it cannot tell whether that is safe. See {@link #isStartComplete}.
+     * A rolling restart stops the next member as soon as this supervisor tells the service manager that its start is
+     * complete. If the server is not ready and the gateway is unreachable, the supervisor cannot tell whether stopping
+     * another member is safe. It then waits this long before it reports the start. See {@link #isStartComplete}.
      */
     private static final Duration UNOBSERVED_START_WAIT = Duration.ofMinutes(2);
 
@@ -122,8 +123,9 @@ final class MemberRules {
                 return act(Action.WAIT, "");
             }
             Namespace namespace = now.namespace().get();
-            // Under the policy when-empty, the gateway issues a new bootstrap grant after all members have stopped. An
-            // empty node could take it, and create a second cluster.
+            // Under the policy when-empty, the gateway issues a new bootstrap grant after all members have stopped. A
+            // node without data could take that grant, and create a second cluster while the stopped members still have
+            // the first one's data.
             if (!namespace.bootstrapPolicy().equals("once")) {
                 return act(
                         Action.REFUSE,
@@ -131,7 +133,8 @@ final class MemberRules {
                                 + namespace.bootstrapPolicy());
             }
             if (now.hasData()) {
-                // The members of an existing cluster are adopted independently of each other. They cannot agree on a
+                // The data comes from a cluster that was formed without Rollcall, and is now being put under
+                // supervisors (--adopt). Those supervisors start independently of each other and cannot agree on a
                 // random cluster ID, so all use the fixed ID "adopted".
                 state = state.in(Phase.ADOPTING, new Cluster(namespace.epoch(), "adopted", ""))
                         .with(Mark.WITHOUT_CA, true);
@@ -151,8 +154,8 @@ final class MemberRules {
     }
 
     /**
-     * Decides while the node has no working session. An outage of the gateway must neither stop a member nor keep it
-     * from restarting (S1).
+     * Decides what to do with the server while the node has no working session with the gateway. An outage of the
+     * gateway must neither stop a member nor keep it from restarting (S1).
      */
     private Decision withoutGateway() {
         // If the gateway reports another active session of this node, a copy of this volume may be running on another
@@ -262,8 +265,9 @@ final class MemberRules {
             state = state.in(Phase.JOINING, ready.get(0).cluster());
             rememberPeers();
         }
-        // A recovery waits until every member has published the position of its data. During an adoption, the other
-        // members may still run without a supervisor and would never publish one, so skip the recovery.
+        // A recovery waits until every member has published the position of its data. In the phase ADOPTING, a running
+        // cluster is being put under supervisors one member at a time (--adopt). Members that have no supervisor yet
+        // would never publish a position, so skip the recovery.
         boolean needsRecovery = self.options().usesRecovery() && state.phase() != Phase.ADOPTING;
         // A node with data starts even if no member is ready, unless its server needs a recovery. That also holds for a
         // node that has never been ready, because the cluster may have added it as a voter already, and may need its
@@ -310,8 +314,8 @@ final class MemberRules {
         List<Peer> others = peers.participants().toList();
         Cluster own = state.cluster();
         // A joining node took its cluster ID from a node that claimed to be a ready member. If no ready node has that
-        // ID anymore, the claim may have been false. If such a joining node finds a different cluster below, it may
-        // move its data aside and join again, instead of waiting for an operator.
+        // ID anymore, the claim may have been false. If the loop below then finds a peer that belongs to another
+        // cluster, this node may move its data aside and join again, instead of waiting for an operator.
         boolean wasMisled = state.phase() == Phase.JOINING && peers.ready(own).isEmpty();
         // If a peer's --members omits this node, a later recovery would ignore this node's writes. The node therefore
         // waits until the peer lists it. The exception is a node that has data and whose recipe uses no recovery. It
@@ -391,8 +395,9 @@ final class MemberRules {
             return act(Action.SERVE, "");
         }
         if (state.phase() == Phase.ADOPTING) {
-            // An adopting node skips recoveries, because other members may still run without a supervisor. All members
-            // are now registered, so the adoption is over, and this node can take part in the recovery.
+            // While a running cluster is being put under supervisors (--adopt), its nodes skip recoveries, because some
+            // members may have no supervisor yet. All members are now registered, so each has one, and this node can
+            // take part in the recovery.
             state = state.in(Phase.MEMBER);
         }
         return act(Action.STOP, "no member has a quorum; stopping the server for a recovery");

@@ -14,7 +14,8 @@ import java.util.UUID;
  * @param namespace the namespace's epoch and bootstrap policy. Only a new node reads them, before it registers.
  * @param view the gateway's view of the namespace, if the session is {@code REGISTERED} and the view lists this node
  * @param server present while the server runs
- * @param position the output of the position command, if the previous decision was to run it
+ * @param position how recent the stopped server's data is, as printed by the {@code --position} command. Present only
+ *     if the previous decision was to run that command.
  * @param uptime the time since the supervisor started
  * @param random a new value each time, for cluster IDs and for the random numbers of a {@link Recovery}
  */
@@ -39,8 +40,8 @@ record Observation(
          */
         UNAVAILABLE,
         /**
-         * The gateway lists another active session for this node ID. It may only be left over from a crash of this
-         * node.
+         * The gateway lists another active session for this node ID. That does not prove that a second process is
+         * running, because the session may be left over from a crash of this node.
          */
         CONTESTED,
         /** Another session of this node keeps sending heartbeats, so a second process is running as this node. */

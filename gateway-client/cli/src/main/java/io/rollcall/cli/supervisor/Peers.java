@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 
 /**
  * The other nodes of the current epoch that hold a lease and are leader-eligible. The supervisor passes such a node's
- * address to its server only if {@code --members} includes the node, and the node does not belong to a different
- * cluster.
+ * address to its server only if {@code --members} includes the node, and the node has not published the ID of a cluster
+ * other than the supervisor's own.
  */
 record Peers(List<Peer> all) {
     static final Peers NONE = new Peers(List.of());
@@ -123,8 +123,9 @@ record Peers(List<Peer> all) {
     }
 
     /**
-     * Returns the cluster's members, and also the joining nodes that have not published a cluster ID yet. The servers
-     * of those nodes may already have begun to join.
+     * Returns the nodes to list in {@code ROLLCALL_NODES}: the cluster's members, and the joining nodes that have not
+     * published a cluster ID yet. The server of such a node may already have begun to join. If the node were not
+     * listed, the etcd recipe would consider it gone, and remove its server from the cluster.
      */
     Stream<Peer> membersAndCandidates(Cluster own) {
         return Stream.concat(
@@ -136,9 +137,10 @@ record Peers(List<Peer> all) {
     }
 
     /**
-     * Returns the active nodes whose server runs or that take part in a recovery. Only a conflict with one of these
-     * nodes delays this node's start. A node that is merely waiting, for example because it has another cluster's data,
-     * must not keep the real members from starting.
+     * Returns the active nodes that run their server, or take part in restarting a stopped cluster ({@link Recovery}).
+     * This node delays its start if one of them belongs to another cluster, or omits this node from its
+     * {@code --members}. Nodes that are merely waiting are left out, so that a node with another cluster's data cannot
+     * keep the real members from starting.
      */
     Stream<Peer> participants() {
         return all.stream()
@@ -147,8 +149,9 @@ record Peers(List<Peer> all) {
     }
 
     /**
-     * Returns what the active nodes have published for a recovery, by node ID. A node of this cluster is included even
-     * if {@code --members} omits it, because it may have the latest writes.
+     * Returns the published statuses of the active nodes, by node ID. A {@link Recovery} uses them to choose the member
+     * from which a stopped cluster restarts. A node of the cluster {@code own} is included even if {@code --members}
+     * omits it, because it may have the latest writes.
      */
     Map<Integer, SupervisorStatus> statuses(Cluster own) {
         return all.stream()

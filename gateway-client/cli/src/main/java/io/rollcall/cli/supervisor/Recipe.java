@@ -18,8 +18,9 @@ import java.util.stream.Stream;
  *
  * @param command the server's program and arguments
  * @param check a shell command that exits with 0 while the server works
- * @param position a shell command that prints how far the stopped server's data has advanced. Empty for a server that
- *     recovers from a full stop by itself.
+ * @param position a shell command that prints how recent the server's data is, and runs only while the server is
+ *     stopped. After all members have stopped, the one with the most recent data starts first. Empty if the servers can
+ *     form their cluster again by themselves.
  */
 public record Recipe(
         List<String> command,

@@ -96,9 +96,9 @@ record Recovery(Offer own, boolean hasConceded, String missing) {
         long round = offers.stream().mapToLong(Offer::ticket).sum();
         boolean isWinner = winner.node() == own.node();
         // This node may have the highest position now, although it agreed earlier that another node wins. That other
-        // node may already have started its server, so this node draws a new ticket. The new ticket changes the round
-        // (the sum of all tickets). Every member must then publish the new round, and a member does that only while its
-        // server is stopped.
+        // node may already have started its server, so this node needs new proof that all servers are stopped. It
+        // therefore picks a new random ticket, which changes the round (the sum of all tickets). Every member must then
+        // publish the new round, and a member does that only while its server is stopped.
         long ticket = isWinner && hasConceded ? freshTicket : own.ticket();
         Offer next = new Offer(own.node(), own.position(), ticket, round);
         if (!isWinner) {

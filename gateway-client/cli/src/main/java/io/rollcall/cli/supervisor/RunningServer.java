@@ -48,8 +48,9 @@ final class RunningServer {
         try {
             while (true) {
                 Thread.sleep(check.delay().toMillis());
-                // A recipe's check may itself create the cluster in the role BOOTSTRAP, as MongoDB's does. Once a check
-                // has passed, give later checks the role RESTART, so that they cannot create it again.
+                // A check normally receives the role in which the server was started (ROLLCALL_ROLE). If that is
+                // BOOTSTRAP, the check may itself create the cluster, as the MongoDB recipe's does. Once a check has
+                // passed, pass RESTART instead, so that later checks cannot create the cluster again.
                 check.run(variables.apply(health.hasPassed() ? Role.RESTART : role));
                 health = check.health();
             }

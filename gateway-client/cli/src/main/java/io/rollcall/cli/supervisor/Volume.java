@@ -99,8 +99,9 @@ public final class Volume implements AutoCloseable {
     }
 
     /**
-     * Keeps root from using another user's volume. The check looks at the owner of the supervisor's own files, because
-     * the mount point itself often belongs to root even if another user runs the member.
+     * Keeps root from using another user's volume, in which that user could place links that make root read or
+     * overwrite other files. The check looks at the owner of the supervisor's own files, because the mount point itself
+     * often belongs to root even if another user runs the member.
      *
      * @throws OtherUserException if this process runs as root, and the volume is another user's
      */
@@ -183,7 +184,8 @@ public final class Volume implements AutoCloseable {
      * the ended epoch, so no server starts on it.
      *
      * @param endedEpoch the epoch to end, or 0 to end the epoch that is stored on the volume
-     * @param isAdoption whether the data is from a cluster that was formed without Rollcall, and gets no CA
+     * @param isAdoption whether the data is from a cluster that was formed without Rollcall. Such a cluster gets
+     *     no {@link ClusterCa}, and keeps using its own certificates or plain text.
      * @return the new epoch
      */
     public long recover(GatewayClient client, long endedEpoch, boolean isAdoption) throws IOException {

@@ -28,18 +28,19 @@ final class VolumeRules {
     }
 
     /**
-     * Returns why no server may start on a volume, or empty if one may. This check needs no credentials, so it also
-     * runs before the node enrolls.
+     * Returns the reason for refusing to start a server on a volume, or empty if there is none. This check needs no
+     * credentials, so it also runs before the node enrolls.
      */
     static Optional<String> findRefusal(VolumeState state, boolean hasData, boolean mayAdopt, MemberList members) {
         return checkData(state, hasData, mayAdopt).or(() -> checkMemberList(state, mayAdopt, members));
     }
 
     /**
-     * Requires {@code --members}, because without it any node of the namespace could request the cluster's CA. Only a
-     * member with adopted data may omit the list, since an adopted cluster has no CA. A new, empty node needs the list
-     * even to join an adopted cluster. Without it, any node could falsely claim that the cluster has no CA, and so make
-     * the new node run without TLS.
+     * Requires {@code --members}, because without that list any node of the namespace could request the cluster's CA.
+     *
+     * <p>An adopted cluster (one that was formed without Rollcall) has no CA, so a member that holds such a cluster's
+     * data may omit the list. A new, empty node needs the list even to join an adopted cluster. Otherwise, any node
+     * could falsely claim that the cluster has no CA, and so make the new node run without TLS.
      */
     private static Optional<String> checkMemberList(VolumeState state, boolean mayAdopt, MemberList members) {
         boolean holdsAdoptedData =

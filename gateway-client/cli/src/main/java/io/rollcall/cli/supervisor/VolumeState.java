@@ -72,14 +72,15 @@ record VolumeState(
 
     enum Mark {
         /**
-         * The node has published how recent its data is, for a {@link Recovery}. Until the node is ready again, its
-         * server must not form a quorum with its former peers, because that would be a second cluster next to the
-         * recovered one.
+         * The node has published how recent its data is, for a {@link Recovery}. The recovery may since have formed the
+         * cluster again on another member. Until this node is ready again, its server must therefore not form a quorum
+         * with its former peers, because the result would be a second cluster.
          */
         OFFERED,
         /**
-         * The server may start only while the gateway is reachable. This mark is set when the gateway has shown a
-         * reason not to start, or when the node's address has changed, which could mean that the volume is a copy.
+         * The server may start only while the gateway is reachable. This mark is set when the supervisor learns from
+         * the gateway that the server must stay stopped, for example because another process is registered as this
+         * node. It is also set when the node's address has changed, which could mean that the volume is a copy.
          */
         NEEDS_GATEWAY,
         /**

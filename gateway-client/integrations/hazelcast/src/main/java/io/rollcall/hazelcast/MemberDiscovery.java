@@ -39,8 +39,8 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
 
     /**
      * A dummy address that the first call of {@link #discoverNodes} returns, because Hazelcast would wait five seconds
-     * after an empty result. The member has already joined when that call returns, so Hazelcast never connects to this
-     * address.
+     * after an empty result. That call itself creates or joins the cluster before it returns, so Hazelcast never
+     * connects to this address.
      */
     private static final DiscoveryNode PLACEHOLDER =
             new SimpleDiscoveryNode(new Address(InetAddress.getLoopbackAddress(), 0));
@@ -151,8 +151,9 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
     }
 
     /**
-     * Warns about a slow join, and throws after the join timeout. The timeout is measured in join attempts, so that the
-     * time spent waiting for the gateway, or for a lease to expire, does not count.
+     * Warns about a slow join, and throws after the join timeout. Between two join attempts, the member may have to
+     * wait for the gateway, or for the lease of a dead node to expire. That time must not count toward the timeout, so
+     * the timeout is measured in attempts.
      */
     private void checkProgress(int attempts, List<Address> peers) {
         String problem = peers.isEmpty()

@@ -283,8 +283,8 @@ public final class ROLLCALL_PING extends Discovery {
 
     /**
      * Tells the sender of a discovery request who the coordinator is, because the gateway may no longer list the
-     * coordinator. The reply is sent even if the sender is already in the JGroups view. The response to its join
-     * request may have been lost, in which case it is still trying to join.
+     * coordinator. Even a sender that is already in the JGroups view gets this reply, because it may have missed the
+     * response to its join request and may still be trying to join.
      */
     @Override
     public void discoveryRequestReceived(Address sender, String name, PhysicalAddress address) {

@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's membership in the group of one epoch: its session and its Ratis server. The server is polled, because
- * Ratis sends events only to the state machine, which belongs to the application. Only {@link #server} and
- * {@link #group} may be called concurrently with other methods.
+ * A node's membership in the group of one epoch: its session and its Ratis server. This class polls the server for
+ * changes such as a new leader, because Ratis sends events only to the state machine, which belongs to the application.
+ * Only {@link #server} and {@link #group} may be called concurrently with other methods.
  */
 final class Membership implements Closeable {
     static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -100,8 +100,8 @@ final class Membership implements Closeable {
     }
 
     /**
-     * Refuses the bootstrap policy {@code when-empty}. Under that policy, the first restart of all members would end
-     * the epoch, and no member could open its log again.
+     * Refuses the bootstrap policy {@code when-empty}, which is meant for clusters that keep their state in memory. A
+     * Ratis group keeps its log on disk.
      */
     private void requirePolicyOnce() {
         try {

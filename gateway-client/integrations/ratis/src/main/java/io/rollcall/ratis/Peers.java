@@ -42,9 +42,9 @@ final class Peers {
      * Returns the description with which the node registers: its address, this adapter's capability and its Ratis peer
      * id.
      *
-     * @param wantsAdmission whether the leader should add the node. Pass true only for a node that has no log of its
-     *     own. After the gateway has lost its data, two groups can have the same group id, and Ratis would mix their
-     *     logs if one of them added a member of the other.
+     * @param wantsAdmission whether the leader should add the node to its Raft group. Pass true only for a node that
+     *     has no Raft log yet. An existing log may come from a different group, because two groups can have the same
+     *     group id after the gateway has lost its data. Adding the node would then mix the logs of the two groups.
      */
     static NodeDescription describe(NodeDescription address, RaftPeerId id, boolean wantsAdmission) {
         return address.capabilities(CAPABILITY)

@@ -225,8 +225,9 @@ public final class RatisMember implements Closeable {
     public void close() {
         closing.countDown();
         CompletableFuture<Void> done = stopped.exceptionally(alreadyLogged -> null);
-        // Limit the wait during a shutdown. If Ratis cannot bind its port after a restart, it calls System.exit on the
-        // thread that would complete this future, so a shutdown hook would wait forever.
+        // If the Ratis server restarts and cannot bind its port, Ratis calls System.exit on the thread that would
+        // complete this future. That thread then waits for the shutdown hooks, so a hook that calls this method would
+        // wait forever. Limit the wait while the JVM is shutting down.
         (Crashes.isShuttingDown() ? done.completeOnTimeout(null, MAX_SHUTDOWN_SECONDS, TimeUnit.SECONDS) : done).join();
     }
 }

@@ -47,8 +47,8 @@ record ServerSettings(RaftProperties properties, Parameters parameters, StateMac
     }
 
     /**
-     * Throws if Ratis is too old. It looks for the method that {@link RecipientCheck} needs instead of a version
-     * number, because a fat jar does not preserve Ratis's version.
+     * Throws if Ratis is too old. A fat jar does not preserve Ratis's version number, so this check instead looks for
+     * the Ratis method that {@link RecipientCheck} needs.
      */
     private static void requireSupportedRatis() {
         try {

@@ -35,8 +35,8 @@ public final class ClusterMembership {
     private @Nullable DiscoverySession session;
 
     /**
-     * Whether the node has ever joined a cluster. If so, it may still be running in that cluster, so a later join must
-     * not request a new epoch (B4).
+     * Whether the node has ever joined a cluster. If so, it may still be running in that cluster, so a later call of
+     * {@code join} must not register it as joining, which could start a new epoch (B4).
      */
     private boolean hasJoined;
 
@@ -111,8 +111,9 @@ public final class ClusterMembership {
     }
 
     /**
-     * Registers the node without the ready step. If the node has completed the ready step in an earlier call of
-     * {@code join}, it registers as a member of the epoch that it joined then (B7).
+     * Registers the node directly, instead of through a {@link LegacyJoin}, which performs the ready step. If an
+     * earlier call of {@code join} has completed that step, the node registers as a member of the epoch that it joined
+     * then (B7).
      */
     private DiscoverySession register(
             ClientContext context, NodeDescription description, SessionListener listener, Duration limit) {

@@ -35,9 +35,12 @@ import java.util.OptionalLong;
  * gateway does not pass the grant to another node, which would create a second cluster.
  *
  * <p>Under the bootstrap policy {@code once}, another cluster can start only after an operator resets the namespace.
- * Under {@code when-empty}, the next cluster starts when the previous members are gone (B4). Only a node whose
- * {@link ClusterMembership} has never joined a cluster can start it. Under that policy, a node sees only the nodes of
- * its own cluster. New code should use {@link GatewayClient#join}.
+ *
+ * <p>Under the policy {@code when-empty}, the next cluster starts when the previous members are gone (B4). The node
+ * that starts it must have a {@link ClusterMembership} that has never joined a cluster. A node sees only the nodes of
+ * its own cluster, and not those that are waiting for the next one.
+ *
+ * <p>New code should use {@link GatewayClient#join} instead of this interface.
  *
  * <p>All methods are thread-safe. A method that calls the gateway is blocking, and throws the same exceptions as the
  * methods of {@link GatewayClient}.
@@ -93,7 +96,7 @@ public interface GatewayDiscovery {
     /**
      * Reports to the gateway which node is the cluster's leader.
      *
-     * @param term the Raft term in which the leader was elected, at least 1
+     * @param term the Raft term in which the leader was elected, at least 1, or empty if the cluster has no terms
      * @throws IllegalStateException if this node has not joined
      */
     default LeaderReport reportLeader(int leaderId, OptionalLong term) {

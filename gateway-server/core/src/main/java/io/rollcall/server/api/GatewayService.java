@@ -41,7 +41,8 @@ import java.time.Instant;
 
 /**
  * Binds each method of the gRPC service to the class that implements it. RegisterNode, GetNodes and WatchNodes reply
- * with node lists that are already serialized, which the generated base class does not support.
+ * with node lists that are already serialized. The base class that gRPC generates cannot send such replies, so this
+ * class does not extend it.
  */
 public final class GatewayService implements BindableService {
     private final RegistryService registry;

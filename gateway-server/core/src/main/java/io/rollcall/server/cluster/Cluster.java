@@ -101,8 +101,8 @@ public interface Cluster extends Reloadable, AutoCloseable {
     Storage storage();
 
     /**
-     * Joins the gateway cluster, after which this gateway can become the owner of namespaces. Waits up to 10 seconds
-     * until this gateway or another one owns some namespaces.
+     * Joins the gateway cluster, after which this gateway can become the owner of namespaces. Returns as soon as at
+     * least one slot is owned by this gateway or by another, or after 10 seconds at the latest.
      *
      * @throws IllegalArgumentException if this gateway's address conflicts with the address of a running gateway
      */

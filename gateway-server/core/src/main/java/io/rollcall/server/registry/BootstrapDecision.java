@@ -65,7 +65,8 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
     /**
      * Checks a node that names a different run than the one that is using the current epoch. The node has to wait for
      * the next epoch, which only a new, joining node without a disk can do. Any other node is refused, because it would
-     * otherwise enter the cluster of the wrong run.
+     * otherwise enter the cluster of the wrong run. The one exception is a returning member, which is accepted while
+     * the other run's bootstrap is unconfirmed.
      */
     private static void requireAbleToWait(RegisterNode request, Bootstrap current) {
         String situation = "run: epoch " + current.epoch() + " belongs to " + current.describeRun();

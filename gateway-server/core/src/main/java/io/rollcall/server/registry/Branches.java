@@ -41,8 +41,9 @@ public record Branches(List<Branch> oldestFirst, long current) {
     }
 
     /**
-     * Returns a copy in which future changes belong to the given branch. Called when this gateway becomes the
-     * namespace's owner, and before it applies changes that the store reports.
+     * Returns a copy in which future changes belong to the given branch. When this gateway becomes the namespace's
+     * owner, it passes its own branch. Before it applies a commit that it has received from a shared store, it passes
+     * the branch of that commit.
      */
     Branches startedAs(long number) {
         return new Branches(oldestFirst, number);

@@ -96,9 +96,10 @@ public record Departure(
         if (isStillMissing || isRepeatedCrash) {
             since = previous.orElseThrow().since;
         }
-        // Count only the crashes of a node that had become ready. A node that crashes while joining already makes its
-        // cluster degraded. If those crashes counted toward a restart loop, the cluster would stay degraded for some
-        // time after the node had been repaired.
+        // Count only the crashes of a node that had become ready. The count serves to detect a restart loop, which
+        // keeps the cluster degraded until the node has run for a while. A node that keeps crashing while joining makes
+        // its cluster degraded anyway, so counting its crashes would only keep the cluster degraded after the node had
+        // been repaired.
         boolean wasReady = !node.role().isJoining();
         int crashes = (isRepeatedCrash ? previous.orElseThrow().crashes : 0) + (kind.isCrash() && wasReady ? 1 : 0);
         return new Departure(

@@ -155,8 +155,9 @@ public final class Draft {
      * Ends a node's session. If the node holds the bootstrap grant and has not reported ready yet, this method also
      * opens the next epoch, so that a waiting node can receive a new grant (B3).
      *
-     * @param nodeChange adds the log entry that removes the node or marks it as failed. It is a callback because it
-     *     must run after {@link #removeLegacyNodes}
+     * @param nodeChange adds the log entry that removes the node or marks it as failed. It is a callback because this
+     *     method may first have to call {@link #removeLegacyNodes}, whose changes must not come between that entry and
+     *     the change of the epoch
      */
     private void endSession(Node node, Runnable nodeChange, Instant now) {
         boolean endsEpoch = state.joiningBootstrapNode().filter(node::equals).isPresent();

@@ -69,8 +69,8 @@ public record EndedSessions(HashPMap<NodeId, PStack<SessionEnd>> byNode, long de
     }
 
     /**
-     * Returns how the node's last session ended, or empty if that end does not affect the cluster's health. The node
-     * may have registered again since then.
+     * Returns how the node's last session ended. The node may have registered again since then. Returns empty if the
+     * cluster's health does not depend on that session's end, as is usual after a node without a disk has deregistered.
      */
     public Optional<Departure> departureOf(NodeId node) {
         return latestDeparture(of(node));

@@ -38,8 +38,9 @@ public record ExpiredMember(Session session, long epoch, String host, int port) 
     }
 
     /**
-     * Returns the session and the address of the node that was elected leader in the current term, so that clients can
-     * probe it. Despite the result's type, the node's lease need not have expired.
+     * Returns the session and the address of the node that was elected leader in the current term. That node may still
+     * lead its cluster after its lease has expired, so clients need the address to probe whether it has stopped.
+     * Despite the result's type, the node's lease need not have expired.
      */
     public static Optional<ExpiredMember> ofElected(NamespaceState state) {
         return Optional.ofNullable(state.leader().elected())

@@ -13,17 +13,15 @@ import org.jspecify.annotations.Nullable;
  * The state of one namespace at one revision. Immutable. The maps are persistent data structures, so a registration
  * copies only a small part of each map, however large the cluster is. The rest is shared with the previous state.
  *
- * <p>For example, suppose that nodes 1 and 2 register, node 1 is reported as leader for term 7, and node 2 expires. The
- * state is then:
+ * <p>For example, suppose that node 1 creates a cluster, node 2 joins it, node 1 is reported as leader for term 7, and
+ * node 2's lease expires. The state then includes:
  *
  * <pre>
- *   revision        7
  *   bootstrap       epoch 1, bootstrapped by node 1, confirmed
  *   leader          node 1 in term 7
- *   nodes           node 1 (active since revision 1), node 2 (failed since revision 7)
+ *   nodes           node 1 (active), node 2 (failed)
  *   endedSessions   one expired session of node 2
- *   failed          1
- *   detailBytes     16
+ *   totals          no suspected node, one failed node
  * </pre>
  *
  * @param revision the number of changes so far, starting at 0

@@ -143,11 +143,11 @@ public final class ReadBarrier {
     }
 
     /**
-     * Ends the wait of reads whose callers claim to have seen a revision that the store does not have. Such a revision
-     * was invented or was lost in a restore, so it will never arrive. These reads wait for the store's latest revision
-     * instead.
+     * Finds the waiting reads whose callers claim to have seen a revision that the store does not have. Such a revision
+     * was invented or was lost in a restore, so it will never arrive. This method makes those reads wait for the
+     * store's latest revision instead.
      *
-     * <p>This method blocks while it reads the store. It does so at most once, however many reads are waiting.
+     * <p>This method blocks while it queries the store. One query is enough, however many reads are waiting.
      */
     public void verifyPositions(StoredRevision store) throws IOException {
         // Collect the waiting reads before querying the store. A read that arrives during the query may name a valid

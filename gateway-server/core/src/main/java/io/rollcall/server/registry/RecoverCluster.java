@@ -14,9 +14,10 @@ import java.util.stream.Stream;
  * Recovers a cluster: starts a new epoch for a node that forms the cluster again from its own data (S4). The epoch is
  * confirmed from the start, so that a node without data cannot receive a bootstrap grant in it.
  *
- * <p>If the current epoch has a confirmed cluster, a recovery stops all servers of that cluster. Only a node ID that
- * has been a member may therefore request it. If the epoch is unconfirmed, there is no cluster to protect, and any ID
- * is accepted. An operator can then recover a stopped cluster that the gateway does not know yet.
+ * <p>If the current epoch has a confirmed cluster, a recovery stops all servers of that cluster. To protect the cluster
+ * from outsiders, only a node ID that has been a member may request the recovery. If the epoch is unconfirmed, there is
+ * no cluster to protect, and any ID is accepted. This lets an operator recover a stopped cluster that the gateway does
+ * not know yet.
  *
  * @param attempt a random number that identifies the request, so that a retry does not start another epoch
  * @param memberOfEpoch the epoch of the cluster that the node's data comes from, or 0. It can exceed the current epoch

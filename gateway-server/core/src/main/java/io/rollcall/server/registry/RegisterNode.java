@@ -26,7 +26,8 @@ import java.util.Optional;
  *     cluster. A node that already belongs to a cluster never receives the bootstrap grant
  * @param quotas the namespace's quotas
  * @param now the wall-clock time, for display
- * @param timing the timing of a new session. A repeated registration keeps the session's timing (T1)
+ * @param timing the heartbeat interval and node timeout of a new session. A repeated registration keeps the values that
+ *     its session already has (T1)
  * @param hasDisk whether the node keeps its cluster's state on disk
  * @param isExclusive whether the registration is refused if the node has another active session, instead of replacing
  *     that session (S3)
@@ -153,11 +154,11 @@ public record RegisterNode(
         draft.register(node, now);
         draft.set(decision.after().withMember(hasDisk && memberOfEpoch != 0 && role.isLeaderEligible()), now);
         if (decision.outcome() == Outcome.ADOPT) {
-            // The registering node is a member of an existing cluster that the registry did not know, which voids any
-            // unconfirmed grant. The holder of that grant may already have created a second cluster. The epoch number
-            // may stay the same, so the holder would not notice that its grant is void. End the holder's session to
-            // notify it. Do this last, so that the end of the session is never committed without the new bootstrap
-            // state.
+            // The registering node is a member of an existing cluster that the registry did not know. If another node
+            // holds an unconfirmed grant, that grant is now void, but its holder may already have created a second
+            // cluster. The epoch number may stay the same, so the holder would not notice by itself. End the holder's
+            // session to notify it. Do this last, because a command can be split into several commits, and the end of
+            // the session must not be committed before the new bootstrap state.
             Optional.ofNullable(before.bootstrapNode())
                     .flatMap(draft.state()::live)
                     .filter(holder -> !holder.id().equals(id))
@@ -208,8 +209,8 @@ public record RegisterNode(
 
     /**
      * Refuses an exclusive registration (one that must not replace a running process) if the node ID has an active
-     * session. An active session of an earlier epoch may still be replaced, because a running process must register
-     * again after the epoch has changed (B5).
+     * session. The exception is a session of an earlier epoch, which may belong to the caller itself: after the epoch
+     * has changed, a running process registers again and replaces its own session (B5).
      */
     private void checkReplaceable(Node other, NamespaceState state) {
         if (other.status() == NodeStatus.ACTIVE

@@ -323,8 +323,8 @@ public final class Registry implements AutoCloseable {
 
     /**
      * Stops serving a namespace because one of its stored records other than the registry data cannot be read, for
-     * example the record of a revoked certificate. After the namespace has been deleted, a new namespace of the same
-     * name can be served.
+     * example the record of a revoked certificate. Deleting the namespace clears this mark (see {@link #endDeletion}),
+     * so that a new namespace of the same name can be served.
      */
     public synchronized void markRecordsDamaged(NamespaceName name, String problem) {
         withDamagedRecords.put(name, problem);

@@ -113,8 +113,8 @@ public interface RegistryStore extends AutoCloseable {
     /**
      * The size limits of one commit.
      *
-     * @param rows the maximum number of rows that one commit may write. Each node change counts as one row, and so does
-     *     each namespace ({@link LogEntry#rows})
+     * @param rows the maximum number of rows that one commit may write. The commit needs one row for each node change
+     *     ({@link LogEntry#rows}), and one for each namespace that it changes
      * @param bytes the maximum total in-memory size of the log entries ({@link LogEntry#estimatedBytes}). A commit with
      *     only one entry may exceed this limit
      */

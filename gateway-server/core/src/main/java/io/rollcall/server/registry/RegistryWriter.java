@@ -89,8 +89,11 @@ final class RegistryWriter implements AutoCloseable {
     private @Nullable Batch inDoubt;
     /**
      * The batches that were waiting behind the in-doubt batch and will not be committed. The client commands in these
-     * batches have already failed. The gateway's internal commands, such as lease expiries, fail only once the outcome
-     * of the in-doubt commit is known.
+     * batches have already failed.
+     *
+     * <p>The gateway's internal commands, such as lease expiries, fail only once the outcome of the in-doubt commit is
+     * known, because part of such a command may be in the in-doubt batch. If an expiry failed earlier, the gateway
+     * would accept heartbeats again for a session that the in-doubt commit may have ended.
      */
     private final List<Batch> batchesAfterInDoubt = new ArrayList<>();
 

@@ -72,9 +72,9 @@ public record ReportReady(
                     + ", and the session registered in epoch " + node.epoch()
                     + "); discard the cluster that this node has created or joined");
         }
-        // A matching epoch does not prove that the node's grant is still valid. While the node was creating its
-        // cluster, a member of an older cluster with the same epoch number may have returned. The registry then keeps
-        // the older cluster, and voids the grant (B7).
+        // A matching epoch does not prove that the node's grant is still valid. A registry that has lost its data can
+        // issue a grant for an epoch number that an existing cluster already uses. If a member of that cluster returns
+        // while the node is creating its own, the registry keeps the existing cluster, and voids the grant (B7).
         Session holder = bootstrap.bootstrapNode();
         if (bootstrapped && (holder == null || !holder.node().equals(id))) {
             throw Refusal.EPOCH_ENDED.because("epoch: another cluster exists in epoch " + epoch

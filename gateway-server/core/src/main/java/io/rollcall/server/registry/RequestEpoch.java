@@ -13,11 +13,11 @@ import java.util.Optional;
  * prevents this while the current cluster may still exist (B4). Once the new epoch has begun, the waiting nodes
  * register again, and the first one receives the bootstrap grant.
  *
- * @param connected how long the node has been connected to the gateway without interruption. If members may still be
- *     running without a lease, the node must be connected for a whole node timeout. Members that a network outage cut
- *     off from the gateway then have had time to reconnect
- * @param probeId 0 if the node has not yet probed (tried to connect to) the members whose leases have expired. After
- *     the node has failed to reach any of them, it sends the {@link EpochWait#probeId} that identifies those members
+ * @param connected how long the node has been connected to the gateway without interruption. Members whose leases have
+ *     expired may only have been cut off by a network outage. To give them time to reconnect, the next epoch starts
+ *     only after this node has been connected for a whole node timeout
+ * @param probeId 0 if the node has not yet probed (tried to connect to) the members whose leases have expired. If it
+ *     has reached none of them, it sends the {@link EpochWait#probeId} that identifies those members
  * @param now the wall-clock time, for display
  */
 public record RequestEpoch(

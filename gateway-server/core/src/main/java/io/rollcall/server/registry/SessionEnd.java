@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * keeps all components. Its older records keep just the incarnation and the reason.
  *
  * @param expiredMember a member with this node ID whose session has ended, but whose process may still be running, or
- *     null. That member's session is either the one that this record describes, or an earlier one.
+ *     null. A waiting node must probe that member before it may create a new cluster (B4). The value can be carried
+ *     over from the node's previous record, so it may describe an earlier session than this record does.
  * @param departure how the end of the session affects the cluster's health, or null if it has no effect
  * @param hasBeenMember whether this session or any earlier one of the same node ID was a member, in any epoch (S4)
  */

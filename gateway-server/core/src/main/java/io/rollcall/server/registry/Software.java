@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 /**
  * The program or library that a node runs, as derived from its registration.
  *
- * @param name one word for display, such as "etcd" or "Ratis", or an empty string. No rule depends on it, because
- *     a supervised program can have any name
+ * @param name one word, such as "etcd" or "Ratis", or an empty string. It is for display only, because a supervised
+ *     program can have any name.
  */
 public record Software(String name, ClusterKind kind) {
     public static final Software UNKNOWN = new Software("", ClusterKind.IN_MEMORY);

@@ -51,13 +51,13 @@ public final class SplitDetector implements RegistryListener {
     }
 
     /**
-     * Records a leader report, and returns whether two nodes both keep reporting themselves as the leader. Let A be the
-     * leader that this report names, and let B be the registry's current leader. The result is true if B has reported
-     * itself both before and after the last time that A reported itself.
+     * Records a leader report, and returns whether two nodes both keep claiming the leadership. A node claims it by
+     * reporting itself as the leader. Let A be the leader that this report names, and let B be the registry's current
+     * leader. The result is true if B has made a claim both before and after A's latest claim.
      *
-     * <p>This check also applies to reports from followers. Otherwise a split could go undetected: the followers on
-     * each side could change the registry's leader just before their own leader reports itself. Each leader's report
-     * would then always agree with the registry.
+     * <p>In a split cluster, the followers on each side could change the registry's leader just before their own leader
+     * makes its claim. Every claim would then agree with the registry. To detect such a split, this method also checks
+     * the reports that followers send.
      */
     public boolean record(
             NamespaceRegistry namespace, NodeId reporter, long incarnationNumber, NodeId leader, long term) {

@@ -21,8 +21,8 @@ public record RawRecord(String kind, String key, String json) {
     }
 
     /**
-     * Returns whether this record is a join token that was revoked automatically when a backup was restored or an etcd
-     * snapshot was adopted.
+     * Returns whether this record is a join token that was revoked automatically by a restore: either of a backup, or
+     * of an etcd snapshot that an operator has confirmed with {@code adopt-restore}.
      */
     public boolean isRevokedByRestore() {
         return hasKind(RecordStore.Kind.JOIN_TOKEN)

@@ -14,8 +14,8 @@ public interface RestoreFilter {
      * Returns the records to store in place of the given ones. The returned records must have the same keys as the
      * given ones, but may have different values.
      *
-     * @param records the restored records. If the list contains one record of some kind, it contains all records of
-     *     that kind
+     * @param records some or all of the restored records. A restore may call this method several times, but it passes
+     *     all records of the same kind in the same call.
      * @throws IOException if the records must not be restored; the message explains what to do
      */
     List<RawRecord> apply(List<RawRecord> records, RestoreRecord restore) throws IOException;

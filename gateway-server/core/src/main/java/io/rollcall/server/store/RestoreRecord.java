@@ -8,8 +8,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Describes the most recent restore of this store, either from a backup or by adopting an etcd snapshot. The names of
- * the components are stored as JSON field names, so they must not change.
+ * Describes the most recent restore of this store, either from a backup or from an etcd snapshot that an operator has
+ * accepted with {@code rollcall-gateway adopt-restore}. The names of the components are stored as JSON field names, so
+ * they must not change.
  *
  * @param registry the new registry id
  * @param user the operating system user who ran the restore

@@ -103,8 +103,8 @@ public final class NamespaceIssues {
     }
 
     /**
-     * Returns the issues from {@link ClusterIssues}, plus issues about the nodes whose requests this gateway refuses.
-     * Such a node's heartbeats are missing too, but they are not reported as a second issue.
+     * Returns the issues from {@link ClusterIssues}, plus issues about the nodes whose requests this gateway refuses. A
+     * refused node also misses its heartbeats, but no second issue is reported for that.
      */
     private List<Issue> ofCluster(NamespaceName name, ClusterHealth cluster, Instant now) {
         var rules = new ClusterIssues(

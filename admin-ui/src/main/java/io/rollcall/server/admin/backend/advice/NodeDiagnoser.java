@@ -42,9 +42,9 @@ import java.util.OptionalInt;
 public record NodeDiagnoser(
         NodeViews views, LastRefusals refusals, EnrollmentState enrollment, CertificateBlocklist blocklist) {
     /**
-     * The margin by which a node's last-seen time must follow its registration time to prove that a heartbeat has
-     * arrived. A margin is needed because the last-seen time is also set without a heartbeat, when the lease starts
-     * slightly after the registration.
+     * A node's last-seen time is first set when its lease starts, slightly after the registration and before any
+     * heartbeat. The last-seen time therefore proves that a heartbeat has arrived only if it is later than the
+     * registration by more than this margin.
      */
     private static final Duration REGISTRATION_MARGIN = Duration.ofMillis(250);
 

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * The advice that the console displays for each reason why the gateway refuses a request. If a command can fix the
- * problem, the advice includes that command. It contains the placeholders NAMESPACE and NODE, which {@link #forCaller}
- * fills in.
+ * problem, the advice includes that command. Commands may contain the placeholders NAMESPACE and NODE, which
+ * {@link #forCaller} fills in.
  */
 public final class RefusalAdvice {
     /**

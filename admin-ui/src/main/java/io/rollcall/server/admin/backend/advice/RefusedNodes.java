@@ -71,8 +71,8 @@ final class RefusedNodes {
         Optional<Instant> absentSince = cluster.node(id.value()).map(NodeHealth::since);
         diagnoser
                 .unresolved(namespace, id, listed)
-                // Skip a refusal if the caller has only claimed this node's ID, because anyone can create a certificate
-                // with that ID.
+                // Skip the refusal of a certificate that names this node, but is not known to come from one of the
+                // namespace's CAs. Anyone can create such a certificate, so the caller may not be the node.
                 .filter(refusal -> refusal.evidence() != LastRefusal.Evidence.CLAIMED)
                 .filter(refusal -> absentSince.isPresent() || !INTENDED.contains(refusal.cause()))
                 .map(refusal -> new Finding(

@@ -59,10 +59,9 @@ public record AuditEvents(
             return logged;
         }
         if (logged.hasOlder() && !logged.events().isEmpty()) {
-            // The audit log has more matching events than fit on this page. Drop the replicated events that are older
-            // than the oldest audit record that was read. The next page starts after this page's last event. If that
-            // were one of these older replicated events, the unread audit records that are newer than it would appear
-            // on neither page.
+            // The audit log has more matching events than were read for this page. The next page starts after this
+            // page's last event. If this page ended with a replicated event that is older than all audit records read
+            // so far, the unread records in between would appear on neither page. Drop such replicated events.
             EventId last = logged.events().get(logged.events().size() - 1).id();
             merged.removeIf(event -> event.id().compareTo(last) < 0);
         }

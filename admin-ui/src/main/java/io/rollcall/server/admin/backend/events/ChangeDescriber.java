@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChangeDescriber {
     /**
-     * A made-up gRPC method name for a RegisterNode call that did not start a new session, for example because the node
-     * only changed its metadata.
+     * The value to pass as the method name for a RegisterNode call that did not start a new session, for example
+     * because the node only changed its metadata. Such a call is described as an update instead of a registration.
      */
     static final String UPDATE = "repeated RegisterNode";
 

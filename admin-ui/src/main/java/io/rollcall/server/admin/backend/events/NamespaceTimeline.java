@@ -26,9 +26,9 @@ import java.util.stream.Stream;
 final class NamespaceTimeline {
     private static final int MAX_TAKEOVERS = 100;
 
-    // The number in an event's ID is its time in microseconds, but only the millisecond is real. The audit log uses the
-    // last three digits to count its records within that millisecond, starting at 0. Takeovers and replicated changes
-    // start counting at these higher offsets, so that their IDs do not collide with those of audit records.
+    // The number in an event's ID is its time in milliseconds, followed by three digits that count the events within
+    // that millisecond. Audit records count from 0. Takeovers and replicated changes count from these higher offsets,
+    // so that their IDs do not collide with those of audit records.
     private static final int TAKEOVER_MICROS = 400;
     private static final int CHANGE_MICROS = 500;
 

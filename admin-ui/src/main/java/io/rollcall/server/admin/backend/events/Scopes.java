@@ -24,9 +24,9 @@ import java.util.stream.Collectors;
  * <p>A namespace can be deleted, and its name reused by another tenant. The new tenant must not see the earlier events,
  * nor be able to infer them from the duration or the paging of a query (I1).
  *
- * @param byStart maps a record number to the scopes in which the query may read only the records after that number. If
- *     a namespace's name has been reused, the number marks the deletion of the earlier namespace. Otherwise, and for a
- *     user who may see all namespaces, it is 0.
+ * @param byStart the readable scopes, grouped by a record number. In each scope, the query may read only the records
+ *     after that number. If a namespace's name has been reused, the number marks the deletion of the earlier namespace.
+ *     Otherwise, and for a user who may see all namespaces, it is 0.
  */
 record Scopes(AuditReader reader, Map<Long, List<String>> byStart) {
 
@@ -66,8 +66,8 @@ record Scopes(AuditReader reader, Map<Long, List<String>> byStart) {
     }
 
     /**
-     * Returns the newest audit records in a range of record numbers. The range begins at {@code first}, and ends before
-     * the event {@code position}, whose ID contains a record number.
+     * Returns up to {@code limit} audit records, newest first. The result contains only records that are older than the
+     * event with the ID {@code position}, and whose number is at least {@code first}.
      */
     List<ListedRecord> between(long first, EventId position, Set<Category> categories, int limit) throws IOException {
         List<ListedRecord> found = new ArrayList<>();

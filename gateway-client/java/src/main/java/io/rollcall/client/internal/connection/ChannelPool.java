@@ -241,8 +241,9 @@ public final class ChannelPool implements AutoCloseable {
     }
 
     /**
-     * Records that a gateway has become unavailable. If it responded before, all of its nodes are now moving to the
-     * other gateways at once, which slows those down. The client therefore allows more time for its next TLS handshake.
+     * Records that a gateway has become unavailable. If that gateway was working until now, all of its nodes are
+     * probably failing over at the same time, which slows down the other gateways. The client therefore allows more
+     * time for its next TLS handshake.
      */
     void recordUnavailable(ServerChannel server) {
         if (server.hasResponded() && targets.size() > 1) {
@@ -270,9 +271,9 @@ public final class ChannelPool implements AutoCloseable {
      * Moves all watches to {@code server}, which has just answered a call. Does nothing unless {@code server} is the
      * preferred channel.
      *
-     * <p>A watch has no deadline, so it cannot detect a frozen gateway itself. It therefore follows the client's
-     * heartbeats and calls to the gateway at which they succeed. The other channels stay open: if their gateway was
-     * only slow, the client can return to it without a new handshake.
+     * <p>A watch has no deadline, so it cannot detect a frozen gateway itself. Heartbeats and calls do time out and
+     * fail over, so the watches move to whichever gateway answers them. The other channels stay open: if their gateway
+     * was only slow, the client can return to it without a new handshake.
      */
     void moveWatchesTo(ServerChannel server) {
         List<ServerChannel> all;

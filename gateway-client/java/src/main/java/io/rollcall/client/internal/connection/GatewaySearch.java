@@ -16,9 +16,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Moves a client away from a gateway that has lost contact with etcd, to a gateway with fresher state (R2). A search
- * calls {@code GetLeader} at each other address, on a new connection, only to read the revision and the age in the
- * reply. The client moves only if one of the replies is fresher. A search cannot use the health check instead, because
- * that check fails at every gateway that has lost etcd, and so does not show which of them is freshest.
+ * calls {@code GetLeader} at each other address, on a new connection, only to learn that gateway's revision and how
+ * long its state has been stale (see {@link GatewayState}). The client moves only if one of the replies is fresher. A
+ * search cannot use the health check instead, because that check fails at every gateway that has lost etcd, and so does
+ * not show which of them is freshest.
  *
  * <p>While the state stays stale, the interval between searches doubles from about 1 s to about 30 s, so that an outage
  * of etcd causes little additional load. Thread-safe: mutable state is guarded by {@code this}.

@@ -37,8 +37,8 @@ public record GatewayState(Revision revision, Duration age) {
 
     /**
      * Returns whether this state is fresher than {@code stale}, so that the client should move to this state's gateway.
-     * The revisions are compared before the ages, because a gateway that has only just lost etcd still reports an age
-     * of zero.
+     * A gateway that has only just lost contact with etcd still reports an {@link #age} of zero, although its state may
+     * be outdated. The revisions are therefore compared first, and the ages only break a tie.
      */
     boolean isFresherThan(GatewayState stale) {
         if (!revision.registryId().equals(stale.revision.registryId())) {

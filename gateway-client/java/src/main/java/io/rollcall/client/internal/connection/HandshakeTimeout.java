@@ -20,8 +20,8 @@ public final class HandshakeTimeout {
     static final Duration MIN = Duration.ofSeconds(10);
 
     /**
-     * Each client picks its longest wait at random, between this time and twice this time, so that nodes do not all
-     * retry together.
+     * Each client picks its maximum wait for a silent gateway at random, between this time and twice this time, so that
+     * nodes do not all reconnect together.
      */
     static final Duration LOWEST_MAX = Duration.ofMinutes(1);
 
@@ -37,8 +37,9 @@ public final class HandshakeTimeout {
         }
 
         /**
-         * Returns whether it is too early to give up on this connection, even if calls on it have missed their
-         * deadlines.
+         * Returns whether the client should keep waiting for the gateway to respond on this connection. Normally, the
+         * client reconnects after several calls have missed their deadlines. During the grace period it does not,
+         * because the gateway may only be overloaded.
          */
         boolean isInGracePeriod() {
             return !hasLasted(gracePeriod);

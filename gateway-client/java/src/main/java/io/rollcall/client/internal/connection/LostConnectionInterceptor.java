@@ -49,8 +49,8 @@ record LostConnectionInterceptor(BooleanSupplier hasWaited, Consumer<Status> onU
             public void onClose(Status status, Metadata trailers) {
                 Status reported = corrected(status);
                 // An UNAVAILABLE status with trailers was sent by the gateway, so only one without trailers means a
-                // lost connection. The channel's state would not show this reliably, because a first call can complete
-                // before the state is READY.
+                // lost connection. Testing whether the channel's state is READY would be unreliable, because the
+                // gateway's reply to the first call can arrive before the channel enters that state.
                 if (reported.getCode() == Status.Code.UNAVAILABLE
                         && trailers.keys().isEmpty()) {
                     onUnavailable.accept(reported);

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
  * with current state (R2). Thread-safe.
  *
  * <p>Each request includes the highest revision that the client has seen. A gateway can still reply with a lower
- * revision if the registry was restored from a backup. The read is then repeated at the next address. If the third
- * reply has a lower revision too, the client accepts that reply, and sends its revision in later requests.
+ * revision if the registry was restored from a backup. The read is then repeated at the next gateway address. If the
+ * third reply has a lower revision too, the client accepts that reply, and sends the lower revision in later requests.
  */
 public record Reads(RetryingCalls calls, ChannelPool pool) {
     private static final Logger log = LoggerFactory.getLogger(Reads.class);

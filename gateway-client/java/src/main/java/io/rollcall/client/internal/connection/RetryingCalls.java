@@ -299,9 +299,9 @@ public final class RetryingCalls {
      * stream. The next message is requested only after {@code consumer} returns. An exception from {@code consumer}
      * cancels the stream.
      *
-     * <p>This method also ends the stream with an exception when the watch should move, so that the caller's retry
-     * opens it on a better connection. That happens if a message reports stale state and another gateway is fresher, or
-     * if the client's other calls have failed over to another connection.
+     * <p>If a better connection becomes available, this method ends the stream with an exception, so that the caller's
+     * retry opens the watch there. That happens if the stream's gateway reports that its state is stale and another
+     * gateway has newer state, or if the client's other calls have failed over to another connection.
      *
      * @param firstMessageTimeout how long to wait for the first message
      * @throws GatewayException if the stream broke or was refused. If the address was unavailable or sent no message in

@@ -223,8 +223,9 @@ public final class ServerChannel {
     }
 
     /**
-     * Registers a watch's stream like {@link #registerStream}, so that {@link #moveWatchesTo} can cancel it too. Call
-     * this method after {@link #channel}, which may replace the gRPC channel that this method records for the watch.
+     * Registers a watch's stream like {@link #registerStream}, so that {@link #moveWatchesTo} can cancel it too. The
+     * watch is recorded as running on the current gRPC channel. Call {@link #channel()} first, because that call may
+     * replace the gRPC channel.
      */
     void registerWatch(Runnable canceler) {
         watches.put(canceler, channel);

@@ -47,8 +47,8 @@ public record Target(HostPort address, HostPort endpoint) {
     }
 
     /**
-     * Returns how to reach this target: directly or through a proxy. A target that is one IP address of a host name is
-     * always reached directly, because the client does not resolve names that need a proxy.
+     * Returns how to reach this target: directly or through a proxy. A target that {@link #resolve} has returned is
+     * always reached directly, because that method returns no targets for a host that needs a proxy.
      */
     public Route route() {
         return isResolved() ? new Route(endpoint, Optional.empty()) : Route.to(address);

@@ -39,9 +39,9 @@ public final class ReloadingSupplier<T> implements Supplier<T> {
     }
 
     /**
-     * @param companions other files that must be consistent with {@code files}. For example, {@code reader} may check
-     *     that a token file matches a certificate. A change to a companion file triggers a reload only if the previous
-     *     reload failed.
+     * @param companions files that {@code reader} checks for consistency with {@code files}, such as a token that must
+     *     match a certificate. A change to a companion file normally triggers no reload. It does after a failed reload,
+     *     because the failure may have been a mismatch that the change has resolved.
      * @throws CredentialsException if the initial load fails
      */
     public ReloadingSupplier(List<Path> files, List<Path> companions, Supplier<T> reader) {

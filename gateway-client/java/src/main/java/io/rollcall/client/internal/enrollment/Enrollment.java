@@ -139,9 +139,9 @@ public final class Enrollment {
     /**
      * Like {@link #enroll(String, EnrollmentOptions)}, with a parsed token.
      *
-     * @param explicit the gateway addresses that the application has configured. If the directory is already enrolled,
-     *     its key is verified at the hosts of these addresses as well as at the addresses that are stored in the
-     *     directory.
+     * @param explicit the addresses of the gateways' node ports that the application has configured. To verify the key
+     *     of a directory that is already enrolled, this method tries the enrollment port on these hosts, in addition to
+     *     the addresses that are stored in the directory.
      */
     public EnrollmentResult enroll(JoinToken token, EnrollmentOptions options, List<Target> explicit) {
         EnrollmentState state = state().orElse(null);

@@ -37,9 +37,9 @@ import org.slf4j.LoggerFactory;
  *   cert.pem → current/cert.pem      likewise token.jwt, ca.pem, bundle.pem and enrollment.json
  * </pre>
  *
- * <p>After a crash or an incomplete copy, any part of this layout can be missing. A renewal restores it, and needs only
- * the key, the gateway's CA ({@code ca.pem}) and the state ({@code enrollment.json}). This class therefore looks for
- * those two files in every place where they may have survived.
+ * <p>After a crash or an incomplete copy, any part of this layout can be missing. A renewal restores the layout.
+ * Besides the key, it needs only two files: the gateway's CA ({@code ca.pem}) and the state ({@code enrollment.json}).
+ * This class therefore looks for those two files in every place where they may have survived.
  */
 public record EnrollmentDirectory(Path path) {
     static final String KEY = "key.pem";
@@ -78,8 +78,8 @@ public record EnrollmentDirectory(Path path) {
 
     /**
      * Keeps root from using a directory that another user controls. This method checks the owner of each file that
-     * affects a renewal, because the directory's owner can differ. For example, a volume that a pod's containers share
-     * belongs to root, while its files belong to the sidecar's user.
+     * affects a renewal, because the files may have a different owner than the directory. For example, a volume that a
+     * pod's containers share belongs to root, while its files belong to the sidecar's user.
      *
      * @throws OtherUserException if this process runs as root, and one of the files belongs to another user
      */
@@ -92,16 +92,16 @@ public record EnrollmentDirectory(Path path) {
     }
 
     /**
-     * Returns whether the directory has been enrolled. That includes one whose {@code enrollment.json} is damaged or a
-     * dangling link, so that its node is not mistaken for a new one.
+     * Returns whether the directory has been enrolled. The result is true even if {@code enrollment.json} is damaged or
+     * is a dangling link, so that an enrolled node is not mistaken for a new one.
      */
     boolean isEnrolled() {
         return Files.exists(path.resolve(STATE), NOFOLLOW_LINKS) || findState().isPresent();
     }
 
     /**
-     * Returns a credential file that was put into the directory by other means than an enrollment, and that enrolling
-     * would overwrite. Empty if there is none.
+     * Returns a credential file in this directory that does not come from an enrollment, or empty if there is none. A
+     * node refuses to enroll in a directory that holds such a file.
      */
     Optional<Path> foreignFile() {
         return Stream.concat(LINKS.stream(), Stream.of(CURRENT, "tls.crt", "tls.key"))
@@ -169,8 +169,9 @@ public record EnrollmentDirectory(Path path) {
 
     /**
      * Returns the key that signs an enrollment or renewal request. Throws if this process runs as root and the
-     * directory's files belong to another user. Those files determine where the request goes, and which file it
-     * includes as the pod's service account token, so that user could make root send any file to any server.
+     * directory's files belong to another user. {@code enrollment.json} names the server that receives the request, and
+     * can name a file to send as a Kubernetes service account token. Its owner could therefore make root send any file
+     * to any server.
      *
      * @throws CredentialsException if the key cannot be read, or must not be used
      */
@@ -207,8 +208,9 @@ public record EnrollmentDirectory(Path path) {
     }
 
     /**
-     * Returns the error for an {@code enrollment.json} that cannot be read. If the cause is a symbolic link that root
-     * refuses to follow, the file may be intact, so the error names the link instead of reporting the file as lost.
+     * Returns the error for an {@code enrollment.json} that cannot be read. When this process runs as root,
+     * {@link RootGuard} refuses to follow some symbolic links that another user controls. The file itself may then be
+     * intact, so the error names the link instead of reporting the file as lost.
      */
     private CredentialsException explainUnreadableState() {
         try {

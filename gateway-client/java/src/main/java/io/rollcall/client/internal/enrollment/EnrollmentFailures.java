@@ -30,8 +30,8 @@ public final class EnrollmentFailures {
     }
 
     /**
-     * Creates the exception for a wrong clock. It is transient, because many machines set their clock only after
-     * booting.
+     * Creates the exception for a wrong clock. The failure counts as transient, because many machines set their clock
+     * only after booting.
      */
     static EnrollmentException clockSkew(String message) {
         return new EnrollmentException(CLOCK_SKEW, true, message, null);

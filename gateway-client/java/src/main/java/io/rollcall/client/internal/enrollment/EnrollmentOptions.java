@@ -10,11 +10,11 @@ import java.util.OptionalInt;
  *
  * @param kubernetesToken the file with a pod's service account token, which each renewal reads again. If it is set, the
  *     join token must be the namespace's token for pods, which has no secret.
- * @param name the machine's name, or empty to use the host name. When the directory enrolls with the join token, the
+ * @param name the machine's name, or empty to use the host name. When the client enrolls with the join token, the
  *     gateway stores this name as a label, without verifying it.
  * @param replace whether to overwrite existing credentials that were issued by a gateway with another CA, as is needed
  *     after the gateway was reinstalled
- * @param nodeId the ID that a new directory requests (E1), or empty to accept any
+ * @param nodeId the node ID to request if the credentials directory is not enrolled yet (E1), or empty to accept any
  */
 public record EnrollmentOptions(
         Optional<Path> kubernetesToken, Optional<String> name, boolean replace, OptionalInt nodeId) {

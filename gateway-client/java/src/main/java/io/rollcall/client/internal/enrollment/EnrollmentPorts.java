@@ -59,9 +59,9 @@ record EnrollmentPorts(Clock clock, LongSupplier nanoTime, RandomGenerator rando
                         || (!e.isTransient() && !ADDRESS_FAULTS.contains(e.reason()))) {
                     throw e;
                 }
-                // If all addresses fail, the code below reports the most useful failure, and prefers the earlier one in
-                // this list in a tie. Put the failure of a loopback address last, because that address is expected to
-                // fail on every machine but the gateway's.
+                // A loopback address is expected to fail on every machine but the gateway's, so its failure says
+                // little. Put that failure last, because the code below reports the first of several equally useful
+                // failures.
                 failures.add(Host.isLoopback(address.host()) ? failures.size() : 0, e);
             }
         }

@@ -126,10 +126,11 @@ final class EnrollmentReply {
      * Returns whether this reply should replace the installed credentials, because those are damaged, due for renewal
      * or outdated.
      *
-     * <p>The {@code version} changes only with the gateways' addresses and CAs, so comparing it is not enough. Suppose
-     * that the directory has enrolled again, but the gateway's reply was lost. The installed credentials may then be
-     * from before the namespace was recreated, or from before the node became ephemeral, and still have the same
-     * version. To detect that, this method also compares the namespace's CAs and the certificate's subject.
+     * <p>Outdated credentials usually have a different {@code version} than this reply. However, the version changes
+     * only with the gateways' addresses and CAs, so comparing it is not enough. Suppose that the node enrolled again
+     * earlier, but never received the new credentials. The installed ones may then date from before the namespace was
+     * recreated, or from before the node became ephemeral, and still have the current version. To detect that, this
+     * method also compares the namespace's CAs and the certificate's subject.
      */
     boolean supersedes(EnrollmentState installed, Instant now) {
         if (installed.damage().isPresent()) {

@@ -85,8 +85,9 @@ final class EnrollmentRequest {
 
     /**
      * Adds to the request the {@linkplain EnrollmentState#version() version} of the gateway addresses and CAs that the
-     * directory has now. Use this if the node might not install the reply. If a request has no version, the gateway
-     * assumes that the node will use the addresses and CAs in the reply from then on.
+     * node's credentials directory holds now. If a request has no version, the gateway assumes that the node will use
+     * the addresses and CAs in the reply from then on. Call this method if the node might not do so, for example
+     * because the directory is read-only, or because the request only tests whether a renewal would succeed.
      */
     void reportInstalled(String version) {
         claims.put("installed_version", version);

@@ -6,7 +6,9 @@ import java.util.Optional;
 /**
  * The result of {@link Enrollment#enroll(String, EnrollmentOptions)} or {@link Enrollment#verify}.
  *
- * @param isNew whether the directory was enrolled with the join token
- * @param outage the transient failure, if no gateway could confirm that the directory can still renew
+ * @param isNew true if this call has enrolled the directory with the join token, or false if an earlier enrollment was
+ *     kept
+ * @param outage the transient failure, such as an unreachable gateway, that prevented the call from checking whether an
+ *     earlier enrollment can still renew its credentials. Empty if there was no such failure.
  */
 public record EnrollmentResult(EnrollmentState state, boolean isNew, Optional<EnrollmentException> outage) {}

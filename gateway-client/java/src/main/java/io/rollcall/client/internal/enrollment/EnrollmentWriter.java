@@ -126,7 +126,8 @@ record EnrollmentWriter(Path path) {
 
     /**
      * Writes the files into a new {@code issued-…} directory, and points the link {@code current} at it in one rename.
-     * Then restores any missing top-level links.
+     * Each file also has a link in the top-level directory, such as {@code enrollment.json}, which points to
+     * {@code current/enrollment.json}. This method creates any such link that is missing.
      *
      * @param files the contents by name. {@code enrollment.json} must come last, so that its presence shows that the
      *     directory is complete.

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of an enrolled directory, for a caller that polls it. Validating the files costs far more than a heartbeat,
- * so an intact directory is read again only after it has changed. Thread-safe.
+ * The state of an enrolled directory, for a caller that polls it. Reading and validating the files is expensive, so an
+ * intact directory is read again only after it has changed. Thread-safe.
  */
 final class PolledState implements Supplier<EnrollmentState> {
     private final List<Path> files;

@@ -22,10 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when an enrolled directory is renewed. It polls the directory instead of setting one long timer, because
- * another process may renew first, and because timers stop while a machine is suspended. A renewal is due when either
- * the wall clock or the monotonic clock reaches its time. The wall clock keeps running during a suspension, and the
- * monotonic clock still works if the wall clock is set back.
+ * Decides when to renew the credentials in a credentials directory. This class polls the directory instead of setting
+ * one long timer, because another process may renew first, and because timers stop while a machine is suspended. A
+ * renewal is due when either the wall clock or the monotonic clock reaches the planned renewal time. The wall clock
+ * keeps running during a suspension, and the monotonic clock still works if the wall clock is set back.
  *
  * <p>Renewals run on the scheduler, one at a time. Mutable state is guarded by {@code this}.
  */
@@ -81,8 +81,9 @@ public final class Renewer implements Renewal {
      * the new credentials too during this period, the client assumes that the gateway's state is outdated, and reports
      * the refusal as transient.
      *
-     * <p>The period must end before {@link #ignoreRefusalsUntil}. Otherwise, the first refusal after it would trigger
-     * another renewal and begin another period, so a lasting refusal would never be reported as permanent.
+     * <p>After {@link #ignoreRefusalsUntil}, the next refusal triggers another renewal and begins a new period. Each
+     * period must therefore end before that time. Otherwise, the periods would follow each other without a gap, and a
+     * lasting refusal would never be reported as permanent.
      */
     private long assumeLagUntil;
 
@@ -121,8 +122,9 @@ public final class Renewer implements Renewal {
                 reload();
             } catch (EnrollmentException e) {
                 // If the credentials have expired and the renewal has failed, let the client start anyway, provided
-                // that the failure may be temporary. The refusal not_enrolled counts as temporary, because a gateway
-                // that was restored from a backup may not know the key (S1).
+                // that the failure may be temporary. The client retries the renewal in the background. The refusal
+                // not_enrolled counts as temporary, because a gateway that was restored from a backup may not know the
+                // key (S1).
                 boolean isInconclusive = e.isTransient() || e.reason().equals("not_enrolled");
                 if (!isValid && !(isInconclusive && state().isUsable())) {
                     throw e;
@@ -133,7 +135,7 @@ public final class Renewer implements Renewal {
     }
 
     /**
-     * Starts to poll the directory, and to renew it when that is due.
+     * Starts to poll the credentials directory, and to renew the credentials whenever a renewal is due.
      *
      * @param isEager false to delay the first poll, so that a short-lived process does not renew valid credentials
      */

@@ -22,8 +22,9 @@ final class SidecarConnection {
     synchronized List<String> report(EnrollmentState state) {
         if (client == null || !state.equals(openedWith)) {
             close();
-            // Give the client the files in the issued-… subdirectory, and not the enrolled directory itself. A client
-            // renews an enrolled directory automatically, but this process already has a renewer for it.
+            // A client that is given an enrolled directory renews it automatically, but this process already has a
+            // renewer for the directory. Therefore, give the client only the files of the latest renewal, which are in
+            // a subdirectory.
             client = GatewayClient.builder()
                     .targets(state.targets())
                     .credentials(state.files())

@@ -22,9 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Regularly sends a gateway the version of the gateway addresses and CAs that an enrolled directory holds. If they have
- * changed since, this class renews the directory early to fetch the new ones, at most once per check. The
- * {@link Renewer} then finds the new files as if another process had written them.
+ * Keeps the gateway addresses and CAs in an enrolled credentials directory up to date. The directory stores a version
+ * that identifies them, and a periodic check sends that version to a gateway. If the version is outdated, the check
+ * renews the credentials early, because a renewal also fetches the current addresses and CAs. Each check renews at most
+ * once. The {@link Renewer} then finds the new files as if another process had written them.
  *
  * <p>The intervals are random, so that the nodes do not all renew at once. Runs on its scheduler only.
  */
@@ -50,9 +51,9 @@ public final class UpdateCheck {
     private static final int RENEWAL_INTERVAL = 8;
 
     /**
-     * If the checks time out, only one timeout in this many causes a renewal, which makes at most one renewal in five
-     * minutes. A gateway that accepts connections but does not respond is most likely overloaded, and renewals would
-     * add to its load.
+     * Repeated failures of the check cause a renewal, in case the gateway has moved. However, a gateway that accepts
+     * connections but does not respond is most likely overloaded, and renewals would add to its load. If the checks
+     * time out, a renewal is therefore tried only once per this many timeouts, or at most once in five minutes.
      */
     private static final int TIMEOUTS_PER_RENEWAL = 11;
 
@@ -70,10 +71,11 @@ public final class UpdateCheck {
     /**
      * Creates the check, which does not run until {@link #schedule} is called.
      *
-     * @param isWritable returns whether this process may renew the directory. Calling it costs many system calls.
+     * @param isWritable returns whether this process may write to the credentials directory. Calling it costs many
+     *     system calls.
      * @param gateway asks the gateway whether the given state is outdated, as {@link #report} does. It returns the
-     *     addresses at which to renew now, or an empty list if no renewal is needed.
-     * @param renewal renews the directory at the given addresses, or at the known ones if the list is empty
+     *     addresses at which to renew the credentials now, or an empty list if no renewal is needed.
+     * @param renewal renews the credentials at the given addresses, or at the known ones if the list is empty
      */
     UpdateCheck(
             Supplier<EnrollmentState> directory,
@@ -91,8 +93,9 @@ public final class UpdateCheck {
     }
 
     /**
-     * Sends the gateway the version of the addresses and CAs that the directory holds. If that version is outdated,
-     * returns the enrollment addresses at which to renew now. If it is not, returns an empty list.
+     * Tells the gateway which version of the gateway addresses and CAs the credentials directory holds. If the gateway
+     * asks the client to renew its credentials to get a newer version, returns the addresses of the enrollment port.
+     * Otherwise returns an empty list.
      */
     public static List<String> report(GatewayClient client, EnrollmentState state) {
         HealthCheckRequest request = HealthCheckRequest.newBuilder()
@@ -103,9 +106,10 @@ public final class UpdateCheck {
             return calls.call(GatewayServiceGrpc.getHealthCheckMethod(), request)
                     .getRenewalAddressesList();
         } catch (GatewayException e) {
-            // Find out whether the gateway is overloaded or may have moved. The error alone does not show that: an
-            // abandoned address can time out too, and a refused connection can come from a gateway that is just
-            // starting. So probe the ports, and report DEADLINE_EXCEEDED if one is open, and UNAVAILABLE if none is.
+            // The caller needs to know whether the gateway is overloaded or may have moved, and the error alone does
+            // not show that. A call to an address that the gateway has left can time out too, and a gateway that is
+            // just starting refuses connections. So probe the gateway's addresses. Report DEADLINE_EXCEEDED
+            // (overloaded) if one accepts a connection, and UNAVAILABLE (may have moved) if none does.
             if (Failures.hasCode(e, Status.Code.DEADLINE_EXCEEDED)
                     || ConnectionFault.causes(e).stream().anyMatch(ConnectException.class::isInstance)) {
                 throw Failures.from(

@@ -162,9 +162,9 @@ final class DescriptionUpdates {
     }
 
     /**
-     * Handles a failed update by postponing the next attempt. If the gateway has refused the description itself, as for
-     * a quota, the update is discarded, and the method returns true. The node then returns to its last accepted
-     * description, unless the application has set a newer one.
+     * Handles a failed update by postponing the next attempt. If the gateway has refused the description itself, for
+     * example because its metadata exceeds a quota, the update is discarded, and the method returns true. The node then
+     * returns to its last accepted description, unless the application has set a newer one.
      */
     synchronized boolean onFailure(NodeDescription sent, GatewayException failure, Duration maxBackoff) {
         if (isPending) {

@@ -103,8 +103,9 @@ public final class HeartbeatSender {
     }
 
     /**
-     * Sends an additional unary heartbeat if the token has changed or expires soon. A stream sends the token only when
-     * it is opened, so without this call the gateway would not learn whether the node has renewed its token.
+     * Sends an additional unary heartbeat if the token has changed or expires soon. The gateway raises an alarm about
+     * nodes that keep using a token that is about to expire. A stream sends the token only when it is opened, so
+     * without this call the gateway would see neither a renewed token nor the continued use of the old one.
      */
     private void presentTokenIfNeeded(HeartbeatRequest request, Duration timeout) {
         Optional<Validity> token =

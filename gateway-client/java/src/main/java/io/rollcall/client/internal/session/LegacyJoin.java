@@ -38,8 +38,9 @@ public final class LegacyJoin {
     private static final Duration MAX_LEADER_WAIT = Duration.ofSeconds(1);
 
     /**
-     * How long the gateway needs, with its default settings, to suspect a process that has exited. That is
-     * {@code stream-grace} plus the time until it next checks the leases.
+     * How long the gateway needs, with its default settings, to suspect a process that has exited. The exit breaks the
+     * heartbeat stream. The gateway gives the node time to reconnect (the setting {@code stream-grace}), and then
+     * suspects it at the next check of the leases.
      */
     private static final Duration CRASH_DETECTION_TIME = Duration.ofSeconds(5);
 
@@ -163,8 +164,9 @@ public final class LegacyJoin {
     }
 
     /**
-     * Waits briefly until the gateway lists a leader. Legacy nodes expect the bootstrap node to be the leader from the
-     * start (B6), but that node can report itself as the leader only after its ready report.
+     * Waits briefly until the gateway lists a leader, so that the registration that {@link #await} returns can include
+     * it. Legacy nodes expect the bootstrap node to be the leader from the start (B6). With the ready step, however,
+     * the bootstrap node can report itself as the leader only after its ready report.
      */
     private Optional<Node> awaitLeader(long deadline) throws InterruptedException {
         try {

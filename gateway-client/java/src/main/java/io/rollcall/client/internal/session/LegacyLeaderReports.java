@@ -134,8 +134,9 @@ public final class LegacyLeaderReports implements ReplyObserver {
                 && heartbeat.getStatus().equals("acknowledged")) {
             adoptGrant();
             // While this node believes that it leads, ask the gateway for the leader whenever the revision changes,
-            // because the application may never ask. Without this check, a node that is no longer the leader would keep
-            // its remembered report, and would send it again after all leases have expired.
+            // because the application may never ask. Without this check, the node might not learn that another node has
+            // become the leader, and would keep its remembered report. If both nodes' leases then expired, the gateway
+            // would forget the real leader, and this node would repeat its outdated report in its next session.
             if (claim != null && (claim.incarnation() != loop.incarnation() || !revision.equals(checkedAt))) {
                 scheduler.schedule(Duration.ZERO, this::check);
             }

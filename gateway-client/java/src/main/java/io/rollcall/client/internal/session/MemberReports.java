@@ -128,7 +128,8 @@ public final class MemberReports {
 
     /**
      * Sends the ready report again, with the member's current state (ready or unready). Does nothing while the node's
-     * very first ready report is pending, because a caller is waiting for the result of that report.
+     * very first ready report is pending. A caller is waiting for that report's future, and a new report would replace
+     * the future with another one.
      */
     private synchronized void repeatReady() {
         if (ready != null && (ready.hasBeenReady() || ready.isAcknowledged())) {
@@ -174,8 +175,8 @@ public final class MemberReports {
     }
 
     /**
-     * Sends the ready report and the leader report without delay. This method is also called after each registration,
-     * because the gateway forgets the leader when the leader's session ends (L3).
+     * Sends the ready report and the leader report without delay. Called when a report has changed or must be repeated.
+     * That includes each new registration, because the gateway forgets the leader when the leader's session ends (L3).
      */
     public synchronized void sendSoon() {
         isLeaderDue = true;
@@ -252,8 +253,8 @@ public final class MemberReports {
         } catch (GatewayException e) {
             // Give up only if the epoch has ended and the node has never been ready. The application is then waiting
             // for the result, and receives the refusal. If the node has been ready before, nobody waits for the result,
-            // so retry even EPOCH_ENDED until the session ends. A retry can still succeed if the gateway loses its
-            // state in the meantime, and without it the node would stay listed as joining.
+            // and giving up would leave the node listed as joining. In that case, retry even EPOCH_ENDED until the
+            // session ends. A retry can still succeed if the gateway loses its state in the meantime.
             if (!e.hasReason("EPOCH_ENDED") || report.hasBeenReady()) {
                 throw e;
             }

@@ -38,8 +38,8 @@ public final class MemberSession {
             throw new IllegalArgumentException("a named run cannot have an epoch file, because no further run could"
                     + " start without a reset; omit either the run or the epoch file");
         }
-        // A member receives the nodes through its watch, so its registrations need not list them. The exception is a
-        // legacy application, which reads them from the registration.
+        // A member receives the node list through its watch, so the replies to its registrations need not include that
+        // list. The exception is a legacy application, which reads the list from those replies.
         SessionOptions declared = options.withNodeList(listener instanceof LegacyListener);
         loop = new SessionLoop(client, description, declared, listener, new SystemScheduler(), new SecureRandom());
         reports = new MemberReports(calls, loop, new SystemScheduler(), new SecureRandom());

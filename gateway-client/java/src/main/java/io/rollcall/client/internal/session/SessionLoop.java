@@ -51,10 +51,11 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>{@link #join} runs on the caller's thread. After that, {@link #step} runs only on the session's thread. Each step
- * sends a heartbeat or a registration, and schedules the next step. The steps also send changes to the node's
- * description (updates). An update is a registration too, so if it were sent concurrently with a step, the gateway
- * could mistake one of the two for another process that replaces the node. The other methods may be called from any
- * thread.
+ * sends a heartbeat or a registration, and schedules the next step. The other methods may be called from any thread.
+ *
+ * <p>A change to the node's description is called an update, and is sent as a repeated registration. Only the steps
+ * send updates, so that two registrations are never in flight at once. Otherwise, they could carry different
+ * incarnations, and the gateway would conclude that another process had replaced the node.
  */
 public final class SessionLoop {
 
@@ -333,9 +334,9 @@ public final class SessionLoop {
     }
 
     /**
-     * Checks whether a view shows a new epoch, or an outdated description of this node. The description can be outdated
-     * after the gateway was restored from a backup, or after an old update arrived late. In that case, the current
-     * description is sent again.
+     * Checks a view from a watch for a new epoch (see {@link #onRevision}), and for an outdated description of this
+     * node. The gateway can list an outdated description after it was restored from a backup, or after an old update
+     * arrived late. If it does, the session sends the current description again.
      */
     public void onView(ClusterView view) {
         onRevision(view.revision());
@@ -354,9 +355,9 @@ public final class SessionLoop {
      * the session.
      */
     private void sendUpdate() {
-        // Send a heartbeat on the stream right after the update. The update is a unary call, and also renews the lease.
-        // The gateway treats a broken stream as a sign of a crash only if the latest renewal came through that stream,
-        // so it would not detect a crash until the next heartbeat.
+        // The gateway treats a broken heartbeat stream as a sign of a crash only if the latest lease renewal came
+        // through that stream. The update renews the lease too, but through a unary call. Send a heartbeat on the
+        // stream right after the update, so that the gateway can detect a crash again.
         isHeartbeatDue = true;
         try {
             Registration updated = sendRegistration(deadline(), updates.latest());
@@ -366,9 +367,9 @@ public final class SessionLoop {
                             .equals(current().revision().registryId())) {
                 registration = updated;
             } else if (updated.bootstrap() || !hasEpochEnded(updated.revision())) {
-                // The epoch or the registry has changed, so the gateway treated the update as a new registration. Let
-                // the next step register again, which notifies the listener. Keep the incarnation, because the update
-                // may have received the bootstrap grant, which a new incarnation would lose.
+                // The epoch or the registry has changed, so the gateway treated this update as a new registration. The
+                // listener must be told of that, so make the next call of step() register again and notify it. Keep the
+                // incarnation, because the gateway may just have given it the bootstrap grant.
                 transitionTo(SessionState.REJOINING);
             }
         } catch (GatewayException e) {
@@ -377,8 +378,9 @@ public final class SessionLoop {
     }
 
     /**
-     * Returns whether {@code revision} has the same registry id as the session's registration, but a higher epoch. A
-     * higher epoch means that this node's cluster has been reset, or never finished bootstrapping.
+     * Returns whether {@code revision} shows that the epoch in which the session registered has ended, for example
+     * because the namespace was reset. That is the case if the revision has the same registry id as the registration,
+     * but a higher epoch.
      */
     private boolean hasEpochEnded(Revision revision) {
         Registration latest = registration;
@@ -397,9 +399,9 @@ public final class SessionLoop {
                 }
             }
             case SESSION_END_REMOVED -> end(SessionState.EVICTED);
-            // After a reset of the namespace, a member must stop instead of registering again. The member cannot rely
-            // on being refused for its old epoch. The gateway also answers RESET when it cancels a bootstrap grant
-            // without changing the epoch, and would then accept a member of the abandoned cluster.
+            // RESET means that the node's cluster is no longer the current one. A member must then stop instead of
+            // registering again. The gateway would not always refuse that registration, because it also answers RESET
+            // when it cancels a bootstrap grant without changing the epoch.
             case SESSION_END_RESET -> {
                 if (memberOfEpoch != 0) {
                     end(SessionState.EPOCH_ENDED);
@@ -461,8 +463,8 @@ public final class SessionLoop {
     }
 
     /**
-     * Ends the session because the gateway has refused this member's epoch as ended (B7). Deregisters first, so that
-     * the node's entry from that epoch does not remain in the node list.
+     * Ends the session after the gateway has refused this member because its epoch has ended (B7). Deregisters first,
+     * so that the node's entry from that epoch does not remain in the node list.
      */
     private void endWithEpoch() {
         Registration latest = registration;
@@ -560,8 +562,9 @@ public final class SessionLoop {
     }
 
     /**
-     * Schedules the next heartbeat, normally after one interval. It is sent at once if, during the last call,
-     * {@link #sendHeartbeatSoon} was called or a reply showed a higher epoch.
+     * Schedules the next heartbeat, normally after one interval. The heartbeat is sent at once if
+     * {@link #sendHeartbeatSoon} was called, or a reply showed a higher epoch, while the previous heartbeat or
+     * registration was in progress.
      */
     private synchronized void scheduleHeartbeat() {
         Revision seen = lastSeen;
@@ -652,8 +655,8 @@ public final class SessionLoop {
     }
 
     /**
-     * Records that the node is a ready member of the given epoch, which its later registrations then tell the gateway.
-     * Returns false and changes nothing if the session that reported ready is no longer the current one.
+     * Records that the node is a ready member of the given epoch. Later registrations present that epoch to the
+     * gateway. Returns false and changes nothing if the session that reported ready is no longer the current one.
      */
     public synchronized boolean markReady(long reportingIncarnation, long epoch) {
         if (incarnation != reportingIncarnation) {

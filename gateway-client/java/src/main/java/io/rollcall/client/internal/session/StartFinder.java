@@ -19,7 +19,8 @@ public final class StartFinder {
     /**
      * Returns whether to bootstrap or which members to join, or empty if the node must wait.
      *
-     * @param isReady whether the node has reported ready, so that its bootstrap grant has been used
+     * @param isReady whether the node has already reported ready. If so, it must not bootstrap again, even if its
+     *     registration shows the bootstrap grant.
      */
     public static Optional<ClusterStart> find(
             Registration registration, Optional<ClusterView> latestView, boolean isReady) {

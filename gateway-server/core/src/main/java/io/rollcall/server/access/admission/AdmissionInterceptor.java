@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits each namespace's request rates, and the memory that the namespace's open calls may hold. Heartbeats are exempt
  * from the rate limits. This interceptor runs after authentication and authorization, so that no caller can consume
- * another namespace's quota. A call that exceeds a limit is refused before the service does any work.
+ * another namespace's quota. A call that exceeds one of these limits is refused before the service does any work. If a
+ * write exceeds only its node's own rate limit, the decision may be left to the service (see {@code DeferredRefusal}).
  *
  * <p>Calls are intercepted on the event loops. Replies may be sent from any thread.
  *

@@ -128,9 +128,9 @@ public final class InboundBuffering extends ServerStreamTracer.Factory {
             if (calls == null || limits == null || refuse == null) {
                 return;
             }
-            // Release what this request has reserved so far, and then reserve its new total. A request that is larger
-            // than the whole quota is accepted only if nothing else is buffered. If the old reservation remained, it
-            // would look like another request's data, and such a request would always be refused.
+            // A request that is larger than the whole quota is accepted only if nothing else is buffered. The request's
+            // own earlier reservation would count as other buffered data, and would always cause a refusal. So release
+            // that reservation before reserving the new total.
             calls.releaseRequest(reservedBytes, reservedFactor);
             reservedBytes = 0;
             try {

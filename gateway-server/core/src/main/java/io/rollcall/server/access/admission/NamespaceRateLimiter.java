@@ -55,10 +55,11 @@ final class NamespaceRateLimiter {
      * Counts a write against two rate limits: that of the calling node, and that of its namespace.
      *
      * <p>A node that has exceeded its own limit may still make writes that change little or nothing, such as a repeated
-     * registration. Only the service can recognize those, so this method returns the refusal instead of throwing it.
+     * registration. Only the gRPC service that handles the call can recognize those. This method therefore normally
+     * does not refuse such a node itself, but returns a refusal for that service to throw.
      *
-     * <p>However, one node must not use up the rate that the other nodes need (I4). The refusal is therefore thrown at
-     * once unless the namespace's token buckets for writes and for reads are both more than half full. The read bucket
+     * <p>However, one node must not use up the rate that the other nodes need (I4). If the namespace's token bucket for
+     * writes or for reads is at least half empty, this method therefore throws the refusal itself. The read bucket
      * matters because the reply to a registration contains the node list, which is charged to that bucket.
      *
      * @return empty if the node is within its own limit. If it is not, a refusal that the service must throw unless the

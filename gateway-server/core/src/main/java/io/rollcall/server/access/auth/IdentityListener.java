@@ -23,7 +23,7 @@ public interface IdentityListener extends KeySetListener {
      * Called when the token of a new call is refused.
      *
      * <p>This method is not called when the token of an open stream expires. A stream keeps the token with which it was
-     * opened, so that expiry does not indicate a problem with the client's current token.
+     * opened, so the client may already have a newer token that is valid.
      */
     default void tokenRefused(CallIdentity identity, RefusedException reason) {}
 

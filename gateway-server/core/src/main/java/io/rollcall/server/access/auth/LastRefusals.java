@@ -108,8 +108,8 @@ public final class LastRefusals implements RegistryListener {
     }
 
     /**
-     * Returns the node's last refusal at each level of {@link Evidence}, that is, of certainty that the refused caller
-     * really was this node. The refusal with the strongest evidence comes first.
+     * Returns the node's last refusal at each level of {@link Evidence}. The level says how certain it is that the
+     * refused caller really was this node. The refusal with the strongest evidence comes first.
      */
     public Stream<LastRefusal> of(NamespaceName namespace, NodeId node) {
         return find(namespace, node);
@@ -182,7 +182,8 @@ public final class LastRefusals implements RegistryListener {
     }
 
     /**
-     * The refusals of one namespace, oldest first. Each is keyed by its subject, which is the {@link NodeId} of the
+     * The refusals of one namespace, in one table for each level of {@link Evidence} and one for clock skew. In each
+     * table, the oldest refusal comes first. A refusal is keyed by its subject, which is the {@link NodeId} of the
      * refused node or the ID of the refused join token.
      */
     private static final class Tables {

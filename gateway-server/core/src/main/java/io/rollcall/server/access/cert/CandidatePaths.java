@@ -29,8 +29,8 @@ final class CandidatePaths {
      * The maximum number of certificates that a client may send, including the leaf.
      *
      * <p>The gateway validates a connection's chain again after the handshake, but by then Netty has kept only its
-     * first ten certificates. If longer chains were allowed, a chain could pass the handshake, and then fail that later
-     * validation.
+     * first ten certificates. A chain of more than ten could thus pass the handshake, and then fail that later
+     * validation. This limit is low enough that Netty never truncates an accepted chain.
      */
     static final int MAX_CHAIN_LENGTH = 9;
 

@@ -35,8 +35,8 @@ final class Extensions {
     }
 
     /**
-     * Returns whether an extension is present. {@link X509Extension#getExtensionValue} is slow for a missing extension,
-     * because JDK 17 throws and catches an exception internally.
+     * Returns whether an extension is present. This method avoids {@link X509Extension#getExtensionValue}, which is
+     * slow for a missing extension because JDK 17 throws and catches an exception internally.
      */
     static boolean has(X509Extension holder, String oid) {
         return contains(holder.getCriticalExtensionOIDs(), oid) || contains(holder.getNonCriticalExtensionOIDs(), oid);

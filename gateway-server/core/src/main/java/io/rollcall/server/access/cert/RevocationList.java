@@ -231,10 +231,10 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
         if (!concernsAnchor && !active.maySignerChainTo(bundle)) {
             return false;
         }
-        // Find the new CRLs that can keep the certificates on the active CRL revoked. Normally, these are all CRLs with
-        // the same issuer name. The exception is a namesake, which is an unverified CRL whose issuer has the same name
-        // as a CA in the bundle. A namesake is never applied to the CAs in the bundle, or to the certificates that they
-        // issue directly. If the active CRL revokes such certificates, a namesake therefore cannot take its place.
+        // Each certificate on the active CRL must also be on a new CRL that applies to it. Normally, every CRL with the
+        // same issuer name applies. The exception is a namesake, which is an unverified CRL whose issuer has the same
+        // name as a CA in the bundle. A namesake is never applied to the CAs in the bundle, or to the certificates that
+        // they issue directly. If the active CRL revokes such certificates, a namesake therefore cannot take its place.
         boolean acceptsNamesakes = active.isNamesake() || !concernsAnchor;
         List<ParsedCrl> enforced = crls.stream()
                 .filter(crl -> crl.issuer().equals(active.issuer()) && (acceptsNamesakes || !crl.isNamesake()))

@@ -112,9 +112,9 @@ public final class TrustBundle {
      * Checks that this bundle may replace the active one. The replacement is refused if all CAs in this bundle have
      * expired and none of them is in the active bundle, because every client would be disconnected.
      *
-     * <p>If all CAs have expired but one of them is also in the active bundle, the replacement is accepted. The
-     * administrator may be removing the other CAs on purpose, and refusing the change would also block every other
-     * revocation in the same reload.
+     * <p>If all CAs in this bundle have expired but one of them is also in the active bundle, the replacement is
+     * accepted. The administrator may have deleted the valid CAs from the file on purpose, to revoke them. Refusing
+     * that change would also block every other revocation in the same reload.
      */
     void requireCanReplace(TrustBundle active, Instant now) {
         if (authorities.stream().allMatch(ca -> isExpired(ca, now) && !active.authorities.contains(ca))) {

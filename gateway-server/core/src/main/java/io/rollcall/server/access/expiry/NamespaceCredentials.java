@@ -30,9 +30,9 @@ import java.util.stream.Stream;
  */
 final class NamespaceCredentials {
     /**
-     * The tolerance that is added to a node's heartbeat interval when judging whether the node still uses its
-     * credentials. A heartbeat may be late, and the gateway records only once a second that a heartbeat stream is still
-     * open.
+     * The gateway normally sees a running node use its credentials at least once per heartbeat interval plus this
+     * margin. The margin is needed because a heartbeat may be late, and because the gateway records only once a second
+     * that a heartbeat stream is still open.
      */
     private static final Duration MARGIN = Duration.ofSeconds(2);
 

@@ -32,9 +32,10 @@ import org.slf4j.LoggerFactory;
  * connection with many pending requests, which is evicted before all others.
  *
  * <p>When a client authenticates, its connection becomes trusted: it no longer counts against these limits, and is
- * never evicted. The number of trusted connections is limited per user and per tenant. A client could authenticate
- * once, and then send many requests without credentials, which {@link RequestLimiter} does not count. A connection
- * therefore stops being trusted when it has many such requests pending.
+ * never evicted. The number of trusted connections is limited per user and per tenant, and {@link RequestLimiter}
+ * limits each user's requests. Requests without credentials count against no user, so a client could evade the request
+ * limits by authenticating once and then omitting its credentials. A connection therefore stops being trusted when it
+ * has many such requests pending.
  */
 final class ConnectionLimiter implements Connection.Listener {
     private static final Logger log = LoggerFactory.getLogger(ConnectionLimiter.class);

@@ -70,10 +70,10 @@ final class UntrustedConnections {
         if (totalWeight <= limits.maxTotal()) {
             return Optional.empty();
         }
-        // The total limit is exceeded. Evict from the busiest network only if it uses a significant part of that limit.
-        // A flood may be spread over many networks with one connection each. Pending requests count too, so an ordinary
-        // client with one connection and one request would then be the busiest network, and would be evicted instead of
-        // the flood.
+        // The total limit is exceeded, perhaps by a flood that is spread over many networks with one connection each. A
+        // network's weight counts both its connections and their pending requests, so an ordinary client with one
+        // connection and one request would outweigh each of the flood's networks. To spare such a client, evict from
+        // the busiest network only if that network uses a significant part of the total limit.
         Group busiest = Collections.max(byNetwork.values(), Comparator.comparingInt(other -> other.weight));
         return busiest.weight > limits.maxTotal() / SMALL_SHARE_DIVISOR
                 ? busiest.evictionCandidate()

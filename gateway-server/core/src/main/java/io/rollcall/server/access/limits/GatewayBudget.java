@@ -154,8 +154,8 @@ public final class GatewayBudget implements RegistryListener {
     }
 
     /**
-     * Checks whether the budget can guarantee the minimum of memory and connections to this many new namespaces.
-     * Returns an error message if it cannot, and empty if it can.
+     * Each namespace is guaranteed a minimum of memory and connections. Returns an error message if the budget has no
+     * room for the minimums of {@code newNamespaces} more namespaces, and otherwise empty.
      */
     public Optional<String> findShortage(int newNamespaces) {
         if (connections.claimed() + (long) newNamespaces * NamespaceBudget.SHARE_CONNECTIONS > connections.capacity()) {

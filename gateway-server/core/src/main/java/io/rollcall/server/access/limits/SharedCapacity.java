@@ -35,8 +35,8 @@ public final class SharedCapacity {
     private static final int RESERVED_PART = 32;
 
     /**
-     * An account is small while it has borrowed at most 1/64 of the lendable capacity. The reserve, which is a quarter
-     * of that capacity, therefore suffices for 16 small accounts.
+     * An account is small while it has borrowed at most 1/64 of the lendable capacity. A quarter of that capacity is
+     * lent only to small accounts, which is therefore enough for 16 of them.
      */
     private static final int SMALL_PART = 64;
 
@@ -130,9 +130,10 @@ public final class SharedCapacity {
 
     /**
      * Returns how much the borrower would owe to the reserve if its use of the resource changed by {@code growth}. When
-     * a borrower releases capacity (a negative growth), it repays the reserve first, and its other loans afterward. The
-     * result is capped at the amount of the reserve that would be in use if all accounts together occupied
-     * {@code claimedAfter}.
+     * a borrower releases capacity (a negative growth), it repays the reserve first, and its other loans afterward. A
+     * borrower never owes more than the amount of the reserve that is in use.
+     *
+     * @param claimedAfter the capacity that all accounts together would occupy after the change
      */
     private long reserveLoanAfter(Borrower borrower, long growth, long claimedAfter) {
         return Math.max(0, Math.min(reserveLoans.getOrDefault(borrower, 0L) + growth, claimedAfter - reserveStart()));

@@ -133,7 +133,7 @@ public final class TokenCache {
         }
         String token = header.substring(SCHEME.length());
         // Refuse surrounding whitespace. The Nimbus JWT parser would ignore the whitespace, so a client could send one
-        // token as many different header values.
+        // token as many different header values, each of which would get its own cache entry.
         if (token.trim().length() < token.length()) {
             throw TokenVerifier.malformed("has leading or trailing whitespace or control characters");
         }

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A gzip decompressor that reads no input until the request is parsed, which happens after the interceptors have run
  * (see {@link DeferredParsing}). gRPC's built-in decompressor starts reading earlier, so a call with invalid gzip data
- * would fail before reaching any interceptor. The server's maximum message size limits the size of the decompressed
- * data.
+ * would fail before the interceptors could refuse, count and audit it. The server's maximum message size limits the
+ * size of the decompressed data.
  */
 final class LazyGzipDecompressor implements Decompressor {
     /** Supports the identity and gzip encodings, like gRPC's default registry. */

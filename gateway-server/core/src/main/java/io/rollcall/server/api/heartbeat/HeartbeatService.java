@@ -21,8 +21,8 @@ import java.util.concurrent.Executor;
  *
  * @param retry retries heartbeats from a KeepAlive stream while no gateway owns the namespace. Unary heartbeats are
  *     retried by an interceptor instead
- * @param deferredExecutor sends the error that ends a KeepAlive stream, if a heartbeat had to wait for its result and
- *     was then refused
+ * @param deferredExecutor sends the error that ends a KeepAlive stream, if a heartbeat is refused asynchronously. The
+ *     thread that completes such a heartbeat may hold another stream's lock, so it must not send the error itself.
  */
 public record HeartbeatService(
         LeaseRenewer renewer,

@@ -77,9 +77,10 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
         isOutcomePending = true;
         CompletableFuture<Optional<Renewal>> outcome =
                 service.retry().execute(() -> renewIfOpen(id, request.getIncarnation()));
-        // If the renewal has not finished yet, the callback below will run on another thread, which may hold the lock
-        // of a different stream. If the heartbeat is refused, send the error from an executor, so that it is not sent
-        // under that lock.
+        // If the renewal has not finished yet, the thread that later fails it runs the callback below. That thread may
+        // be serving a different stream and hold its lock: once the connection to the namespace's owner has closed, any
+        // thread that forwards a heartbeat fails all pending ones. Sending the error takes this stream's lock, so use
+        // an executor to keep that thread from holding both locks.
         Executor refusalExecutor = outcome.isDone() ? Runnable::run : service.deferredExecutor();
         outcome.whenComplete((renewal, failure) -> {
             if (failure != null) {
@@ -186,9 +187,9 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
         isClosed = true;
         RenewableSession session = lastSession;
         lastSession = null;
-        // A gateway that has fallen behind the other gateways closes its streams (R2). In that case, do not record the
-        // stream as broken, because the node would soon be marked as suspected. The node is healthy, and only needs
-        // time to move to another gateway.
+        // A gateway that has fallen behind the other gateways closes its streams (R2). The node is then healthy, and
+        // only needs time to move to another gateway. Do not record such a stream as broken, or the node would soon be
+        // marked as suspected.
         if (session != null && !service.freshness().isBehind()) {
             session.recordBrokenStream(lastRenewedAt, service.renewer().now());
         }

@@ -156,8 +156,8 @@ public record RegistryService(
     }
 
     /**
-     * Refuses a registration that repeats an existing session, if that session ended while the call was in progress.
-     * The session may have expired, or it may have been replaced or removed.
+     * Handles a node that registers again within its existing session. Refuses that registration if the session
+     * expired, or was replaced or removed, while the call was in progress.
      */
     private static Renewed requireLive(RegisterNode.Registration registration, Optional<LeaseRenewer.Renewal> renewal) {
         if (renewal.isEmpty() && !registration.isNew()) {

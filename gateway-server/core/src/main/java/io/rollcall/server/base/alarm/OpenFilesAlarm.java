@@ -55,8 +55,8 @@ public final class OpenFilesAlarm {
      * Raises the alarm and returns true if {@code thrown} or one of its causes has a "Too many open files" message.
      *
      * <p>Use this method for exceptions of unknown origin, such as those that libraries log. {@link #raiseIfExhausted}
-     * is less strict: while no file descriptor is free, it assumes that other I/O errors have the same cause. It could
-     * therefore hide an unrelated error behind this alarm.
+     * is less strict: while no file descriptor is free, it assumes that other I/O errors have the same cause. A caller
+     * that logs nothing when the result is true could then lose an unrelated error.
      */
     public static boolean raiseIfReportedBy(Alarms alarms, Throwable thrown) {
         boolean isReported = OpenFiles.isReportedBy(thrown);

@@ -27,8 +27,9 @@ import java.util.function.Function;
  */
 public final class RefusalThrottle {
     /**
-     * The maximum sustained number of refusals that are sent to one tenant per second. This rate is higher than the
-     * default write rate limit, so that refusals are not delayed when all nodes of a cluster start at the same time.
+     * The maximum sustained number of refusals that are sent to one tenant per second. When all nodes of a cluster
+     * start at the same time, they can exceed the write rate limit, so that some are refused. This rate is higher than
+     * the default of that limit, to avoid delaying those refusals.
      */
     static final int PER_SECOND = 300;
 
@@ -120,8 +121,8 @@ public final class RefusalThrottle {
 
     /** Reserves a token for the tenant's next refusal, and returns the nanoseconds until that token is available. */
     private long reserve(Object tenantKey) {
-        // The bucket holds one token more than BURST, because the first refusal after the burst is also sent without
-        // delay.
+        // After a burst, refusals are sent one INTERVAL apart, starting immediately. The token in addition to BURST is
+        // for the first of those refusals.
         Bucket bucket = buckets.computeIfAbsent(tenantKey, key -> TokenBuckets.of(BURST + 1, 1, INTERVAL, ticker));
         long wait = bucket.consumeIgnoringRateLimits(1);
         if (wait > MAX_DELAY_NANOS) {

@@ -87,8 +87,9 @@ public final class OwnerOnly {
     }
 
     /**
-     * Returns a warning with a remedy if every user has permissions on a file or directory. Permissions of the group
-     * cause no warning, because a service usually receives its secrets and its volume through its group.
+     * Checks whether a file or directory is accessible to all users. If so, returns a warning that includes the command
+     * to fix the permissions. Group permissions cause no warning, because a service usually gets access to its secrets
+     * and its volume through its group.
      */
     public static Optional<String> permissionWarning(Path file) {
         try {

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * calling {@code beat()} while it works. The watchdog checks once a second (a tick) and counts the ticks since the last
  * heartbeat.
  *
- * <p>Ticks are not counted while the thread waits for work, after {@code markIdle()}, or while it waits for I/O, inside
- * {@code whileWaiting()}.
+ * <p>Ticks are not counted while the thread waits for work (after {@code markIdle()}) or for I/O (inside
+ * {@code whileWaiting()}).
  *
  * <p>One thread at a time records heartbeats, and any thread may read the state. Only the watchdog uses the tick
  * counts.

@@ -132,10 +132,10 @@ public final class PeerForwarding implements Forwarding {
     }
 
     private void checkPeers() {
-        // When this gateway has lost contact with etcd, it asks the other gateways for their latest revisions to learn
-        // whether it has missed a change. Its membership record expires during the outage, so those gateways refuse its
-        // heartbeat streams, and its links to them count as closed. checkPeers() reopens closed links, so call it
-        // before the comparison.
+        // If this gateway has lost contact with etcd, compareIfOverdue() asks the other gateways for their latest
+        // revisions, to learn whether this gateway has missed a change. During such an outage, this gateway's
+        // membership record expires. The other gateways then refuse its heartbeat streams, so its links to them count
+        // as closed. Call network.checkPeers() first, because it replaces the closed links with new ones.
         network.checkPeers();
         replicas.compareIfOverdue(network.links());
     }

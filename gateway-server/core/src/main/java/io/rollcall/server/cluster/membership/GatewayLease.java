@@ -149,9 +149,9 @@ public final class GatewayLease {
         long sent = ticker.read();
         long id = etcd.grant(ttl.toSeconds());
         unconfirmed = id;
-        // The next call may throw even though etcd has attached the lock to the new lease. If isIdInUse were still set,
-        // the next tick would assume that another process holds the lock, and would wait for the lease to expire. Clear
-        // the flag first, so that the next tick revokes the lease instead.
+        // idLock.tryAcquire may throw even though etcd has attached the gateway ID lock to the new lease. If isIdInUse
+        // were still set, the next tick() would assume that another process holds that lock, and would wait for the
+        // lease to expire. Clear the flag first, so that tick() revokes the lease instead.
         isIdInUse = false;
         if (!idLock.tryAcquire(id)) {
             isIdInUse = true;

@@ -35,8 +35,9 @@ public final class Membership implements KeyListener {
      * A running gateway, as this gateway observes it in etcd.
      *
      * @param lease the etcd lease to which the running gateway's keys are attached
-     * @param since the monotonic time at which the running gateway's record was first seen. This time is reset when
-     *     that gateway becomes eligible to own namespaces again after a network partition, or can write again.
+     * @param since the monotonic time at which the running gateway's record was first seen. {@link #candidates}
+     *     measures the gateway's uptime from this time. The time is reset when the gateway recovers from a network
+     *     partition that made it step down, or from being unable to write its audit log.
      */
     private record RunningGateway(Member gateway, long lease, long since) {}
 
@@ -97,8 +98,9 @@ public final class Membership implements KeyListener {
     /**
      * Returns the newest storage format that all running gateways can read, according to their membership records.
      *
-     * <p>If this gateway's own record is missing from etcd, the record of a gateway that runs an older version may be
-     * missing too. The method then returns the oldest format, which every version can read.
+     * <p>A record disappears when its etcd lease expires, even if its gateway is still running. If this gateway's own
+     * record is missing, the same may have happened to a gateway that runs an older version. The method then returns
+     * the oldest format, which every version can read.
      */
     public int commonFormat() {
         int min = running.values().stream()

@@ -75,7 +75,8 @@ public final class HeartbeatForwarder implements StreamObserver<HeartbeatOutcome
      * Creates a forwarder for one peer gateway.
      *
      * @param onDisconnect called when the peer closes the heartbeat stream, but only if the peer has sent at least one
-     *     reply on that stream
+     *     reply on that stream. If the peer has never replied, its address may simply be wrong, so the failure does not
+     *     suggest that the peer has exited.
      */
     HeartbeatForwarder(PeerServiceStub peer, Ticker ticker, Runnable onDisconnect) {
         this.peer = peer;

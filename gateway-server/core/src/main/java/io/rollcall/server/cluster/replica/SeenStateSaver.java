@@ -27,7 +27,7 @@ final class SeenStateSaver {
      * Creates a saver, but does not start it.
      *
      * @param timer runs the periodic saves. It must run no task that calls etcd, because such a task would delay the
-     *     saves when etcd has just failed, which is when they matter most
+     *     saves when etcd has just failed. The saves matter most at that time, because etcd may be restored next
      */
     SeenStateSaver(EtcdStore store, ScheduledExecutorService timer) {
         this.store = store;

@@ -48,8 +48,9 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, int node, Machine m
     }
 
     /**
-     * Returns a clause to append to the remedy for a cluster that has lost its quorum, or an empty string. An empty
-     * etcd or MongoDB server must be added to the member list, and that change needs a quorum.
+     * Returns advice on which members to repair first after a supervised etcd or MongoDB cluster has lost its quorum,
+     * for the caller to append to the remedy. Members with intact disks come first, because a server without data must
+     * be added to the member list, and that change needs a quorum. Returns an empty string for other kinds of clusters.
      */
     String orderOfRepair() {
         return kind == ClusterKind.SUPERVISED

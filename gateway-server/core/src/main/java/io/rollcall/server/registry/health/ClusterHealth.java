@@ -296,8 +296,9 @@ public final class ClusterHealth {
 
     /**
      * Returns whether this is a torchrun job whose agents are gathering for a round or are finishing. The job has no
-     * leader at those times, which is normal. Without this check, it would appear to have lost its leader, because even
-     * a new job starts with the term that the previous job reported.
+     * leader at those times, which is normal. Any other cluster that has a term but no leader counts as having lost its
+     * leader. Without this check, that would apply even to a new job, because the namespace still has the term that the
+     * previous job reported.
      */
     private boolean isBetweenRounds() {
         return kind() == ClusterKind.TORCHRUN
@@ -330,9 +331,10 @@ public final class ClusterHealth {
     /**
      * Returns whether at least half of the members are absent, because they have stopped, failed or gone silent.
      *
-     * <p>If a member has kept running but cannot serve while another is absent, the members that are starting again
-     * count as absent too. Such a member may be an empty replacement, which cannot join until the cluster has a quorum.
-     * Counting it as present would hide the lost quorum, and put the blame on the member that has kept running.
+     * <p>A member that is starting again normally counts as present. However, if one member is absent and another has
+     * kept running but cannot serve, the starting members count as absent too. A starting member may be a replacement
+     * without data, which cannot join until the cluster has a quorum. Counting it as present would hide the lost
+     * quorum, and put the blame on the member that has kept running.
      */
     public boolean lacksMajority() {
         long absent = awaitedMembers().filter(node -> node.reason().isAbsence()).count();

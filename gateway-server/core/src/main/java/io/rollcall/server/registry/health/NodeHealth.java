@@ -120,9 +120,9 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
             reason = Reason.CANNOT_SERVE;
         } else if (unresolved.isEmpty()
                 || (step.awaitsOtherNodes() && !namespace.bootstrap().hasDisks())) {
-            // As the reason, report how far the node has come in joining the cluster. In a cluster without disks, do so
-            // even for a node that has crashed before, if it is now waiting for other nodes. The earlier crash is not
-            // what delays that node, and another restart would not help.
+            // Normally, a node that has crashed before gets one of the reasons below, and any other node gets the step
+            // that it has reached in joining the cluster. In a cluster without disks, a crashed node also gets its step
+            // if it is back and waiting for other nodes, because the crash is no longer what delays it.
             reason = step;
         } else if (message.isEmpty()
                 && unresolved.get().kind() == Departure.Kind.FAILED

@@ -49,7 +49,8 @@ final class LeaseRules {
     }
 
     /**
-     * Returns whether the last heartbeat is older than the node timeout, but the lease has not started to expire yet.
+     * Returns whether the last heartbeat is older than the node timeout, but the lease has not ended yet, and its
+     * expiry is not being committed either.
      */
     boolean isOverdue(Lease lease) {
         return lease.isRunning() && heartbeatAge(lease) > timeout(lease);

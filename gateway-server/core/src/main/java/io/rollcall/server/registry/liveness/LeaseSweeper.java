@@ -58,8 +58,8 @@ public final class LeaseSweeper implements AutoCloseable {
         this.registry = registry;
         this.leases = leases;
         this.settings = settings;
-        // One sweeper checks all namespaces, and a pause of the gateway affects them all. The period is therefore
-        // derived from the gateway's default node timeout, and not from any namespace's own timeout.
+        // One sweeper checks all namespaces, and a pause of the gateway affects them all. The interval between sweeps
+        // is therefore derived from the gateway's default node timeout, and not from any namespace's own timeout.
         this.pauses = new GatewayPauses(ticker, period(settings.defaults().nodeTimeout()), LeaseTiming.MAX_TIMEOUT);
         this.rules = new LeaseRules(settings, pauses);
         this.clock = clock;

@@ -65,8 +65,8 @@ final class NamespaceSweep {
 
     /**
      * The number of nodes that have sent no heartbeat since another gateway in the gateway cluster became unavailable.
-     * If none of these nodes reconnects for a whole node timeout, they are unlikely to return, and the number is reset
-     * to 0.
+     * While this number keeps falling, {@link #followReconnections} gives the remaining nodes more time. If none of
+     * them reconnects for a whole node timeout, they are unlikely to return, and the number is reset to 0.
      */
     private long reconnecting;
 
@@ -159,9 +159,9 @@ final class NamespaceSweep {
     }
 
     /**
-     * Extends the deadline for reconnecting as long as nodes keep reconnecting after the loss of a gateway. If any node
-     * has reconnected since the last sweep, the remaining nodes get a whole node timeout again. They may be delayed by
-     * their own backoff or by a load balancer, even if no gateway has a queue of TLS handshakes.
+     * Postpones the expiry of leases while nodes are still reconnecting after the loss of a gateway. If any node has
+     * reconnected since the last sweep, the remaining nodes get a whole node timeout again. They may be delayed by
+     * their own backoff or by a load balancer, which {@link #recordHandshakeBacklog} would not detect.
      */
     private void followReconnections() {
         if (reconnecting == 0 || recentBacklog() == null) {
@@ -183,11 +183,11 @@ final class NamespaceSweep {
 
     /**
      * Returns whether the node may be queued for its TLS handshake, and must therefore not expire yet (T4). This
-     * applies to a node that has sent no heartbeat since a restart, a takeover or the loss of a gateway.
+     * protection applies to a node that has sent no heartbeat since a restart, a takeover or the loss of a gateway.
      *
      * <p>It also applies to a node that did reconnect, but whose heartbeat stream has closed again, for example because
-     * it is switching to renewed credentials. Such a node may also have crashed, so it is protected only after it has
-     * been marked as suspected.
+     * it is switching to renewed credentials. Such a node may instead have crashed, and the protection would delay
+     * marking it as suspected. The node is therefore protected only once it is suspected.
      *
      * <p>Each loss of a gateway starts the protection again, so a gateway that crashes repeatedly could postpone an
      * expiry forever. The protection therefore ends once the node has been silent for {@link #MAX_RECONNECT_TIME} plus

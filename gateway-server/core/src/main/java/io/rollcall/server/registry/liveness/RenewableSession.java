@@ -10,8 +10,9 @@ import io.rollcall.server.base.config.LeaseTiming;
 public interface RenewableSession {
     /**
      * Returns the heartbeat interval and node timeout to send in the reply to a heartbeat. Call this method only after
-     * that heartbeat has renewed the lease. Otherwise the reply could promise an old, longer timeout that the gateway
-     * no longer honors (T1).
+     * that heartbeat has renewed the lease. The order matters while the node timeout is being shortened: the gateway
+     * honors the old timeout only for renewals up to that change, so a later renewal must not be answered with the old
+     * timeout (T1).
      */
     LeaseTiming announcedTiming();
 

@@ -7,8 +7,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A ring buffer of changes with consecutive revisions. It grows when it is full, so a quiet namespace needs little
- * memory. Not thread-safe.
+ * A ring buffer of changes with consecutive revisions. It starts small and grows only when it is full, so a namespace
+ * with few changes needs little memory. Not thread-safe.
  */
 final class ChangeRing {
     private static final int INITIAL_SLOTS = 16;

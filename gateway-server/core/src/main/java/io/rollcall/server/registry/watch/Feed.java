@@ -116,8 +116,8 @@ public final class Feed implements RegistryListener, AutoCloseable {
 
     /**
      * Looks up each namespace's tenant again, and charges that tenant for the memory of the namespace's
-     * {@link History}. A namespace's tenant changes when a team adopts the namespace. Should be called every few
-     * seconds.
+     * {@link History}. The tenant changes when a newly created team takes over an existing namespace. Should be called
+     * every few seconds.
      */
     public synchronized void updateShares() {
         charged.keySet().forEach(this::charge);

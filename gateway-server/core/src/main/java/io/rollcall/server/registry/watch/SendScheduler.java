@@ -50,8 +50,9 @@ final class SendScheduler {
 
     /**
      * For each tenant, the namespaces that have pending sending tasks, in the order in which they will be served. A
-     * tenant is in this map while one of its tasks is running, and while it waits for a thread or for the event loops.
-     * This map and the namespaces' task queues are guarded by {@code this}.
+     * tenant is in this map while one of its tasks is running, while it waits for a thread, and while it waits for the
+     * event loops to write the messages of its last turn. This map and the namespaces' task queues are guarded by
+     * {@code this}.
      */
     private final Map<Tenant, Queue<NamespaceQueue>> waiting = new HashMap<>();
 

@@ -73,9 +73,9 @@ public final class Subscription extends Watcher {
         if (!hasPending() || !isSinkReady()) {
             return false;
         }
-        // Each message tells the watcher how outdated the gateway's state is (R2), and isProgressDue is set to request
-        // a message when that value changes. Clear the flag before building the message, and not afterward. If the
-        // value changes while the message is being built, the flag then stays set, and another message follows.
+        // Each message tells the watcher the age of the gateway's state (R2). When that age changes, another thread
+        // sets isProgressDue to request a message. Clear the flag before building the message, and not afterward. If
+        // the age changes while the message is being built, the flag then stays set, and another message follows.
         boolean wasProgressDue = isProgressDue.getAndSet(false);
         if (!sendPending(wasProgressDue)) {
             isProgressDue.compareAndSet(false, wasProgressDue);

@@ -21,7 +21,7 @@ public interface WatchSink {
 
     /**
      * Sends the next part of a snapshot, with as many nodes as fit in one message, ordered by id. The first message of
-     * a stream may contain no nodes.
+     * a stream has a lower size limit than the others, and contains no nodes if the first node does not fit.
      *
      * @param after the id of the last node that was already sent, or {@link NodeId#NONE} for the first part
      * @return the id of the last node in this part, or empty if the snapshot is complete

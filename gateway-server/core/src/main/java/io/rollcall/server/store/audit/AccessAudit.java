@@ -40,9 +40,9 @@ final class AccessAudit implements IdentityListener, RefusalListener {
     private static final AuditRateLimiter.Budget CONNECTION_BUDGET = new AuditRateLimiter.Budget(10_000, 20);
 
     /**
-     * The rate limit for audit records of the refusals that keep occurring while a gateway is cut off from etcd. There
-     * are two kinds. The cut-off gateway refuses the callers of all namespaces once it has missed a change. The other
-     * gateways refuse the cut-off gateway's pings once its etcd lease has expired.
+     * The rate limit for audit records of the refusals that keep occurring while a gateway is cut off from etcd. Once
+     * that gateway has missed a change in etcd, which may have been a revocation, it refuses the callers of all
+     * namespaces. Once its etcd lease has expired, the other gateways also refuse its pings.
      */
     private static final AuditRateLimiter.Budget OUTAGE_BUDGET =
             new AuditRateLimiter.Budget(10, 1.0 / 60, Duration.ofMinutes(1));

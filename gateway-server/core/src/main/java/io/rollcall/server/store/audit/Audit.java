@@ -111,8 +111,8 @@ public final class Audit implements AutoCloseable {
     /**
      * Opens the log in the gateway's data directory and records the startup.
      *
-     * @param store the embedded store, whose database then holds the log; null with any other store. It must be closed
-     *     after the log.
+     * @param store the embedded store, whose database then holds the log; null with any other store. The caller must
+     *     close the log before the store.
      * @throws IOException if the log cannot be written; the message includes a remedy
      */
     public static Audit open(BasePart base, Path dataDir, @Nullable SqliteStore store) throws IOException {

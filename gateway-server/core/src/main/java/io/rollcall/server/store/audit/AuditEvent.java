@@ -61,8 +61,8 @@ public final class AuditEvent {
         /** The gateway started to delete a throwaway namespace, because it was idle. */
         NAMESPACE_IDLE,
         /**
-         * The nodes and history of a deleted namespace were erased. The erasure advances the namespace's revision, and
-         * the event records the range of revision numbers that it used.
+         * The nodes and history of a deleted namespace were erased. An erasure advances the namespace's revision, by
+         * many numbers at once if the namespace was damaged. The event therefore records a range of revisions.
          */
         NAMESPACE_ERASED,
         /** The audit log was found to be modified, corrupted or incomplete. */

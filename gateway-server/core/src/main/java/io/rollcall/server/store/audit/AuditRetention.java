@@ -50,8 +50,8 @@ final class AuditRetention {
     private static final double MAX_OVERHEAD = 4;
 
     /**
-     * The maximum amount of free space that is created when the audit log is full. To make room for new records, the
-     * oldest 5% of the log are deleted, but no more than this many bytes.
+     * When the audit log is full, its oldest records are deleted until 5% of its capacity is free, or this many bytes
+     * if that is less.
      */
     private static final long MAX_HEADROOM_BYTES = 1 << 20;
 
@@ -147,7 +147,8 @@ final class AuditRetention {
 
     /**
      * Deletes the oldest audit records until the total length of the remaining ones is at most {@code target}. Each
-     * deletion appends a record of its own, so this method may have to visit each hash chain several times.
+     * deletion appends a {@code records-deleted} record, which takes space too, so one pass over the log may not be
+     * enough.
      */
     private void shrinkTo(long target) throws IOException {
         for (boolean hasDeleted = true; hasDeleted; ) {

@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies the hash chains of an audit log, whose records it receives in order. Each record must continue its chain,
- * and each checkpoint must list the heads that the chains have at that point.
+ * and each checkpoint must list the head (the number and hash of the last record) that each chain has at that point.
  *
  * <p>Records may be missing only if a {@code records-deleted} record of their chain covers them. That record comes
  * after the gap, so gaps are checked only once all records have been read. A gap may also appear in the middle of a
  * chain, if a running gateway deletes records while they are being read.
  *
  * <p>The hash chains by themselves cannot reveal that the latest records were removed, or that all records after some
- * point were rewritten with recomputed hashes. To detect these attacks, pass the head of a checkpoint that was saved
- * outside the log.
+ * point were rewritten with recomputed hashes. To detect these attacks, save a checkpoint's own number and hash outside
+ * the log, and pass them to the constructor.
  *
  * <p>Each instance is used only once, by a single thread.
  */
@@ -156,9 +156,9 @@ final class ChainVerifier {
         JsonNode fields = record.json();
         long first = fields.path("first_seq").asLong();
         long last = fields.path("last_seq").asLong();
-        // Each deletion must begin where the previous one ended. Skip this check if records are missing after the
-        // previous records-deleted record. The missing records may have included other records-deleted records, so it
-        // is unknown where the last deletion ended.
+        // A chain's records are deleted oldest first, so each deleted range must begin right after the previous one.
+        // Skip this check if the chain has a gap since the last deletion that this verifier has seen. The gap may have
+        // held the records of further deletions, so it is unknown where the previous range ended.
         boolean skipsRecords = chain.missingTo.seq() < chain.lastDeletionSeq && first != chain.deletedTo.seq() + 1;
         if (skipsRecords || last >= record.seq()) {
             fail(record + " states a deletion that does not continue the chain's earlier deletions");
@@ -206,9 +206,10 @@ final class ChainVerifier {
     }
 
     /**
-     * Returns one sentence for each hash chain, which states from which record on the chain has no gaps. If the chain
-     * contains a {@code chain-broken} record, a warning follows the sentence. That record may be the only remaining
-     * evidence of the damage, because the damaged records may since have been deleted.
+     * Returns one sentence for each hash chain. The sentence names the first record after the chain's latest gap, or
+     * the chain's first record if there is no gap. If the chain contains a {@code chain-broken} record, a warning
+     * follows the sentence. That record may be the only remaining evidence of the damage, because the damaged records
+     * may since have been deleted.
      */
     List<String> summaries() {
         List<String> summaries = new ArrayList<>();

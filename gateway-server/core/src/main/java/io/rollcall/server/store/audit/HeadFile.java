@@ -12,8 +12,9 @@ import java.util.Set;
 
 /**
  * The content of the file {@code audit.head} in the data directory, such as {@code registry.db 17:9f2c…}. The file
- * holds the number and hash of the audit log's latest checkpoint outside the database. If the database is deleted or
- * replaced by an older copy, the next startup notices that the checkpoint is missing.
+ * holds the number and hash of the audit log's latest checkpoint. Because the file is separate from the log's database,
+ * it survives if that database is deleted or replaced by an older copy. The next startup then notices that the
+ * checkpoint is missing.
  *
  * @param database the name of the database that holds the log
  * @param head the latest checkpoint

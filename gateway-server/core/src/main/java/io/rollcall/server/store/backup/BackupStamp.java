@@ -13,9 +13,9 @@ import java.time.format.DateTimeParseException;
 import java.util.Optional;
 
 /**
- * The file in the data directory that holds the time of the last undamaged backup. The backup command writes the file,
- * and the gateway reads it to report the backup's age. The time is not kept in the store, because the backup command
- * never writes to the store. Thread-safe.
+ * The file in the data directory that holds the time of the last backup. A backup that contains a damaged record does
+ * not count. The backup command writes the file, and the gateway reads it to report the backup's age. The time is not
+ * kept in the store, because the backup command never writes to the store. Thread-safe.
  */
 public record BackupStamp(Path dataDir) {
     /**
@@ -41,7 +41,7 @@ public record BackupStamp(Path dataDir) {
     }
 
     /**
-     * Replaces the time atomically.
+     * Records the time of the last backup, by replacing the file atomically.
      *
      * @throws IOException if the directory is missing or read-only, or if root would write to another user's directory
      * @throws io.rollcall.file.OtherUserException if root would follow a path that another user controls

@@ -9,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A temporary directory for the database of a backup, which only its owner can access. The directory is needed because
- * SQLite works only with files, not with streams.
+ * A temporary directory for the database of a backup. Only the user who runs this process can access it. The directory
+ * is needed because SQLite works only with files, not with streams.
  */
 final class TemporaryDirectory implements AutoCloseable {
     private final Path path;

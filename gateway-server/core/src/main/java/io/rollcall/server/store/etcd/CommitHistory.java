@@ -64,8 +64,8 @@ final class CommitHistory implements Etcd.Listener {
      *
      * @param watched the current values of the keys that gateways watch, which include the commit keys
      * @param states the current state of each namespace
-     * @return each namespace's log entries, oldest first. A namespace is omitted if the last entry found does not have
-     *     the namespace's current revision.
+     * @return each namespace's log entries, oldest first. A namespace is omitted if its entries do not end at its
+     *     current revision, because a watch that resumed from them would miss the remaining changes.
      */
     static Map<NamespaceName, List<LogEntry>> read(
             Etcd etcd, EtcdKeys keys, List<KeyValue> watched, Map<NamespaceName, NamespaceState> states)

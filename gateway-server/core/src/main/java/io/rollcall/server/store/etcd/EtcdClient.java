@@ -173,10 +173,10 @@ public final class EtcdClient implements Etcd {
     }
 
     /**
-     * Requests the member list, whose response also identifies the etcd cluster. The first attempt is made without
-     * logging in. If the address belongs to the wrong etcd cluster, the gateway's user may not exist there, so a login
-     * could fail before the gateway has learned that cluster's ID. This method logs in and tries again only if etcd
-     * refuses the first attempt, as recent versions do.
+     * Requests the member list. The response includes the etcd cluster's ID, which reveals whether the address belongs
+     * to the wrong cluster. The gateway's user may not exist in such a cluster, so logging in first could fail and hide
+     * the real problem. This method therefore first tries without logging in. It logs in and tries again only if etcd
+     * refuses that attempt, as recent versions do.
      */
     private MemberListResponse memberList(Channel member, Duration timeout) throws EtcdException {
         var method = ClusterGrpc.getMemberListMethod();

@@ -19,7 +19,7 @@ import java.util.Optional;
  *   w/ns/alpha        the latest commit of namespace "alpha": revision, leader, bootstrap state and log entries
  *   w/compacted       the revision up to which etcd was compacted
  *   w/console/ID      rewritten whenever the gateway with this ID changes a record, to detect rollbacks
- *   w/rolled-back     the id of a registry that was rolled back and must be adopted
+ *   w/rolled-back     the id of a registry that was rolled back; stops all gateways until adopt-restore is run
  *   r/alpha/0000002a  node 42 of namespace "alpha", together with that node's ended sessions
  *   restoring         the new registry id, which exists instead of w/meta while a restore is unfinished
  *   p/ID              the lock of the process that uses a gateway id; attached to its lease

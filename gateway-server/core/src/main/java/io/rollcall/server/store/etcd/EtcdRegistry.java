@@ -26,8 +26,8 @@ public record EtcdRegistry(Etcd etcd, EtcdKeys keys) {
     private static final int CONNECT_ATTEMPTS = 3;
 
     /**
-     * Connects to etcd. If etcd does not respond, this method fails after a few attempts, whereas a starting gateway
-     * waits indefinitely.
+     * Connects to etcd for a command such as {@code backup} or {@code adopt-restore}. Unlike a starting gateway, which
+     * waits for etcd indefinitely, this method fails after a few attempts if etcd does not respond.
      */
     public static EtcdClient connect(GatewayConfig config) throws IOException {
         return Requests.retry(CONNECT_ATTEMPTS, EtcdException::isTemporary, () -> EtcdClient.open(config));
@@ -70,10 +70,10 @@ public record EtcdRegistry(Etcd etcd, EtcdKeys keys) {
      * called adopting the restore. A restored etcd reuses revision numbers, and the new id keeps gateways and watchers
      * from confusing the reused numbers with revisions from before the restore.
      *
-     * <p>The adoption also revokes the join tokens that are still usable, which can take several transactions. The
-     * first transaction marks the registry as rolled back, and the last one removes the mark. If the adoption is
-     * interrupted, the mark remains, and every gateway refuses the registry, even one that could not detect the restore
-     * itself (D3).
+     * <p>The adoption also revokes the join tokens that are still usable, because they may have been used up or revoked
+     * since the snapshot (E2). That can take several transactions. The first transaction marks the registry as rolled
+     * back, and the last one removes the mark. If the adoption is interrupted, the mark remains, and every gateway
+     * refuses the registry, even one that could not detect the restore itself (D3).
      *
      * @param filter is called twice: to check the namespace records before anything is written, and then to revoke the
      *     join tokens
@@ -87,8 +87,9 @@ public record EtcdRegistry(Etcd etcd, EtcdKeys keys) {
         RestoreRecord restore = RestoreRecord.of(random, now, Instant.EPOCH, "");
         filter.apply(records(Kind.NAMESPACE), restore);
         try {
-            // Rewrite the registry ID with its current value. Any write to that key stops the gateways that are still
-            // running, and makes the remaining transactions of a concurrent adoption fail.
+            // Along with the mark, write the key that holds the registry ID again, with the same value. Any write to
+            // that key stops the gateways that are still running. If another process is also running adopt-restore, the
+            // write makes that process's remaining transactions fail.
             RequestOp mark = Requests.put(keys.rollbackMarker(), meta.getValue(), 0);
             long marked = commit(meta.getModRevision(), List.of(mark, Requests.put(keys.meta(), meta.getValue(), 0)));
 
@@ -127,8 +128,8 @@ public record EtcdRegistry(Etcd etcd, EtcdKeys keys) {
     }
 
     /**
-     * Reads the records of one kind. If a record that belongs to a namespace is damaged, it is returned with a
-     * placeholder value that is not valid JSON.
+     * Reads the records of one kind. A damaged record that belongs to a namespace does not make the whole read fail. It
+     * is returned with a placeholder value that is not valid JSON, so that only the parsing of that record fails.
      */
     public List<RawRecord> records(Kind kind) throws IOException {
         ByteString prefix = keys.records(kind.name());

@@ -37,10 +37,11 @@ public record EtcdRestore(Etcd etcd, EtcdKeys keys) {
     private static final int MAX_BATCH_BYTES = 512 << 10;
 
     /**
-     * Writes the content under a new registry id.
+     * Writes a backup's content to etcd, under a new registry id.
      *
      * @throws UnfinishedException if etcd failed after the restore had begun
-     * @throws IOException if the prefix is in use, or another process has taken it over
+     * @throws IOException if the etcd prefix already holds data, or if a gateway or another restore starts to use the
+     *     prefix during this restore
      */
     public void run(StoreContent content, String registryId) throws IOException {
         ByteString id = ByteString.copyFromUtf8(registryId);

@@ -154,8 +154,9 @@ final class PendingCommit {
                         ? Commit.readIfIntact(change.namespace(), value.getValue())
                                 .orElse(null)
                         : Commit.read(change.namespace(), value.getValue());
-                // The namespace has reached this commit's revision, but another gateway may have written it. Each owner
-                // commits on its own history branch, so a matching branch proves that the write was this gateway's.
+                // Even if the namespace has reached this commit's revision, another gateway may have written that
+                // revision. Each owner commits on its own history branch, so a matching branch proves that the write
+                // was this gateway's.
                 if (last != null && last.branchOf(after.revision()) == after.branch()) {
                     boolean isLast = last.revision() == after.revision();
                     return new Outcome(isLast ? value.getModRevision() : 0, isLast ? List.of() : lost(response), "");

@@ -90,8 +90,8 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     private void applySnapshot(Snapshot snapshot) {
         damaged.clear();
         damaged.addAll(snapshot.damaged().keySet());
-        // Forget the latest commit of each damaged namespace, because its etcd key may no longer exist. If the key does
-        // exist, the loop below records the commit again.
+        // A namespace is damaged if its state could not be read from etcd. The key that holds its latest commit may
+        // even be missing, so forget that commit. If the key does exist, the loop below records the commit again.
         damaged.forEach(commits::remove);
         for (KeyValue value : snapshot.watched()) {
             NamespaceName namespace = keys.commitNamespace(value.getKey()).orElse(null);
@@ -140,8 +140,8 @@ final class Replica implements Etcd.Listener, AutoCloseable {
 
     /**
      * Checks whether etcd was restored from an older snapshot, each time the watch connects. After a restore with
-     * {@code --bump-revision}, etcd's revision is higher than before and the watch resumes without an error, so only a
-     * comparison of the keys reveals the restore.
+     * {@code --bump-revision}, etcd's revision is higher than before, and the watch resumes without an error. The check
+     * therefore compares the keys in etcd with the versions that this gateway has already seen.
      */
     @Override
     public void connected() throws EtcdException {
@@ -217,9 +217,9 @@ final class Replica implements Etcd.Listener, AutoCloseable {
 
     private void applyCommit(NamespaceName namespace, KeyValue value) throws IOException {
         LatestCommit known = commits.getOrDefault(namespace, new LatestCommit(0, 0));
-        // Skip a commit that this gateway has already recorded, unless the namespace is in the set "damaged". When this
-        // gateway erases a damaged namespace, it records the erasing commit itself. The watch event for that commit
-        // must still reach the code below, which removes the namespace from the set.
+        // Skip a commit that this gateway has already recorded, unless the namespace is damaged (its state could not be
+        // read). When this gateway erases a damaged namespace, it records the erasing commit itself. The watch event
+        // for that commit must still reach the code below, which stops treating the namespace as damaged.
         if (value.getModRevision() <= known.etcdRevision() && !damaged.contains(namespace)) {
             return; // already applied: this gateway made the commit, or the event is a duplicate
         }

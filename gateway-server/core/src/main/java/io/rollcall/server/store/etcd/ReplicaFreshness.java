@@ -31,8 +31,10 @@ public final class ReplicaFreshness implements Freshness {
 
     /**
      * The gateway's copy of the state counts as stale if no probe of etcd has shown it to be current for this long. The
-     * time is long enough to fail over from a hung etcd member, and short enough to end the streams of a revoked caller
-     * within 5 s (I2).
+     * time is long enough to fail over from a hung etcd member.
+     *
+     * <p>A gateway that has missed a change stops serving only once its copy is stale. The missed change may be a
+     * revocation, so the time is also short enough to end the revoked caller's streams within 5 s (I2).
      */
     public static final Duration STALE_AFTER = Duration.ofMillis(3_500);
 
@@ -52,9 +54,10 @@ public final class ReplicaFreshness implements Freshness {
     private static final Duration CONSULT_PEERS_AFTER = Duration.ofMillis(1_500);
 
     /**
-     * The maximum number of probes that can wait for the watches to reach the etcd revision that the probe has read. At
-     * four probes per second, this covers 16 s. If the watches lag further behind, the oldest probes are dropped. That
-     * is safe, because it only makes this gateway's copy of the state appear older than it is.
+     * The maximum length of the queue of unconfirmed probes. A probe stays in that queue until all watches have reached
+     * the etcd revision that it has read. At four probes per second, the queue covers 16 s. If the watches lag further
+     * behind, the oldest probes are dropped. That is safe, because it only makes this gateway's copy of the state
+     * appear older than it is.
      */
     private static final int MAX_UNCONFIRMED_PROBES = 64;
 
@@ -104,10 +107,12 @@ public final class ReplicaFreshness implements Freshness {
         /**
          * Records that this watch has applied all changes up to {@code revision}, and that readers can see them.
          *
+         * <p>Gateways report their {@code changeRevision} to each other. A gateway that is cut off from etcd learns
+         * from these reports that it has missed a change, and then stops serving.
+         *
          * @param changeRevision the revision of the latest applied change that affects how the gateway serves clients,
-         *     or 0 if there is none. This revision is reported to the other gateways. A gateway that is cut off from
-         *     etcd stops serving if it lacks the change. After loading a snapshot, pass the snapshot's revision. The
-         *     latest change may have been a deletion, and a snapshot does not show when keys were deleted.
+         *     or 0 if there is none. After loading a snapshot, pass the snapshot's revision, because the latest change
+         *     may have been a deletion, whose revision the snapshot does not show.
          */
         void advance(long revision, long changeRevision) {
             synchronized (ReplicaFreshness.this) {

@@ -136,8 +136,9 @@ public final class RollbackDetector {
                     "etcd holds an older copy of the registry than this gateway has seen: etcd is at revision "
                             + revision + ", but this gateway has seen revision " + expectedRevision);
         }
-        // If etcd has lost the change of a slot's owner, keep looking. A lost commit or record write makes a more
-        // useful message, so the slot is reported only if nothing else was lost.
+        // A rollback may have affected several keys, but only one loss is reported. A lost commit or a lost change to a
+        // record tells the operator more than a lost change of a slot's owner, so report a slot only if the loop finds
+        // no other loss.
         Optional<String> slotLoss = Optional.empty();
         for (Map.Entry<String, Version> entry : expected.entrySet()) {
             ByteString key = keys.key(entry.getKey());
@@ -201,9 +202,11 @@ public final class RollbackDetector {
     /**
      * Updates the remembered versions after a watch event that is not a new commit. If the event writes one of the keys
      * that this class tracks, the new version is remembered. If the event deletes a key, the key is forgotten, so that
-     * later checks do not mistake its absence for a rollback. Even the key of a namespace's latest commit is forgotten,
-     * although only an operator would delete it. The exception is the key that names a slot's owner, whose deletion is
-     * remembered as a new version.
+     * later checks do not mistake its absence for a rollback. This also applies if an operator deletes the key of a
+     * namespace's latest commit.
+     *
+     * <p>The key that names a slot's owner is treated differently: its deletion is remembered as a new version. If a
+     * restore brings the deleted key back, the next check then detects the rollback.
      */
     void changed(Event event) throws IOException {
         if (event.getType() == Event.EventType.PUT || event.getKv().getKey().startsWith(keys.slots())) {

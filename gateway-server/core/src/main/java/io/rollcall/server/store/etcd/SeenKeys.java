@@ -16,16 +16,18 @@ record SeenKeys(String registry, List<String> replaced, Map<String, Version> key
     static final SeenKeys NONE = new SeenKeys("", List.of(), Map.of());
 
     /**
+     * One version of an etcd key.
+     *
      * @param modRevision the etcd revision at which the key was written
-     * @param revision the namespace's revision, or 0 if the key is not a commit
-     * @param branch the history branch of that revision, or 0 if there is none
+     * @param revision the namespace's revision if the key holds a namespace's latest {@link Commit}, and otherwise 0
+     * @param branch the history branch of {@code revision}, or 0 if there is none
      */
     record Version(long modRevision, long revision, long branch) {
         /**
          * Returns whether {@code commit} continues the namespace's history from this version, which shows that etcd has
-         * not lost this version. That is the case if the commit has reached this version's revision, and places that
-         * revision on the same history branch as this version does. A commit lists only its recent branches. If this
-         * version is older than all of them, it is assumed to be an ancestor.
+         * not lost this version. The commit's history must contain this version's revision, on this version's branch. A
+         * commit lists only its recent branches, so a version that is older than all of them is assumed to be an
+         * ancestor.
          */
         boolean isAncestorOf(Commit commit) {
             long found = commit.branchOf(revision);

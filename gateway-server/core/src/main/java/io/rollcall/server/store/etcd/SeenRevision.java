@@ -13,8 +13,8 @@ import java.security.SecureRandom;
 
 /**
  * The files in the data directory that record this gateway's id, and what the {@link RollbackDetector} has seen in
- * etcd. The {@link SeenKeys} are kept in a separate file, so that an operator can delete them without changing the
- * gateway's id.
+ * etcd. After rehearsing a restore on a copy of etcd, an operator may have to make the gateway forget its
+ * {@link SeenKeys}. They are therefore kept in a separate file, which can be deleted without changing the gateway's id.
  *
  * <p>Thread-safe. The lock of {@link io.rollcall.server.store.DataDirectory} ensures that only one process uses the
  * files.

@@ -87,8 +87,9 @@ final class DatabaseCreation {
     private void build(DatabaseFile temporary, Database.Work initializer) throws SQLException, IOException {
         temporary.createOwnerOnly();
         DurableFiles.forceParentDirectory(temporary.path());
-        // Empty the temporary file instead of deleting it. Its existence shows that the creation or restore is
-        // unfinished, which the next start must still see if this process crashes.
+        // An interrupted attempt may have left data in the temporary file. Empty the file instead of deleting it,
+        // because its existence tells the next start that the creation or restore is unfinished if this process
+        // crashes.
         Files.write(temporary.path(), new byte[0]);
         Files.deleteIfExists(temporary.rollbackJournal());
         try (Connection connection = Sqlite.connectWithoutWal(temporary)) {

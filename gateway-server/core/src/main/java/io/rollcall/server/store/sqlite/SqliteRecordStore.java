@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * Stores the records in the embedded database. The registry and the audit log write through the same connection, so
- * the three never compete for SQLite's write lock.
+ * Stores records, such as accounts and join tokens, in the embedded database. The registry and the audit log write
+ * through the same connection, so the three never compete for SQLite's write lock.
  *
  * <p>Each commit is one transaction and is durable when the method returns. Thread-safe; changes are serialized.
  *
@@ -26,8 +26,8 @@ import org.slf4j.event.Level;
 public record SqliteRecordStore(Database database) implements RecordStore, AutoCloseable {
 
     /**
-     * Opens or creates the SQLite database like {@link SqliteStore#open}, but uses it only for the records. This is for
-     * a gateway that keeps its registry in memory.
+     * Opens or creates the SQLite database like {@link SqliteStore#open}, but uses it only as a {@link RecordStore}.
+     * This is for a gateway that keeps its registry in memory.
      */
     public static SqliteRecordStore open(Path directory) throws IOException {
         // Log the registry ID only at debug level. The registry in this database is unused, so its ID would mislead a

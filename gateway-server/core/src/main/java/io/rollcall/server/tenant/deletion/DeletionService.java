@@ -70,10 +70,12 @@ public final class DeletionService implements Reloadable, AutoCloseable {
     private long polls;
 
     /**
-     * Stops serving the namespaces that are being deleted or have a damaged record. Call this constructor only after
-     * all other kinds of records have been loaded, because a damaged record is detected when it is loaded.
+     * Creates the service, and makes the gateway stop serving the namespaces that are being deleted or have a damaged
+     * record. Damage is detected only when a record is loaded, so call this constructor after the other components have
+     * loaded their records.
      *
-     * @param otherKinds the other kinds of records that are deleted with a namespace, besides its blocked certificates
+     * @param otherKinds the kinds of records to delete with a namespace, in addition to its entries in
+     *     {@code blocklist}
      * @throws IOException if the store is unreadable or corrupt
      */
     public DeletionService(

@@ -23,15 +23,15 @@ import java.util.stream.Collectors;
  * Decides whether a throwaway namespace has been idle for long enough to be deleted (E7). These functions perform no
  * I/O and read no clock.
  *
- * <p>For example, assume that the idle time is one hour, the nodes' certificates are valid until 18:00, and the last
- * node disappears at 12:00:
+ * <p>For example, assume that the namespace may be idle for one hour, the nodes' certificates are valid until 18:00,
+ * and the last node disappears at 12:00:
  *
  * <ul>
  * <li>If the node deregistered, the namespace is deleted at 13:00.
- * <li>If the node's lease expired, the namespace is deleted at 18:00. The node may only have lost its connection to the
- *     gateway, and can return while its certificate is valid.
- * <li>If the node is a member with a disk, the namespace is deleted only an hour after an operator has retired that
- *     member.
+ * <li>If the node's lease expired, the namespace is deleted at 18:00. The node may have merely lost its connection to
+ *     the gateway, and can return while its certificate is valid.
+ * <li>If the node is a member with a disk, the namespace stays until an operator retires that member, and is deleted an
+ *     hour later.
  * </ul>
  */
 public final class IdleRule {

@@ -32,8 +32,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the deletion of namespaces, and keeps a name from being used again while any data of the previous namespace
- * remains. Thread-safe.
+ * Starts the deletion of namespaces, and checks whether a new namespace may reuse the name of an earlier one.
+ * Thread-safe.
  */
 public final class NamespaceDeleter {
     private static final long WAIT_SECONDS = 10;

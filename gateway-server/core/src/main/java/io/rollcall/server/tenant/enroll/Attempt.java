@@ -129,8 +129,8 @@ final class Attempt {
     }
 
     /**
-     * Returns the node that sent the request. Returns null if the request's proof has not been verified, or if its
-     * identity is unknown or is not a node.
+     * Returns the node that sent the request. Returns null if the request has not been {@linkplain #provenFor proven}
+     * to belong to a namespace, or if the sender's identity is unknown or is not that of a node.
      */
     @Nullable
     NodeCaller node() {

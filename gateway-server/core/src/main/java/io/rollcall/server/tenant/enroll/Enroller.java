@@ -123,8 +123,10 @@ public record Enroller(
 
     /**
      * Finds the join token or the identity behind a request that is being refused because the sender's clock is wrong.
-     * Operators can then see which node is affected. Such a request may also be an old one that an attacker replays, so
-     * this method never reads the store, and has no effect on the reply.
+     * Operators can then see which node is affected.
+     *
+     * <p>Such a request may also be an old one that an attacker replays. This method therefore uses only cached records
+     * and does not change the reply, so a replay causes no read from the store, and reveals nothing to the attacker.
      */
     private void attribute(ManagedNamespace namespace, Proof proof, Attempt attempt) {
         if (proof instanceof JoinProof join) {
@@ -170,8 +172,9 @@ public record Enroller(
         if (identity.isEmpty()) {
             requireCurrentState();
             if (limits.mayLookUp()) {
-                // Read the store before refusing the key. It may just have enrolled at another gateway, and this
-                // gateway needs a few seconds to notice that it no longer receives changes from etcd.
+                // Read the store before refusing the key. The key may just have enrolled at another gateway, and still
+                // be missing from this gateway's cache. requireCurrentState() does not rule that out, because a gateway
+                // needs a few seconds to notice that it no longer receives changes from etcd.
                 namespace = state.namespaces().findLatest(name);
                 if (namespace.isPresent()) {
                     state.identities().findLatest(namespace.get().ref(), claimed);
@@ -230,9 +233,10 @@ public record Enroller(
     }
 
     /**
-     * Enrolls or renews a pod. Any workload in the Kubernetes cluster can obtain a validly signed token. The token is
-     * therefore checked against the namespace's {@code KubernetesRule} before {@link #accept} attributes the request to
-     * the namespace. Unrelated workloads thus cannot use up the tenant's rate limits, or write to its audit log.
+     * Enrolls or renews a pod. Any workload in the Kubernetes cluster can obtain a validly signed service account
+     * token. This method therefore checks that the token belongs to the StatefulSet that may enroll in the namespace,
+     * and only then lets {@link #accept} attribute the request to the namespace. Unrelated workloads thus cannot use up
+     * the tenant's rate limits, or write to its audit log.
      */
     private Proven pod(String name, String serviceAccountToken, Attempt attempt)
             throws IOException, EnrollmentRefusedException {

@@ -187,8 +187,8 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     }
 
     /**
-     * Starts to apply changed namespaces, and starts the periodic writes to the store. Call this method once the
-     * registry and the ports are open.
+     * Starts the background tasks. They update the served namespaces whenever a stored definition changes, and perform
+     * the periodic writes to the store. Call this method once the registry and the ports are open.
      */
     public void start(int nodePort, int enrollPort, Watchdog watchdog) {
         issuing.ifPresent(parts -> parts.endpoint().listeningOn(nodePort, enrollPort));

@@ -171,7 +171,8 @@ public final class IdentityCollector {
     /**
      * Forgets the ephemeral identities whose nodes are gone, in the namespaces that this gateway owns. In the other
      * namespaces, this method forgets nothing, but still records how many nodes are active. If this gateway takes over
-     * such a namespace, it needs that history to decide which nodes are gone.
+     * such a namespace, it needs that history to tell a node that is gone from a cluster that has only lost its
+     * connection to the gateway.
      */
     synchronized void sweep() {
         Registry opened = Objects.requireNonNull(registry);
@@ -210,8 +211,10 @@ public final class IdentityCollector {
         for (EnrolledIdentity identity : identities) {
             NodeId id = NodeId.of(identity.name().nodeId().orElseThrow());
             String key = identity.namespace().key(identity.key());
-            // If no earlier sweep has seen this node, as after a restart of the gateway, the size of its cluster is
-            // unknown. Assume that the cluster consisted of all ephemeral identities of the namespace.
+            // To detect that most of the node's cluster has gone silent, compare the number of active nodes with the
+            // cluster's size when this node was last active. If no earlier sweep has seen the node, as after a restart
+            // of the gateway, that size is unknown. Assume then that the cluster consisted of all ephemeral identities
+            // of the namespace.
             Sighting before = sightings.getOrDefault(key, new Sighting(identities.size(), now));
             boolean isActive = nodes.node(id)
                     .filter(node -> node.status() == NodeStatus.ACTIVE)

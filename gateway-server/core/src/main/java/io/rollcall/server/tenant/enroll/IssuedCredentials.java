@@ -8,7 +8,8 @@ import java.time.Duration;
  * The reply to an enrollment or a renewal; see {@code docs/reference/protocol.md#enrollment}.
  *
  * @param bundle the namespace's CA certificates in PEM format
- * @param version see {@link Rollout}
+ * @param version a value that identifies the current gateway addresses and CAs. The client reports it back, so that the
+ *     gateway can ask for a renewal when they have changed (see {@link Rollout}).
  */
 public record IssuedCredentials(
         IdentityName identity, SigningKeys.Signed signed, String bundle, String version, Duration renewAfter) {}

@@ -74,8 +74,8 @@ record PodEnrollment(
     }
 
     /**
-     * Returns the node that a pod's token entitles its holder to be, or empty if the token is invalid or does not match
-     * the namespace's Kubernetes rule. Reads only memory.
+     * Returns the node identity under which the pod with this token may enroll, or empty if the token is invalid or
+     * does not match the namespace's Kubernetes rule. Reads only memory.
      */
     Optional<IdentityName> findNode(ManagedNamespace namespace, String token) {
         try {
@@ -168,9 +168,9 @@ record PodEnrollment(
         boolean isCurrent = holder.uid().equals(pod.uid())
                 ? !pod.tokenIssuedAt().isBefore(holder.tokenIssuedAt())
                 : pod.tokenIssuedAt().isAfter(holder.tokenIssuedAt());
-        // Refuse the older token only if the requesting pod has the same name as the enrolled pod. Two pods with
-        // different names get the same node ID only after an administrator has changed the Kubernetes rule. The
-        // requesting pod matches the new rule, so it takes over the ID even if its token is older.
+        // If the request's token is older than the enrolled pod's, refuse it only if both pods have the same name. Two
+        // pods with different names get the same node ID only after an administrator has changed the Kubernetes rule.
+        // The requesting pod matches the new rule, so it takes over the ID even if its token is older.
         if (!isCurrent && holder.name().equals(pod.name())) {
             throw Reason.KUBERNETES_TOKEN_REFUSED.because(previous.name() + " was enrolled with a newer token of "
                     + pod.name() + ", so this token belongs to a deleted pod or has been replaced");

@@ -75,8 +75,8 @@ final class ServerChainGuard {
             if (!config.get(Setting.FORCE_TLS_CA).equals(Optional.of(id))) {
                 requireDistributed(id);
             }
-            // Record the CA as accepted. If this write fails with a conflict, another gateway has just recorded the CA
-            // of its own certificate, so the conflict is ignored.
+            // Record the CA as accepted. The result of commit() is ignored: false means only that another gateway has
+            // just recorded the CA of its own certificate.
             store.commit(List.of(new Change(Kind.GATEWAY_CA, KEY, stored, id)));
         }
         acceptedCa = id;

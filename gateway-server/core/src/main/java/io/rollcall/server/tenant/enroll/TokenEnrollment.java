@@ -47,9 +47,10 @@ record TokenEnrollment(
     }
 
     /**
-     * Returns the identity that the request's key has from now on. Blocks while it reads and writes the store.
+     * Enrolls the request's key, and returns the key's identity. Blocks while it reads and writes the store.
      *
-     * @param claimed the identity that the sender must keep, or null if the token determines the identity
+     * @param claimed the identity that the client requests, such as the one that it had before, or null if the token
+     *     determines the identity
      */
     EnrolledIdentity enroll(
             ManagedNamespace namespace, JoinTokenRecord token, @Nullable IdentityName claimed, Attempt attempt)
@@ -117,8 +118,8 @@ record TokenEnrollment(
     }
 
     /**
-     * Returns whether the existing identity of this name may be deleted if it is unused, so that a new key can enroll
-     * under the name. The answer depends on the join token that the new key presents.
+     * Returns whether an existing identity may be deleted to free its name for a new key. Even then, the caller deletes
+     * the identity only if it is unused. The answer depends on the join token that the new key presents.
      *
      * <p>If the join token is for a range of IDs, the existing identity's key must have expired. An ephemeral node
      * whose key is still valid may merely have lost its connection to the gateway, and may return (E6).

@@ -56,15 +56,14 @@ public record Incident(
                     .min(byTime)
                     .or(() -> issues.stream().max(byTime))
                     .map(issue -> new Cause(issue.cause(), issue.summary(), notReady, quotationIn(issue)))
-                    // The cluster is unhealthy, but the list of issues is empty. The cause must then be a missing
-                    // leader. It is the only fault whose issue can be reported with a delay, which gives the nodes time
-                    // for an election.
+                    // The cluster is unhealthy, but the list of issues is empty. Only a missing leader can have this
+                    // effect, because its issue may be held back to give the nodes time for an election.
                     .orElse(new Cause("no_leader", "the cluster had no leader", notReady, null));
         }
 
         /**
-         * Returns whether this cause is a restart loop, and the earlier cause may describe a single crash within that
-         * loop.
+         * Returns whether this cause is a restart loop, and {@code earlier} is one of the causes that a single crash
+         * produces. The two may then describe the same fault, because a restart loop consists of such crashes.
          */
         boolean isLoopOf(Cause earlier) {
             return code.equals("restart_loop")

@@ -68,8 +68,10 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
     private long extensionDueAt;
 
     /**
-     * Whether this gateway can rule out a recent outage of all gateways. That is so if another gateway was running when
-     * this one started, or once this one has stored its first observation.
+     * Whether this gateway may extend the latest span of {@link ObservedTime}, which stores when incidents were being
+     * recorded. After an outage of all gateways, it must start a new span instead, so that the outage shows as a gap.
+     * This field is therefore true only if another gateway was running when this one started, or once this one has
+     * updated the observed time.
      */
     private boolean isContinuous;
 

@@ -57,11 +57,12 @@ public final class Incidents {
     }
 
     /**
-     * Replaces a log. If the namespace's budget has no room, the oldest incidents are dropped, but never the newest.
-     * Blocks while it writes to the store.
+     * Replaces a namespace's incident log. If the new log does not fit into the namespace's memory budget, its oldest
+     * incidents are dropped, but never the newest one. Blocks while it writes to the store.
      *
      * @return the log that was stored
-     * @throws WriteConflictException if the stored log is not {@code expected}, or the namespace has changed
+     * @throws WriteConflictException if the stored log is not {@code expected}, if the namespace has been deleted, or
+     *     if the namespace's own record changes during the write
      */
     IncidentLog replace(IncidentLog expected, IncidentLog next) throws IOException {
         String name = next.namespace().name();

@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Validates changes to namespaces and stores them. A write succeeds only if the namespace's record has not changed
- * since the validation. Otherwise, one request could overwrite the newer CRL that a concurrent request has just stored.
- * By the time a method returns, its change is in effect at this gateway. Thread-safe.
+ * since the validation, so that a request cannot overwrite a concurrent change, such as the upload of a newer CRL. By
+ * the time a method returns, its change is in effect at this gateway. Thread-safe.
  *
  * <p>If the new CAs, CRL, signing keys or settings are invalid, the methods throw an {@link IllegalArgumentException}
  * that explains why. The namespace then keeps its previous record (I3).
@@ -227,9 +227,9 @@ public final class NamespaceEditor {
             records.teams().requireRoom(name.value());
             return by.and(newName.requireUnused(name));
         } catch (ChangeRefusedException e) {
-            // The name check may have failed only because a concurrent request has just created this same namespace.
-            // Its refusal would then wrongly advise the user to delete the namespace's data. Throw a write conflict
-            // instead, so that the request is retried and updates the new namespace.
+            // requireUnused() refuses a name that still has data, and advises the user to delete that data. The advice
+            // is wrong if a concurrent request has just created this same namespace. In that case, throw a write
+            // conflict instead, so that this request is retried and updates the new namespace.
             if (records.findLatest(name.value())
                     .filter(NamespaceRecord::isServed)
                     .isPresent()) {
@@ -312,8 +312,9 @@ public final class NamespaceEditor {
     }
 
     /**
-     * Checks that a namespace's new CAs, CRL and token options neither turn off a security check, such as that of the
-     * token's issuer, nor undo a revocation. The namespace's definition can override this with its force option (I3).
+     * Refuses new CAs, CRLs or token options that would undo a revocation or turn off a security check. For example,
+     * omitting {@code issuer} would make the gateway accept tokens of any issuer. The {@code force-replace} option in
+     * the namespace's definition overrides this refusal (I3).
      *
      * <p>A trust bundle whose CAs have all expired is also refused, except when a namespace is first imported from the
      * configuration file. That import accepts the bundle, as {@code check-config} does, and an alarm is raised instead.

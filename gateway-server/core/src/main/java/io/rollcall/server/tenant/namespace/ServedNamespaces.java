@@ -218,8 +218,8 @@ public final class ServedNamespaces {
     }
 
     /**
-     * Raises an alarm for a change that was refused for lack of memory. The error in the reply is not enough, because
-     * an automated job that uploads CRLs may ignore it.
+     * Raises an alarm because a change to a namespace, such as a new CRL, was refused for lack of memory. The client
+     * that requested the change also receives an error, but that client may be an automated job that ignores it.
      */
     synchronized void reportRefusal(NamespaceName name, List<String> changes) {
         if (applied.containsKey(name.value())) {

@@ -1,5 +1,5 @@
 /**
- * Writes the records of namespaces, and serves them.
+ * Writes the record that defines each namespace, and applies the stored records to the running gateway.
  *
  * <pre>
  *   the configuration file ─► NamespaceImport ─┐

@@ -28,8 +28,8 @@ public record Authority(
         int checksum) {
 
     /**
-     * Verifies the checksum, so that a damaged CA is detected when its record is loaded. Only its own namespace is then
-     * affected, and the gateway can still start.
+     * Verifies the checksum, so that a damaged CA is detected when its record is loaded. The gateway then stops serving
+     * the CA's namespace, but can still start and serve the others.
      */
     public Authority {
         if (checksum != Objects.hash(certificate, tokenKey, encryptedKeys)) {

@@ -63,8 +63,8 @@ public record EnrolledIdentity(
     }
 
     /**
-     * Returns the time from which the key's 30 days without a renewal are counted. This is its last renewal, or the end
-     * of a long outage of the gateways if that is later.
+     * Returns the start of the 30 days after which the key expires unless its credentials are renewed. This is the time
+     * of the last renewal, or the end of a long outage of the gateways if that is later.
      */
     public Instant idleSince() {
         return resumedAt == null ? renewedAt : Comparators.max(renewedAt, resumedAt);

@@ -20,9 +20,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Adjusts the enrollment records of a backup while it is restored. Each instance serves one restore, on one thread.
  *
- * <p>It checks that the master key decrypts the restored CAs, and revokes every join token that was still usable at the
- * time of the backup. Such a token may have been used up or revoked since then. If it became usable again, a revoked
- * node could enroll with it (E2).
+ * <p>This class checks that the master key decrypts the restored CAs. Unless the operator passes
+ * {@code --keep-join-tokens}, it also revokes every join token that was still usable at the time of the backup. Such a
+ * token may have been used up or revoked since then. If it became usable again, a revoked node could enroll with it
+ * (E2).
  */
 public final class EnrollmentRestore implements RestoreFilter {
     private final @Nullable GatewayConfig config;

@@ -284,8 +284,8 @@ public final class Identities {
     }
 
     /**
-     * Gives each matching identity another 30 days in which its key can renew. Called after a long outage of the
-     * gateways. Other gateways may do the same concurrently.
+     * Restarts the 30 days for which the key of each matching identity stays enrolled without a renewal. Called after a
+     * long outage of the gateways, during which no key could renew. Other gateways may do the same concurrently.
      */
     void resume(Predicate<EnrolledIdentity> filter) throws IOException {
         for (String key : records.matching(filter).keySet()) {
@@ -340,8 +340,8 @@ public final class Identities {
      * Deletes an identity. If the identity was not revoked, its key can enroll again with a usable join token.
      *
      * <p>If the identity was revoked, its key stays blocked permanently. The key may have been stolen, so enrolling it
-     * again would also readmit the thief's copy (E4). The exception is a pod's key, which has no {@link EnrolledKey}
-     * record and is therefore no longer blocked.
+     * again would also readmit the thief's copy (E4). The block is stored in the key's {@link EnrolledKey} record. A
+     * pod's key has no such record, so it is no longer blocked once its identity has been deleted.
      *
      * @param seen the identity as the administrator saw it. The deletion is refused if its key or its revocation has
      *     changed since then

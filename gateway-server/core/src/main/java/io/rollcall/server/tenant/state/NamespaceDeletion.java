@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param team the ID of the team that owned the namespace, or null
  * @param tokenCreator see {@link Administrator#tokenCreator}
  * @param displayName see {@link Administrator#displayName}
- * @param earlier the deletions of the team's earlier namespaces with this name, at most one for each other user. They
- *     are kept so that a user cannot hide a deletion from the team. The user could otherwise create a throwaway
- *     namespace of the same name, whose automatic deletion would overwrite this record.
+ * @param earlier the deletions of the team's earlier namespaces with this name. Only each user's latest deletion is
+ *     kept. Without this list, a user could delete a namespace, and then hide that from the team by creating a
+ *     throwaway namespace of the same name, whose automatic deletion would overwrite this record.
  * @param completion when the namespace's data was erased, or null while that data may still exist
  */
 public record NamespaceDeletion(

@@ -227,9 +227,9 @@ public final class Namespaces {
                 Chunk added = new Chunk(next.name(), content.getValue(), clock.instant());
                 write(next.source(), chunks, key, null, added, others);
             }
-            // Make the write of the namespace's record fail if this chunk no longer exists. The condition also writes
-            // the chunk, which matters if the chunk is only in the cache. That happens when the store was unwritable
-            // during an import from the configuration file.
+            // Write the chunk again, unchanged, in the same transaction as the namespace's record. The transaction then
+            // fails if the chunk has been deleted in the meantime. This write also stores a chunk that exists only in
+            // the cache, because the store was unwritable during an import from the configuration file.
             Chunk chunk = chunks.get(key).orElseThrow(WriteConflictException::new);
             conditions.add(chunks.change(key, chunk, chunk));
         }

@@ -56,8 +56,8 @@ public record StoredTrust(Map<String, String> options, Map<String, Content> file
     public record Content(String start, List<String> chunks) {}
 
     /**
-     * Refuses stored trust with an option or file that this version does not know. It might restrict access, as a CRL
-     * or a required issuer does, so ignoring it would be unsafe.
+     * Refuses a record that contains an option or file that this gateway version does not know. The unknown entry might
+     * restrict access, as a CRL or a required issuer does, so ignoring it would be unsafe.
      */
     public StoredTrust {
         if (!ExternalTrust.OPTION_KEYS.containsAll(options.keySet())
@@ -88,8 +88,10 @@ public record StoredTrust(Map<String, String> options, Map<String, Content> file
     }
 
     /**
-     * Returns an ID that is derived from the options and files, and so changes whenever they do. Users copy it into a
-     * namespace's definition to force a change. The prefix keeps YAML from reading the ID as a number.
+     * Returns an ID that is derived from the options and files, and so changes whenever they do. If the gateway refuses
+     * an update, for example because it undoes a revocation, the user can apply it anyway by setting
+     * {@code force-replace} to this ID in the namespace's YAML definition. The prefix {@code trust-} keeps YAML from
+     * reading the ID as a number.
      */
     public String id() {
         String content = StoredRecords.toJson(new StoredTrust(new TreeMap<>(options), new TreeMap<>(files)));

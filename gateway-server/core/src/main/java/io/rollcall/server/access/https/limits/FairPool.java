@@ -121,8 +121,9 @@ public final class FairPool {
     }
 
     /**
-     * Returns the {@link Payer} to charge for the caller's next acquisition. If the caller has roles in several
-     * tenants, prefers a tenant that is below its limits, and then the one that holds the least.
+     * Returns the {@link Payer} to charge when the caller next acquires some of this pool's resource. If the caller has
+     * roles in several tenants, this method prefers those that are below their limits. Among them, it chooses the
+     * tenant that holds the least of the resource.
      */
     synchronized Payer payerOf(Requester caller) {
         return Collections.min(
