@@ -108,7 +108,7 @@ final class Membership implements Closeable {
             String policy = gateway.stats().bootstrapPolicy();
             if (!policy.equals("once")) {
                 throw new IllegalStateException("namespace " + gateway.namespace() + " has bootstrap-policy " + policy
-                        + ", with which a full restart would abandon the Ratis group's data; set the policy to once");
+                        + ", which is for clusters that keep their state only in memory; set the policy to once");
             }
         } catch (GatewayException e) {
             // Start without checking the bootstrap policy. The group may already need this peer's vote, so a gateway

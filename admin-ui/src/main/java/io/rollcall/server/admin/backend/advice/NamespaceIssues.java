@@ -30,7 +30,7 @@ import java.util.TreeMap;
 
 /**
  * Finds a namespace's issues, which are the problems that the console shows with advice. They comprise the issues from
- * {@link ClusterIssues}, and further ones that only administrators may see. Finding them may require scanning every
+ * {@link ClusterIssues}, and further ones that are hidden from nodes. Finding them may require scanning every
  * node, so the result is cached for each snapshot of the namespace. Thread-safe.
  */
 public final class NamespaceIssues {
