@@ -59,8 +59,8 @@ final class LeaseRules {
     /** Returns whether a lease has exceeded the node timeout or will exceed it within one heartbeat interval. */
     boolean isNearlyOverdue(Lease lease) {
         // The gateway must detect a mass failure (many nodes going silent together) before the first of those nodes
-        // expires. Their last heartbeats are spread over one heartbeat interval, and so are their timeouts. Each node
-        // therefore counts as unresponsive one interval before its own timeout.
+        // expires. Their last heartbeats are spread over one heartbeat interval, and so are their timeouts. If each
+        // node is counted one interval before its own timeout, all have been counted when the first one is to expire.
         long nearlyOverdueAfter = Math.max(timeout(lease) - interval(lease), suspicionThreshold(lease));
         return !lease.hasEnded() && heartbeatAge(lease) > nearlyOverdueAfter;
     }

@@ -147,7 +147,7 @@ final class AuditRetention {
 
     /**
      * Deletes the oldest audit records until the total length of the remaining ones is at most {@code target}. Each
-     * deletion appends a {@code records-deleted} record, which takes space too, so one pass over the log may not be
+     * deletion appends a {@code records-deleted} record, which takes space too, so one scan of the log may not be
      * enough.
      */
     private void shrinkTo(long target) throws IOException {
