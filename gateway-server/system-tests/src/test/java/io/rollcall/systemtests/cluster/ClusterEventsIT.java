@@ -46,10 +46,9 @@ class ClusterEventsIT {
             first.shutDown();
             register(node2, 2, 22);
             await().untilAsserted(() -> assertThat(console.page("/events"))
-                    .contains(
-                            "This gateway took over the namespace from gateway ",
-                            ":" + first.port() + "<",
-                            "This gateway became the owner of the namespace"));
+                    .containsPattern("This gateway took over the namespace from gateway \\S+:" + first.port() + "\\b"));
+            await().until(() ->
+                    console.page("/events?kind=all").contains("This gateway became the owner of the namespace"));
             assertThat(changes(other, console))
                     .containsOnlyOnce("Node 1 registered")
                     .containsOnlyOnce("Node 2 registered");
@@ -62,7 +61,7 @@ class ClusterEventsIT {
                         .containsOnlyOnce("Node 1 registered")
                         .containsOnlyOnce("Node 2 registered")
                         .containsOnlyOnce("Node 2 was deregistered");
-                assertThat(withSessionOf(console, restarted).page("/events"))
+                assertThat(withSessionOf(console, restarted).page("/events?kind=all"))
                         .contains("so that another gateway can take it over")
                         .doesNotContain("stopped serving");
             }

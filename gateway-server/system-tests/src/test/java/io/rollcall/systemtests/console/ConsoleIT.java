@@ -58,7 +58,7 @@ class ConsoleIT {
             assertThat(attention.locator("summary")).containsText("waiting for node 1 to bootstrap");
             assertThat(attention.locator(".remedy")).isHidden();
             attention.locator("summary").press("Enter");
-            assertThat(attention).containsText(Pattern.compile("run rollcall node evict \\S+ 1,"));
+            assertThat(attention).containsText(Pattern.compile("run rollcall node evict \\S+ 1 with admin"));
             assertThat(attention).containsText("lease expires in 10 s");
             gateway.elapse(Duration.ofSeconds(2));
             assertThat(attention).containsText("lease expires in 8 s");
