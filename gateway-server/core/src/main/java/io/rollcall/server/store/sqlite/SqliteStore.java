@@ -222,8 +222,10 @@ public final class SqliteStore implements RegistryStore {
 
     @Override
     public void probe() throws IOException {
-        long freeBytes = Files.getFileStore(file.path()).getUsableSpace();
-        if (freeBytes < MIN_FREE_BYTES) {
+        // Files.getFileStore needs the file's mount point, and fails in a chroot whose root is not one (JDK 25).
+        // File.getUsableSpace needs none, but returns 0 for a missing file. The commit below reports that case.
+        long freeBytes = file.path().toFile().getUsableSpace();
+        if (freeBytes < MIN_FREE_BYTES && Files.exists(file.path())) {
             throw new IOException(
                     file.path() + " is on a full disk (" + freeBytes + " bytes free); make more disk space available");
         }
