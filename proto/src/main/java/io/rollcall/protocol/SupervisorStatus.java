@@ -81,6 +81,11 @@ public record SupervisorStatus(
                 metadata.getOrDefault(PREFIX + "check", metadata.getOrDefault(UNREADY_REASON_KEY, "")));
     }
 
+    /** Returns whether the running server was started as an existing member, with its own data. */
+    public boolean isRestart() {
+        return role.equals("restart");
+    }
+
     /** Returns the node's own explanation of why it is not ready, limited in length, or an empty string. */
     public String message() {
         return Printable.line(waitingFor.isEmpty() ? check : "waiting for " + waitingFor, Printable.MAX_MESSAGE_LENGTH);

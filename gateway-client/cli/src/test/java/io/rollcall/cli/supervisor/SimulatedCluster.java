@@ -168,6 +168,7 @@ final class SimulatedCluster {
     private void startServer(SimulatedMachine machine, Decision decision) {
         Role role = decision.role().orElseThrow();
         count(role.label());
+        require(decision.status().isRestart() == (role == Role.RESTART), "the gateway would misread the role");
         require(machine.mustNotStart == null, "a server has started on " + machine.mustNotStart);
         require(!decision.seeds().containsValue(OUTSIDER + ":1"), "a node outside the cluster has become a peer");
         long clusters = decision.peers().stream()

@@ -115,6 +115,7 @@ class ClusterHealthTest {
             etcd 3, expire 2 3, unready 1, join 2                   | down 0/3     | no_heartbeats
             etcd 3, expire 2 3, unready 1, awaitCa 2                | down 0/3     | no_heartbeats
             etcd 3, expire 2 3, unready 1, join 2 3                 | down 0/3     | cannot_serve rejoining
+            etcd 3, expire 3, unready 1, restart 2                  | down 0/3     | no_heartbeats cannot_serve
             etcd 5, expire 4 5, unready 1 2 3, join 4               | down 0/5     | no_heartbeats cannot_serve
             ratis 3, stop 3, withdraw 1, wait 90                    | down 2/3     | stopped no_leader
             ratis 3, stop 1, wait 90                                | degraded 2/3 | stopped no_leader
@@ -260,12 +261,16 @@ class ClusterHealthTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
-            etcd 3, expire 2 3, unready 1         | true  | true
-            etcd 3, expire 2 3, unready 1, join 2 | true  | true
-            etcd 3, stop 1 2 3, join 1 2          | false | false
-            etcd 3, expire 3                      | false | false
-            galera 3, expire 2 3, unready 1       | true  | false
-            ratis 3, expire 1 2                   | true  | false
+            etcd 3, expire 2 3, unready 1                     | true  | true
+            etcd 3, expire 2 3, unready 1, join 2             | true  | true
+            etcd 3, expire 2 3, unready 1, join 2 3           | true  | true
+            etcd 3, expire 2 3, unready 1, join 2, restart 1  | true  | true
+            etcd 3, expire 2 3, unready 1, restart 2          | false | false
+            etcd 3, stop 1 2 3, restart 1 2                   | false | false
+            etcd 3, expire 3                                  | false | false
+            etcd 3, expire 3, join 3                          | false | false
+            galera 3, expire 2 3, unready 1                   | true  | false
+            ratis 3, expire 1 2                               | true  | false
             """)
     void aLostQuorum_isReportedThroughoutTheRepair_withTheOrderOfItsSteps(
             String history, boolean hasLostQuorum, boolean hasOrder) {
@@ -561,6 +566,12 @@ class ClusterHealthTest {
             case "awaitCa" -> {
                 metadata = Map.of("rollcall.waiting-for", SupervisorStatus.CLUSTER_CA);
                 register(node, NodeRole.JOINING);
+            }
+            case "restart" -> {
+                Map<String, String> usual = metadata;
+                metadata = new SupervisorStatus("", "", "", "", "restart", "", "", "").addTo(usual);
+                register(node, NodeRole.JOINING);
+                metadata = usual;
             }
             case "role" -> capabilities = List.of("role-" + node);
             case "wait" -> alpha.now = alpha.now.plusSeconds(node);

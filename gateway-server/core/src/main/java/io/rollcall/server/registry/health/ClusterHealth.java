@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Multiset;
 import io.rollcall.protocol.NodeState;
+import io.rollcall.protocol.SupervisorStatus;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.ClusterKind;
@@ -329,21 +330,28 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns whether at least half of the members are absent, because they have stopped, failed or gone silent.
-     *
-     * <p>A member that is starting again normally counts as present. However, if one member is absent and another has
-     * kept running but cannot serve, the starting members count as absent too. A starting member may be a replacement
-     * without data, which cannot join until the cluster has a quorum. Counting it as present would hide the lost
-     * quorum, and put the blame on the member that has kept running.
+     * Returns whether at least half of the members cannot vote, because they have stopped, failed or gone silent, or
+     * because they must first be admitted again.
      */
     public boolean lacksMajority() {
-        long absent = awaitedMembers().filter(node -> node.reason().isAbsence()).count();
-        long unready = awaitedMembers()
-                .filter(node -> node.reason() == NodeHealth.Reason.CANNOT_SERVE)
+        long unable = awaitedMembers()
+                .filter(node -> node.reason().isAbsence() || awaitsAdmission(node))
                 .count();
-        long members = awaitedMembers().count() + readyMembers;
-        long present = absent > 0 && unready > 0 ? readyMembers + unready : members - absent;
-        return 2 * present <= members;
+        return 2 * unable >= awaitedMembers().count() + readyMembers;
+    }
+
+    /**
+     * Returns whether a supervised member is joining, and its server has not restarted with its own data. That is
+     * usually an empty replacement, which the other members can admit only while they have a quorum. Counting it as a
+     * voter would hide a lost quorum, and put the blame on the members that have kept running.
+     */
+    private boolean awaitsAdmission(NodeHealth member) {
+        return kind() == ClusterKind.SUPERVISED
+                && state.live(NodeId.of(member.id()))
+                        .filter(node -> node.role().isJoining())
+                        .filter(node ->
+                                !SupervisorStatus.of(node.details().metadata()).isRestart())
+                        .isPresent();
     }
 
     /** Returns whether some members are running, but are too few to serve. */
