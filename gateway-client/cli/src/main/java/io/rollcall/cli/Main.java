@@ -1,12 +1,15 @@
 package io.rollcall.cli;
 
 import io.rollcall.process.Version;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -40,6 +43,10 @@ import picocli.CommandLine.Model.UsageMessageSpec;
                     + " also in uppercase",
         })
 public final class Main {
+    // These are S_IFMT and S_IFIFO of POSIX's sys/stat.h.
+    private static final int FILE_TYPE_MASK = 0xF000;
+    private static final int FILE_TYPE_PIPE = 0x1000;
+
     /**
      * The subcommands by name, in the order in which {@code --help} lists them. The map holds classes instead of
      * constructor references, because the JVM would have to link each reference at startup, which is slow.
@@ -79,7 +86,7 @@ public final class Main {
         // Give picocli a writer that wraps System.out directly, so that checkError() detects a failed write to standard
         // output. With picocli's default writer, the failure would go unnoticed.
         PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
-        int exitCode = run(commandLine(args).setOut(out), args);
+        int exitCode = run(commandLine(args).setOut(out), Main::isOutputPiped, args);
         NetworkThreads.stop();
         System.exit(exitCode);
     }
@@ -90,10 +97,10 @@ public final class Main {
      * @return the exit code, as listed by {@code --help}
      */
     public static int run(PrintWriter out, PrintWriter err, String... args) {
-        return run(commandLine(args).setOut(out).setErr(err), args);
+        return run(commandLine(args).setOut(out).setErr(err), () -> false, args);
     }
 
-    private static int run(CommandLine line, String... args) {
+    private static int run(CommandLine line, BooleanSupplier isOutputPiped, String... args) {
         ErrorHandler errors = new ErrorHandler(args);
         line.setParameterExceptionHandler(errors).setExecutionExceptionHandler(errors);
         try {
@@ -101,11 +108,26 @@ public final class Main {
             // If a write to standard output has failed, exit with WRITE_FAILED. "rollcall run" is exempt and keeps its
             // own exit code: its output is only a log, and the service manager uses the exit code to decide whether to
             // restart it.
-            return line.getOut().checkError() && !(args.length > 0 && args[0].equals("run"))
-                    ? errors.fail(line, "cannot write to standard output", ExitCode.WRITE_FAILED)
-                    : exitCode;
+            if (!line.getOut().checkError() || (args.length > 0 && args[0].equals("run"))) {
+                return exitCode;
+            }
+            // A write to a pipe fails when its reader has exited, as "head" does on purpose. Like other Unix tools,
+            // print no error message then.
+            return isOutputPiped.getAsBoolean()
+                    ? ExitCode.WRITE_FAILED
+                    : errors.fail(line, "cannot write to standard output", ExitCode.WRITE_FAILED);
         } catch (RuntimeException | Error e) { // picocli handles exceptions but lets an Error propagate.
             return errors.fail(line, "internal error: " + e, ExitCode.INTERNAL_ERROR);
+        }
+    }
+
+    /** Returns whether standard output is a pipe, or false if the operating system does not tell. */
+    private static boolean isOutputPiped() {
+        try {
+            int mode = (Integer) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode");
+            return (mode & FILE_TYPE_MASK) == FILE_TYPE_PIPE;
+        } catch (IOException | UnsupportedOperationException e) {
+            return false;
         }
     }
 

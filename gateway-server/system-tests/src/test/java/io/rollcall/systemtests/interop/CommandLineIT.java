@@ -532,6 +532,15 @@ class CommandLineIT {
     }
 
     @Test
+    void theProcess_printsNoError_ifTheReaderOfItsOutputHasExited() throws Exception {
+        List<String> withoutReader = List.of("bash", "-c", "exec > >(:); wait $!; exec \"$@\"", "bash");
+        try (ChildProcess process = packagedCommandLine(withoutReader, List.of(), "--version")) {
+            assertThat(process.exitCode()).as("%s", process.lines()).isEqualTo(EXIT_WRITE_FAILED);
+            assertThat(process.lines()).noneMatch(line -> line.contains("standard output"));
+        }
+    }
+
+    @Test
     @Tag("long")
     void aGatewayTool_failsIfStandardOutputIsClosed(@TempDir Path testDir) throws Exception {
         try (ChildProcess backup = ChildProcess.java(
