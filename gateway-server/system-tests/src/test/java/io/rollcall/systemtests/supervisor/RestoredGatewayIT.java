@@ -27,7 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Backs up a gateway, replaces member 3, restores the backup, and follows the advice for the refused member. */
 @Tag("long")
 class RestoredGatewayIT {
-    private static final Pattern ADVISED_COMMAND = Pattern.compile("run 'rollcall (join-token create [^']+)'");
+    private static final Pattern COMMAND_IN_LOG = Pattern.compile("run 'rollcall (join-token create [^']+)'");
+    private static final Pattern COMMAND_ON_PAGE =
+            Pattern.compile("run <code class=\"command\">rollcall (join-token create [^<]+)</code>");
 
     private final List<ChildProcess> members = new ArrayList<>();
     private GatewayBuilder builder;
@@ -84,7 +86,7 @@ class RestoredGatewayIT {
         String path = "/namespaces/" + namespace + "/nodes/3";
         String page = await().until(() -> console.page(path), text -> text.contains("KEY_NOT_ENROLLED"));
         assertThat(page).contains("as after a restore").doesNotContain("stop the client", "empty credentials");
-        String command = advisedCommand(page);
+        String command = advisedCommand(COMMAND_ON_PAGE, page);
         String withPlaceholder = command.replace(namespace, "NAMESPACE");
         replacement.awaitText(withPlaceholder);
         assertThat(AdminCli.run("doctor", credentials("new")).out())
@@ -110,7 +112,7 @@ class RestoredGatewayIT {
         refusal(tokenFor(4), "key_in_use");
         String advice = refusal(admin.token(namespace, 1).format(), "identity_in_use");
 
-        run("new", 7004, createToken(advisedCommand(advice)));
+        run("new", 7004, createToken(advisedCommand(COMMAND_IN_LOG, advice)));
 
         awaitReady("new", 3, 7004);
         await().untilAsserted(() ->
@@ -126,8 +128,8 @@ class RestoredGatewayIT {
         return message;
     }
 
-    private static String advisedCommand(String advice) {
-        Matcher command = ADVISED_COMMAND.matcher(advice);
+    private static String advisedCommand(Pattern pattern, String advice) {
+        Matcher command = pattern.matcher(advice);
         assertThat(command.find()).as(advice).isTrue();
         return command.group(1);
     }
