@@ -179,9 +179,9 @@ public final class ClusterCa {
         if (user.isPresent() && !user.get().matches("[\\w.@-]{1,64}")) {
             throw new IllegalArgumentException("--user: expected up to 64 letters, digits or characters from _.@-");
         } else if (content.length == 0 || Files.notExists(directory)) {
-            throw SupervisorException.refused(
-                    "the cluster's CA in " + file
-                            + " is missing, or no server has started with it yet; check the path, and wait until the member is ready. An adopted cluster has no such CA");
+            throw SupervisorException.refused("the cluster's CA in " + file
+                    + " is missing, or no server has started with it yet; check the path, and wait until the member"
+                    + " is ready. An adopted cluster has no such CA");
         }
         String trusted = trustedText();
         if (!target.toFile().mkdirs()) {
