@@ -160,4 +160,11 @@ class CaHandoverTest {
                 .filteredOn(line -> line.startsWith("ignoring an invalid"))
                 .hasSize(2);
     }
+
+    /** Supervisors of two releases exchange the CA through these metadata keys during an upgrade. */
+    @Test
+    void theMetadataKeys_keepTheirNames() {
+        assertThat(CaHandover.REQUEST).isEqualTo("rollcall.ca-request");
+        assertThat(CaHandover.REPLY).isEqualTo("rollcall.ca-reply-");
+    }
 }

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +61,24 @@ class VolumeFixturesTest {
             assertRefused(root.toString());
             object.remove("unknown");
         }
+    }
+
+    @Test
+    void theDataDirectoryAndTheViewFile_keepTheirNames() throws IOException {
+        try (Volume volume = new Volume(dir)) {
+            assertThat(volume.data()).hasFileName("data");
+            assertThat(volume.viewFile()).hasFileName("rollcall-view.json");
+        }
+    }
+
+    /** If a later release could not read the lock file, it could start a second server on the same data. */
+    @Test
+    void theServerThatTheLockFileNames_isRecognized() throws IOException {
+        ProcessHandle server = ProcessHandle.current();
+        Instant start = server.info().startInstant().orElse(Instant.EPOCH);
+        Files.writeString(dir.resolve("rollcall-lock"), "process " + server.pid() + ", started at " + start);
+
+        assertThatThrownBy(() -> new Volume(dir).close()).hasMessageContaining("is still running");
     }
 
     private void assertRefused(String json) throws IOException {

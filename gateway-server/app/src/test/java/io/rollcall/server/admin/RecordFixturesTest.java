@@ -31,6 +31,7 @@ import io.rollcall.server.tenant.state.NamespaceRecord;
 import io.rollcall.server.tenant.state.Namespaces;
 import io.rollcall.server.testing.StoredFixtures;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
@@ -43,6 +44,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -134,6 +136,22 @@ class RecordFixturesTest {
             JSON.readTree(sample.json()).at(pointer).fieldNames().forEachRemaining(keys::add);
         }
         return keys;
+    }
+
+    /** Each of these kinds has one record. Under another key, the gateway would take that record for missing. */
+    @ParameterizedTest
+    @CsvSource({
+        "COOKIE_KEY, admin.signin.CookieSigner, RECORD",
+        "GATEWAY_CA, tenant.enroll.ServerChainGuard, KEY",
+        "METRICS_TOKEN, api.metrics.ScrapeToken, KEY",
+        "UPTIME, tenant.state.Uptime, KEY"
+    })
+    void aSingleRecord_keepsItsKey(Kind kind, String owner, String constant) throws ReflectiveOperationException {
+        Field field = Class.forName("io.rollcall.server." + owner).getDeclaredField(constant);
+        field.setAccessible(true);
+        String key = (String) field.get(null);
+
+        assertThat(samples()).anyMatch(it -> it.kind() == kind && it.key().equals(key));
     }
 
     /** A record under a key that the gateway no longer looks up would restrict nothing. */

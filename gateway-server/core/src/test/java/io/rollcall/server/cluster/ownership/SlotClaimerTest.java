@@ -7,6 +7,7 @@ import io.rollcall.etcd.Event;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.net.HostPort;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.cluster.membership.GatewayIdLock;
 import io.rollcall.server.cluster.membership.GatewayLease;
 import io.rollcall.server.cluster.membership.MemberPublisher;
@@ -249,6 +250,31 @@ class SlotClaimerTest {
         advance(Duration.ofSeconds(20));
         assertThat(first.owned).isEmpty();
         first.close();
+    }
+
+    /** If two releases put a namespace into different slots, it could have two owners during an upgrade. */
+    @Test
+    void theNumberOfSlots_andTheSlotOfANamespace_areUnchanged() throws IOException {
+        SlotClaimer slots = new Gateway("a", "a:1").slots;
+
+        assertThat(SlotRules.of(RULES.ttl(), RULES.grace()).slots()).isEqualTo(64);
+        assertThat(List.of("alpha", "beta", "gamma", "delta"))
+                .map(name -> slots.slotOf(new NamespaceName(name)))
+                .containsExactly(1, 1, 4, 3);
+    }
+
+    @Test
+    void theStoredValuesOfASlot_areUnchanged() throws IOException {
+        Gateway first = new Gateway("a", "a:1");
+        new Gateway("b", "b:1");
+        advance(Duration.ofSeconds(5));
+        long before = etcd.etcd.revision();
+        first.leave();
+        advance(Duration.ofMillis(600));
+
+        assertThat(etcd.etcd.since(keys.slots(), before + 1))
+                .map(event -> event.getKv().getValue().toStringUtf8())
+                .contains("released", "b");
     }
 
     @Test

@@ -4,14 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.testing.StoredFixtures;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the record format, which third parties must be able to verify without Rollcall. */
 class AuditRecordTest {
@@ -39,6 +44,35 @@ class AuditRecordTest {
         Stream<String> categories = Stream.of(AuditEvent.Category.values()).map(category -> "category " + category);
 
         assertThat(Stream.concat(events, categories)).hasSameElementsAs(StoredFixtures.lines("audit.txt"));
+    }
+
+    @Test
+    void eachKindOfChain_andACheckpoint_areWrittenAsInTheFixture(@TempDir Path dataDir) throws Exception {
+        try (TestLog log = TestLog.open(dataDir, new TestClock(TestLog.NOON), () -> 0)) {
+            AuditTrail trail = log.audit.trail();
+            trail.record(TestLog.event("a"));
+            trail.record(TestLog.event("b").inAccounts());
+            trail.record(TestLog.event("c").inTeam("team1"));
+            trail.record(TestLog.event("d").in(new NamespaceName("alpha")));
+            log.checkpoint();
+
+            assertThat(log.texts()).isEqualTo(StoredFixtures.lines("audit-log.txt"));
+        }
+    }
+
+    /** A verifier that overlooked the heads in a stored checkpoint would accept a log that has lost a whole chain. */
+    @Test
+    void aStoredCheckpoint_verifies_andRevealsAMissingChain() {
+        List<String> stored = StoredFixtures.lines("audit-log.txt");
+        List<String> withoutFirst = stored.subList(1, stored.size());
+
+        assertThat(TestLog.verify(stored, null)).isEqualTo("ok");
+        assertThat(TestLog.verify(withoutFirst, null)).startsWith("chain _gateway lacks the records 1 to 1,");
+    }
+
+    @Test
+    void theStoredScopeOfTheGatewaysOwnEvents_isUnchanged() {
+        assertThat(TestLog.event("x").scope()).isEqualTo("gateway");
     }
 
     @Test

@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +41,18 @@ class AuditStreamTest extends AuditTrailFixture {
         log.write("alpha", "not yet streamed when the gateway was killed");
         start(received, Duration.ofMinutes(1)).close();
         assertThat(receivedLines()).isEqualTo(log.texts().subList(1, 4));
+    }
+
+    /** If a later release could not read the stored position, it would skip the records that are not streamed yet. */
+    @Test
+    void theStoredPosition_isRead_andWrittenInTheSameFormat() throws Exception {
+        log.write("alpha", "a", "b");
+        Path file = Files.writeString(temp.resolve("audit-stdout.position"), "000000000000000001\n");
+
+        start(received, Duration.ofMinutes(1)).close();
+
+        assertThat(receivedLines()).containsExactly(log.texts().get(1));
+        assertThat(Files.readString(file)).isEqualTo("000000000000000002\n");
     }
 
     @Test
