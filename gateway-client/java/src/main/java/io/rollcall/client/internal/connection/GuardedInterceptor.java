@@ -16,8 +16,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps an application's interceptor so that a call completes even if the interceptor throws from {@code onClose}. gRPC
- * only logs such an exception. The caller would never receive the call's status, and would block beyond its deadline.
+ * Wraps an application's interceptor so that a call completes even if the interceptor's listener throws. For example,
+ * gRPC only logs an exception from {@code onClose}. The caller would never receive the call's status, and would block
+ * beyond its deadline.
  */
 public record GuardedInterceptor(ClientInterceptor delegate) implements ClientInterceptor {
 
@@ -48,15 +49,39 @@ public record GuardedInterceptor(ClientInterceptor delegate) implements ClientIn
 
         @Override
         public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-            return withListener(
-                    next.newCall(method, options), listener -> new SimpleForwardingClientCallListener<>(listener) {
-                        @Override
-                        public void onClose(Status status, Metadata trailers) {
-                            if (!Callbacks.run("An interceptor", () -> super.onClose(status, trailers))) {
-                                closeCaller(status, trailers);
-                            }
-                        }
-                    });
+            ClientCall<Q, R> call = next.newCall(method, options);
+            return withListener(call, listener -> new SimpleForwardingClientCallListener<>(listener) {
+                @Override
+                public void onHeaders(Metadata headers) {
+                    deliver(call, () -> super.onHeaders(headers));
+                }
+
+                @Override
+                public void onMessage(R message) {
+                    deliver(call, () -> super.onMessage(message));
+                }
+
+                @Override
+                public void onClose(Status status, Metadata trailers) {
+                    if (!Callbacks.run("An interceptor", () -> super.onClose(status, trailers))) {
+                        closeCaller(status, trailers);
+                    }
+                }
+            });
+        }
+
+        /**
+         * Passes headers or a message to the interceptor. If the interceptor throws, gRPC cancels the call. As in
+         * {@link ReplyStream#close}, a call whose connection has closed then ends only if its buffered messages are
+         * requested. gRPC discards those messages.
+         */
+        private static void deliver(ClientCall<?, ?> call, Runnable event) {
+            try {
+                event.run();
+            } catch (Throwable e) {
+                call.request(Integer.MAX_VALUE);
+                throw e;
+            }
         }
 
         private void closeCaller(Status status, Metadata trailers) {

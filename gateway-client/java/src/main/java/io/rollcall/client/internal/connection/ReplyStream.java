@@ -64,8 +64,14 @@ final class ReplyStream<Q, R> implements AutoCloseable {
     /** Cancels the call if it is still open, and runs its last callbacks so that gRPC releases their buffers. */
     @Override
     public void close() {
+        if (outcome != null) {
+            return;
+        }
+        call.cancel("the client closed the stream", null);
+        // If the connection has already closed, grpc-netty 1.85 ignores the cancellation, and reports the end of the
+        // call only after it has delivered all buffered messages. Request them, so that the wait below ends.
+        call.request(Integer.MAX_VALUE);
         while (outcome == null) {
-            call.cancel("the client closed the stream", null);
             awaitMessageOrEnd();
         }
     }
