@@ -158,7 +158,8 @@ class WireTest {
 
     private static String type(FieldDescriptor field) {
         if (field.isMapField()) {
-            return "map";
+            List<FieldDescriptor> entry = field.getMessageType().getFields();
+            return "map<" + type(entry.get(0)) + ", " + type(entry.get(1)) + ">";
         }
         String name =
                 switch (field.getJavaType()) {
@@ -168,6 +169,9 @@ class WireTest {
                 };
         if (field.isRepeated()) {
             return "repeated " + name;
+        }
+        if (field.getRealContainingOneof() != null) {
+            return name + " in oneof " + field.getRealContainingOneof().getName();
         }
         return field.toProto().getProto3Optional() ? "optional " + name : name;
     }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.cli.Main;
 import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayClientBuilder;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
@@ -203,6 +204,19 @@ class EnrollAgainIT {
     private JoinToken at(HostPort address) throws Exception {
         return new JoinToken(
                 List.of(address), namespace, own.pin(), token("new").secret());
+    }
+
+    @Test
+    void afterAReinstallation_theJavaClient_replacesCredentialsOnlyOnRequest() throws Exception {
+        cause("reinstalled");
+        JoinToken token = token("same-id");
+        GatewayClientBuilder builder =
+                GatewayClient.builder().enroll(token.format(), node).deadline(TIMEOUT);
+        assertThatThrownBy(builder::build).hasMessageContaining("another CA");
+
+        builder.replaceCredentials(true).build().close();
+
+        assertRegisters(token);
     }
 
     @Test

@@ -1,11 +1,14 @@
 package io.rollcall.systemtests.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.client.ClusterWatch;
 import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayException;
 import io.rollcall.client.NodeCredentials;
+import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionState;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.testing.TestCrls;
@@ -22,6 +25,7 @@ import io.rollcall.systemtests.harness.TenantFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
@@ -110,6 +114,26 @@ class JavaClientIT {
     void afterTheGatewayIsKilled_theNodeRecoversWithinTwoIntervals(String store) throws Exception {
         GatewayBuilder builder = gateway("2s");
         assertRecoversFromRestart(store, builder, builder::startProcess, MemberNode::awaitRecovery);
+    }
+
+    @Test
+    void aResponseLargerThanMaxMessageBytes_failsTheCall() throws Exception {
+        try (InProcessGateway gateway = gateway("2s").start();
+                GatewayClient node = newObserver(gateway);
+                GatewayClient limited = GatewayClient.builder()
+                        .target(gateway.target())
+                        .credentials(NodeCredentials.fromDirectory(credentials(gateway, 1)))
+                        .maxMessageBytes(1024)
+                        .build()) {
+            assertThat(limited.nodes().nodes()).isEmpty();
+
+            node.register(NodeDescription.of("10.0.0.2", 5000).metadata(Map.of("padding", "x".repeat(1024))));
+
+            assertThat(node.nodes().nodes()).hasSize(1);
+            assertThatThrownBy(limited::nodes)
+                    .isInstanceOf(GatewayException.class)
+                    .hasMessageContaining("maximum size 1024");
+        }
     }
 
     /** Simulates a hung gateway with a TCP relay that keeps the connection open but stops forwarding data. */

@@ -563,6 +563,7 @@ class RunCommandIT {
         Run two = member(2).awaitLog("in the role restart");
         member(1).assertExits(1, "run 'rollcall volume rejoin'");
         assertThat(volumeCommand(0, "rejoin", 1, "--yes")).contains("data.abandoned-1");
+        assertThat(volumeCommand(0, "rejoin", 1, "--yes", "--json")).containsIgnoringWhitespaces("\"moved_to\": null");
         member(1).awaitLog("in the role join").awaitReady();
         assertThat(home(1).resolve("volume/data.abandoned-1/rows")).exists();
         two.stop();
