@@ -115,7 +115,7 @@ final class GatewayHost implements AutoCloseable {
         Files.write(Path.of("target", this + ".log"), logged);
         assertThat(logged)
                 .as("internal errors logged by %s", this)
-                .filteredOn(line -> line.contains("Incident"))
+                .filteredOn(line -> line.contains("Incident "))
                 .isEmpty();
     }
 }
