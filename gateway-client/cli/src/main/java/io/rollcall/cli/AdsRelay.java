@@ -148,6 +148,9 @@ record AdsRelay(Server server, Runnable onClose) implements AutoCloseable {
 
             @Override
             public void onMessage(byte[] response) {
+                if (client.isCancelled()) {
+                    return;
+                }
                 hasResponded = true;
                 listener.onResponse();
                 client.sendMessage(response);
@@ -186,6 +189,9 @@ record AdsRelay(Server server, Runnable onClose) implements AutoCloseable {
             @Override
             public void onCancel() {
                 gateway.cancel("the client canceled the stream", null);
+                // If the connection to the gateway has already closed, grpc-netty 1.85 ignores the cancellation, and
+                // keeps the call and its buffered messages until they are requested.
+                gateway.request(Integer.MAX_VALUE);
             }
 
             @Override

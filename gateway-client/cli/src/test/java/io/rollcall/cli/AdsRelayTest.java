@@ -4,9 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.ClientStreamTracer;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
@@ -18,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
@@ -38,12 +44,14 @@ class AdsRelayTest implements AdsRelay.Listener {
         GRPC_LOG.setLevel(Level.OFF);
     }
 
+    private static final int MAX_MESSAGES = 1_000;
     private static final Metadata.Key<String> PUSHBACK =
             Metadata.Key.of("grpc-retry-pushback-ms", Metadata.ASCII_STRING_MARSHALLER);
 
     /** Holds the fake gateway's server call. Completed when the relay opens its first stream. */
     private final CompletableFuture<ServerCall<byte[], byte[]>> call = new CompletableFuture<>();
 
+    private final CompletableFuture<Status> relayedCallEnded = new CompletableFuture<>();
     private final BlockingQueue<String> atGateway = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> atClient = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> listenerEvents = new LinkedBlockingQueue<>();
@@ -62,7 +70,7 @@ class AdsRelayTest implements AdsRelay.Listener {
                 .build()
                 .start();
         toGateway = channel(gateway.getPort());
-        relay = AdsRelay.atPort(0, toGateway, this);
+        relay = AdsRelay.atPort(0, ClientInterceptors.intercept(toGateway, new EndRecorder()), this);
         toRelay = channel(relay.port());
     }
 
@@ -182,13 +190,30 @@ class AdsRelayTest implements AdsRelay.Listener {
     @Test
     void aClientThatDoesNotRead_appliesBackpressureToTheGateway() throws Exception {
         ClientCall<byte[], byte[]> client = open();
+
+        assertThat(sendUntilBlocked(client)).isLessThan(MAX_MESSAGES);
+    }
+
+    @Test
+    void aSlowClientThatCancels_endsTheCallToALostGateway() throws Exception {
+        ClientCall<byte[], byte[]> client = open();
+        sendUntilBlocked(client);
+        gateway.shutdownNow();
+        assertThat(toGateway.shutdown().awaitTermination(20, TimeUnit.SECONDS)).isTrue();
+
+        client.cancel("enough", null);
+
+        assertThat(relayedCallEnded).succeedsWithin(20, TimeUnit.SECONDS);
+    }
+
+    /** Lets the gateway send responses until flow control stops it, and returns their number. */
+    private int sendUntilBlocked(ClientCall<byte[], byte[]> client) throws Exception {
         client.request(1);
         ServerCall<byte[], byte[]> stream = call.get();
         assertThat(atGateway.take()).startsWith("authorization");
-        int maxMessages = 1_000;
         byte[] response = new byte[1 << 16];
         int sent = 0;
-        for (int idleRounds = 0; idleRounds < 100 && sent < maxMessages; ) {
+        for (int idleRounds = 0; idleRounds < 100 && sent < MAX_MESSAGES; ) {
             if (stream.isReady()) {
                 stream.sendMessage(response);
                 sent++;
@@ -201,6 +226,24 @@ class AdsRelayTest implements AdsRelay.Listener {
                 assertThat(atGateway.take()).isEqualTo("ping");
             }
         }
-        assertThat(sent).isLessThan(maxMessages);
+        return sent;
+    }
+
+    /** Completes {@link #relayedCallEnded} when gRPC closes the relay's stream to the gateway. */
+    private final class EndRecorder extends ClientStreamTracer.Factory implements ClientInterceptor {
+        @Override
+        public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            return next.newCall(method, options.withStreamTracerFactory(this));
+        }
+
+        @Override
+        public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+            return new ClientStreamTracer() {
+                @Override
+                public void streamClosed(Status status) {
+                    relayedCallEnded.complete(status);
+                }
+            };
+        }
     }
 }

@@ -7,6 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.io.InputStream;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,10 @@ final class ReplyStream<Q, R> implements AutoCloseable {
     private @Nullable StatusRuntimeException outcome;
 
     ReplyStream(Channel channel, MethodDescriptor<Q, R> method, CallOptions options, Q request) {
-        call = channel.newCall(method, options.withExecutor(callbacks::add));
+        MethodDescriptor<Q, R> guarded = method.toBuilder()
+                .setResponseMarshaller(new GuardedMarshaller(method.getResponseMarshaller()))
+                .build();
+        call = channel.newCall(guarded, options.withExecutor(callbacks::add));
         call.start(new Listener(), new Metadata());
         call.sendMessage(request);
         call.halfClose();
@@ -68,11 +72,41 @@ final class ReplyStream<Q, R> implements AutoCloseable {
             return;
         }
         call.cancel("the client closed the stream", null);
-        // If the connection has already closed, grpc-netty 1.85 ignores the cancellation, and reports the end of the
-        // call only after it has delivered all buffered messages. Request them, so that the wait below ends.
-        call.request(Integer.MAX_VALUE);
+        requestBufferedMessages();
         while (outcome == null) {
             awaitMessageOrEnd();
+        }
+    }
+
+    /**
+     * Lets a canceled call end. If the connection has already closed, grpc-netty 1.85 ignores the cancellation, and
+     * reports the end of the call only after it has delivered all buffered messages.
+     */
+    private void requestBufferedMessages() {
+        call.request(Integer.MAX_VALUE);
+    }
+
+    /** If a message cannot be parsed, gRPC cancels the call. This wrapper makes sure that the call then ends. */
+    private final class GuardedMarshaller implements MethodDescriptor.Marshaller<R> {
+        private final MethodDescriptor.Marshaller<R> delegate;
+
+        GuardedMarshaller(MethodDescriptor.Marshaller<R> delegate) {
+            this.delegate = delegate;
+        }
+
+        @Override
+        public InputStream stream(R message) {
+            return delegate.stream(message);
+        }
+
+        @Override
+        public R parse(InputStream message) {
+            try {
+                return delegate.parse(message);
+            } catch (Throwable e) {
+                requestBufferedMessages();
+                throw e;
+            }
         }
     }
 

@@ -21,6 +21,7 @@ import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.WatchNodesRequest;
 import io.rollcall.v1.WatchNodesResponse;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -34,6 +35,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests that a stream always ends. It uses real connections, because the faults arise in gRPC's Netty transport. */
 class ReplyStreamTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final MethodDescriptor<WatchNodesRequest, WatchNodesResponse> WATCH =
+            GatewayServiceGrpc.getWatchNodesMethod();
 
     /** What happens to the stream after the client has read the first of its three messages. */
     enum Ending {
@@ -75,7 +78,7 @@ class ReplyStreamTest {
     @ParameterizedTest
     @EnumSource
     void aStreamWithUnreadMessages_canBeClosed(Ending ending) throws Exception {
-        var stream = readOneMessage(channel, ending);
+        var stream = readOneMessage(channel, WATCH, ending);
 
         assertTimeoutPreemptively(TIMEOUT, stream::close);
         awaitClosedConnection();
@@ -85,19 +88,27 @@ class ReplyStreamTest {
     @EnumSource
     void aStreamWithUnreadMessages_failsIfAnInterceptorThrows(Ending ending) throws Exception {
         var interceptor = new GuardedInterceptor(new FailsOnSecondMessage());
-        var stream = readOneMessage(ClientInterceptors.intercept(channel, interceptor), ending);
+        var stream = readOneMessage(ClientInterceptors.intercept(channel, interceptor), WATCH, ending);
 
         assertTimeoutPreemptively(
                 TIMEOUT, () -> assertThatThrownBy(stream::next).hasRootCauseMessage("the second message"));
     }
 
-    private ReplyStream<WatchNodesRequest, WatchNodesResponse> readOneMessage(Channel intercepted, Ending ending)
+    @ParameterizedTest
+    @EnumSource
+    void aStreamWithUnreadMessages_failsIfParsingThrows(Ending ending) throws Exception {
+        var method = WATCH.toBuilder().setResponseMarshaller(new FailsToParseSecondMessage());
+        var stream = readOneMessage(channel, method.build(), ending);
+
+        assertTimeoutPreemptively(
+                TIMEOUT, () -> assertThatThrownBy(stream::next).hasRootCauseMessage("the second message"));
+    }
+
+    private ReplyStream<WatchNodesRequest, WatchNodesResponse> readOneMessage(
+            Channel intercepted, MethodDescriptor<WatchNodesRequest, WatchNodesResponse> method, Ending ending)
             throws Exception {
-        var stream = new ReplyStream<>(
-                intercepted,
-                GatewayServiceGrpc.getWatchNodesMethod(),
-                CallOptions.DEFAULT,
-                WatchNodesRequest.getDefaultInstance());
+        var stream =
+                new ReplyStream<>(intercepted, method, CallOptions.DEFAULT, WatchNodesRequest.getDefaultInstance());
         assertThat(stream.next()).isNotNull();
         StreamObserver<WatchNodesResponse> replies = opened.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 
@@ -119,6 +130,23 @@ class ReplyStreamTest {
         assertThat(channel.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .as("the connection has closed")
                 .isTrue();
+    }
+
+    private static final class FailsToParseSecondMessage implements MethodDescriptor.Marshaller<WatchNodesResponse> {
+        private int messages;
+
+        @Override
+        public InputStream stream(WatchNodesResponse message) {
+            return WATCH.streamResponse(message);
+        }
+
+        @Override
+        public WatchNodesResponse parse(InputStream message) {
+            if (++messages == 2) {
+                throw new IllegalStateException("the second message");
+            }
+            return WATCH.parseResponse(message);
+        }
     }
 
     private static final class FailsOnSecondMessage implements ClientInterceptor {
