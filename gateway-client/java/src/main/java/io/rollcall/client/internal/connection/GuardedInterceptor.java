@@ -72,7 +72,7 @@ public record GuardedInterceptor(ClientInterceptor delegate) implements ClientIn
 
         /**
          * Passes headers or a message to the interceptor. If the interceptor throws, gRPC cancels the call. As in
-         * {@link ReplyStream#close}, a call whose connection has closed then ends only if its buffered messages are
+         * {@link ReplyStream}, a call whose connection has closed then ends only if its buffered messages are
          * requested. gRPC discards those messages.
          */
         private static void deliver(ClientCall<?, ?> call, Runnable event) {

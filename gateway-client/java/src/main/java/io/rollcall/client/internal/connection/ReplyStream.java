@@ -1,10 +1,12 @@
 package io.rollcall.client.internal.connection;
 
+import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.InputStream;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * and waking that thread costs about as much as parsing a batch of changes. This class runs the callbacks on the
  * reading thread instead. Interrupting that thread cancels the call.
  */
-final class ReplyStream<Q, R> implements AutoCloseable {
+final class ReplyStream<Q, R extends Message> implements AutoCloseable {
     private final BlockingQueue<Runnable> callbacks = new LinkedBlockingQueue<>();
     private final ClientCall<Q, R> call;
     private @Nullable R received;
@@ -25,7 +27,7 @@ final class ReplyStream<Q, R> implements AutoCloseable {
 
     ReplyStream(Channel channel, MethodDescriptor<Q, R> method, CallOptions options, Q request) {
         MethodDescriptor<Q, R> guarded = method.toBuilder()
-                .setResponseMarshaller(new GuardedMarshaller(method.getResponseMarshaller()))
+                .setResponseMarshaller(new GuardedMarshaller((PrototypeMarshaller<R>) method.getResponseMarshaller()))
                 .build();
         call = channel.newCall(guarded, options.withExecutor(callbacks::add));
         call.start(new Listener(), new Metadata());
@@ -86,12 +88,22 @@ final class ReplyStream<Q, R> implements AutoCloseable {
         call.request(Integer.MAX_VALUE);
     }
 
-    /** If a message cannot be parsed, gRPC cancels the call. This wrapper makes sure that the call then ends. */
-    private final class GuardedMarshaller implements MethodDescriptor.Marshaller<R> {
-        private final MethodDescriptor.Marshaller<R> delegate;
+    /** If a message cannot be parsed, gRPC cancels the call. This wrapper makes sure that the call then ends. It keeps the interface of protobuf's marshallers, through which an application's interceptor can look up the message type. */
+    private final class GuardedMarshaller implements PrototypeMarshaller<R> {
+        private final PrototypeMarshaller<R> delegate;
 
-        GuardedMarshaller(MethodDescriptor.Marshaller<R> delegate) {
+        GuardedMarshaller(PrototypeMarshaller<R> delegate) {
             this.delegate = delegate;
+        }
+
+        @Override
+        public Class<R> getMessageClass() {
+            return delegate.getMessageClass();
+        }
+
+        @Override
+        public @Nullable R getMessagePrototype() {
+            return delegate.getMessagePrototype();
         }
 
         @Override

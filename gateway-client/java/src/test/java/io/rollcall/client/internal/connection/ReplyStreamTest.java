@@ -132,8 +132,19 @@ class ReplyStreamTest {
                 .isTrue();
     }
 
-    private static final class FailsToParseSecondMessage implements MethodDescriptor.Marshaller<WatchNodesResponse> {
+    private static final class FailsToParseSecondMessage
+            implements MethodDescriptor.PrototypeMarshaller<WatchNodesResponse> {
         private int messages;
+
+        @Override
+        public Class<WatchNodesResponse> getMessageClass() {
+            return WatchNodesResponse.class;
+        }
+
+        @Override
+        public WatchNodesResponse getMessagePrototype() {
+            return WatchNodesResponse.getDefaultInstance();
+        }
 
         @Override
         public InputStream stream(WatchNodesResponse message) {
