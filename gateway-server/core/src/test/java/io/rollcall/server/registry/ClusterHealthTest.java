@@ -284,6 +284,24 @@ class ClusterHealthTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
+            etcd 3, crash 2 3, stop 1, force 1, join 1, ready 1               | true
+            galera 3, stop 1 2 3, force 1, join 1 2, ready 1 2                | true
+            etcd 3, crash 2 3, stop 1, force 1                                | false
+            etcd 2, stop 1 2, force 1, join 1 2, ready 1 2, crash 2           | false
+            etcd 3, stop 3                                                    | false
+            ratis 3, stop 1 2 3, force 1, join 1, ready 1                     | false
+            """)
+    void theAdviceToRejoin_needsALaterEpoch_andAReadyMember(String history, boolean isAdvised) {
+        play(history);
+
+        Issue issue = issues().get(0);
+
+        assertThat(issue.lastResort().contains("volume rejoin")).isEqualTo(isAdvised);
+        assertThat(issue.remedy()).doesNotContain("volume rejoin");
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
             etcd 2, stop 1 2                              |
             etcd 2, crash 1 2                             |
             etcd 2, suspect 1 2                           |

@@ -123,7 +123,7 @@ public record ClusterIssues(
                 advice.remedy(reason)
                         + (reason == Reason.SERVER_FAILED ? warningAboutRestart() : "")
                         + (cluster.hasLostQuorum() ? advice.orderOfRepair() : ""),
-                lastResort(reason, advice),
+                (mayPredateRecovery(reason) ? advice.forOutdatedMember() + "; " : "") + lastResort(reason, advice),
                 ids,
                 nodes.get(0).message());
     }
@@ -155,6 +155,17 @@ public record ClusterIssues(
                 + (MassFailure.meetsThreshold(nodes, cluster.expected())
                         ? "; so many are silent that only 1% of the nodes expire at a time"
                         : "");
+    }
+
+    /**
+     * Returns whether the nodes may have to rejoin. A recovery starts a new epoch, and records the old cluster's members
+     * as stopped, so they look the same as members that stopped later. To rejoin, they need a ready member to copy from.
+     */
+    private boolean mayPredateRecovery(Reason reason) {
+        return reason == Reason.STOPPED
+                && cluster.kind().isSupervised()
+                && cluster.state().bootstrap().epoch() > 1
+                && cluster.state().activeMembers().findAny().isPresent();
     }
 
     private String lastResort(Reason reason, NodeAdvice advice) {

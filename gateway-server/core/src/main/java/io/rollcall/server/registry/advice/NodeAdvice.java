@@ -109,6 +109,12 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, int node, Machine m
                 + " and then run " + retire;
     }
 
+    /** Returns advice for a supervised member whose data may predate a recovery, and would then be refused (S4). */
+    String forOutdatedMember() {
+        return "if the cluster was formed again with 'rollcall volume recover' after a member stopped,"
+                + " run 'rollcall volume rejoin DIR' on that member, which sets its old data aside";
+    }
+
     /** Returns advice on how to remove a node that has no disk and is permanently gone. */
     String forMissingNode() {
         return "if a node is permanently gone, run 'rollcall node evict " + namespace + " " + node
