@@ -185,7 +185,10 @@ public final class ClusterCa {
         }
         String trusted = trustedText();
         if (!target.toFile().mkdirs()) {
-            throw new IllegalArgumentException("cannot create " + target + "; name a new directory in a writable one");
+            throw new IllegalArgumentException(
+                    Files.exists(target)
+                            ? target + " already exists; name a new directory"
+                            : "cannot create " + target + "; check that its parent is a writable directory");
         }
         write(target.resolve("ca.pem"), trusted, "rw-r--r--");
         if (Files.notExists(directory.resolve("allow-clients"))) {

@@ -72,7 +72,9 @@ class ClusterCaTest {
     @Test
     void aFailedExport_createsAndReplacesNothing() throws IOException {
         assertThatThrownBy(() -> ca.writeClientFiles(dir, Optional.of("app")))
-                .hasMessageContaining("name a new directory");
+                .hasMessageContaining("already exists; name a new directory");
+        assertThatThrownBy(() -> ca.writeClientFiles(dir.resolve("rollcall-ca.pem/app"), Optional.of("app")))
+                .hasMessageContaining("its parent is a writable directory");
 
         ca.store(Arrays.copyOf(ca.content(), 400));
         assertThatThrownBy(() -> ca.writeClientFiles(dir.resolve("a"), Optional.of("app")))
