@@ -42,8 +42,8 @@
       <thead><tr><th scope="col">Role</th><th scope="col">Permissions</th></tr></thead>
       <tbody>
         <tr><th scope="row">Viewer</th><td class="wrap">Can read everything about its namespaces, including node metadata and events. A role in all namespaces also covers the gateways and their events.</td></tr>
-        <tr><th scope="row">Operator</th><td class="wrap">Can also evict nodes, remove failed nodes that have an external CA, clear the leader and term, and reset the cluster, which stops its members.</td></tr>
-        <tr><th scope="row">Administrator</th><td class="wrap">Can also create and revoke join tokens, revoke nodes, remove enrolled nodes, rotate the CA, and block and unblock certificates. With a join token, an administrator can obtain the credentials of a new or existing node, operator or reader. Those credentials outlast the account.</td></tr>
+        <tr><th scope="row">Operator</th><td class="wrap">Can also mute the cluster, evict nodes, remove failed nodes that have an external CA, clear the leader and term, and reset the cluster, which stops its members.</td></tr>
+        <tr><th scope="row">Administrator</th><td class="wrap">Can also create and revoke join tokens, revoke nodes, remove enrolled nodes, rotate the CA, block and unblock certificates, and change timeouts and the bootstrap policy. With a join token, an administrator can obtain the credentials of a new or existing node, operator or reader. Those credentials outlast the account.</td></tr>
         <tr><th scope="row">Administrator of a team</th><td class="wrap">Can also create and delete the team's managed namespaces, change their credential lifetime and discovery credentials, manage the team's API tokens, and see who has its roles.</td></tr>
         <tr><th scope="row">Administrator of all namespaces</th><td class="wrap"><p>Can also create, configure and delete any namespace, rotate a CA immediately, change quotas, dismiss absent gateways, and manage teams, accounts and <a href="/api-tokens">API tokens</a>. Tokens for automation outlast the account that created them.</p></td></tr>
       </tbody>

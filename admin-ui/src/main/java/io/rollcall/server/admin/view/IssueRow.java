@@ -48,7 +48,7 @@ public record IssueRow(Issue issue, List<NamespaceSummary> namespaces) {
                 issue.nodes().isEmpty()
                         ? events
                         : new Action(
-                                "View the node",
+                                "View node " + issue.nodes().get(0),
                                 scope + "/nodes/" + issue.nodes().get(0));
         };
     }

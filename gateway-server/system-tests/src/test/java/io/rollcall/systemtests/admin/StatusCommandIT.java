@@ -99,7 +99,7 @@ class StatusCommandIT {
         ConsoleHttp console = new ConsoleHttp(gateway);
         console.signIn("admin", gateway.consolePassword());
         String page = "/namespaces/" + cluster.name;
-        assertThat(console.page(page)).contains(warning, "View the node", "no peer responds");
+        assertThat(console.page(page)).contains(warning, "View node 1", "no peer responds");
         assertThat(console.page(page + "/nodes/1")).containsPattern("Source address.*<code>127.0.0.1</code></dd>");
         assertThat(cluster.asAdministrator("node list NAMESPACE --json").out())
                 .contains("\"source_address\":\"127.0.0.1\"");
