@@ -44,7 +44,8 @@ class AdvertisedAddress:
     """
 
     def __init__(self) -> None:
-        self._local_host = ""  # The host of the previous check, if the machine had it.
+        # The IP address that the previous call of detect_loss found on this machine. Empty if it found none.
+        self._local_host = ""
 
     def detect_loss(self, host: str) -> bool:
         """Returns True if the machine had the IP address ``host`` at the previous call, and has lost it.

@@ -24,8 +24,9 @@ final class JoinTokenCommand {
             name = "create",
             description = {
                 "Creates a join token, and prints only the token to standard output.",
-                "By default, the token enrolls one node with the lowest free id from 1. A token for an identity that is"
-                        + " already enrolled replaces that identity's key, as after a reinstallation."
+                "By default, the token enrolls one node with the lowest free id from 1. If --node-id, --operator or"
+                        + " --reader names an identity that is already enrolled, a machine that enrolls with the token"
+                        + " replaces that identity's key. Use this after you reinstall a machine."
             },
             footer = {
                 "  rollcall join-token create alpha",
