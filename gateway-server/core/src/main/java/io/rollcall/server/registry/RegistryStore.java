@@ -85,6 +85,7 @@ public interface RegistryStore extends AutoCloseable {
      * @param batch the changes, which must be within the {@link #limits}
      * @throws CommitInDoubtException if it is unknown whether the commit took effect. Nothing else may be committed
      *     until {@link #resolveCommit} has determined the outcome
+     * @throws OwnershipLostException if this gateway has lost one of the namespaces since it built the batch
      * @throws IOException if the commit failed. The batch then has no effect, and the next batch starts from the same
      *     state
      */

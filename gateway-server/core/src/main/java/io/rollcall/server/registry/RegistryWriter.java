@@ -309,7 +309,12 @@ final class RegistryWriter implements AutoCloseable {
             health.succeeded();
             return;
         }
-        health.failed(failure.get());
+        if (failure.get() instanceof OwnershipLostException) {
+            // Reporting an outage would make the gateway unready, and the health of all its clusters unknown.
+            health.succeeded();
+        } else {
+            health.failed(failure.get());
+        }
         if (failure.get() instanceof CommitInDoubtException) {
             inDoubt = batch;
             batch.failCallers(notDurable());

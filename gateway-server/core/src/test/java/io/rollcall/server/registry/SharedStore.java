@@ -23,6 +23,7 @@ final class SharedStore implements RegistryStore {
      */
     volatile @Nullable Boolean outcome;
 
+    volatile boolean failsProbes;
     volatile long branch = 7;
     private @Nullable Follower follower;
 
@@ -77,7 +78,11 @@ final class SharedStore implements RegistryStore {
     }
 
     @Override
-    public void probe() {}
+    public void probe() throws IOException {
+        if (failsProbes) {
+            throw new IOException("in a test");
+        }
+    }
 
     @Override
     public void close() {}

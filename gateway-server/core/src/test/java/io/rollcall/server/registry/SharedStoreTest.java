@@ -245,6 +245,22 @@ class SharedStoreTest {
         await().until(registry::ownsAnySlot);
     }
 
+    @Test
+    void aCommitDuringAHandover_isRefused_butIsNoOutageOfTheStore() throws Exception {
+        promote();
+        store.failsProbes = true; // A successful probe could end an outage before the test has seen it.
+
+        store.nextFailure.set(new OwnershipLostException("in a test"));
+        assertThat(refusalOf(register(1, 11))).isEqualTo(Refusal.STORE_UNAVAILABLE);
+        assertThat(audited).containsExactly("intended", "retracted");
+        assertThat(revision()).isZero();
+        assertThat(registry.storeHealth().isWritable()).isTrue();
+
+        store.nextFailure.set(new IOException("in a test"));
+        assertThat(refusalOf(register(1, 11))).isEqualTo(Refusal.STORE_UNAVAILABLE);
+        assertThat(registry.storeHealth().isWritable()).isFalse();
+    }
+
     private void makeNextCommitInDoubt() {
         store.nextFailure.set(new CommitInDoubtException("in a test", new IOException("no response")));
     }

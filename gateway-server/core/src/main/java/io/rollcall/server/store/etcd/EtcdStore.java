@@ -11,6 +11,7 @@ import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.CommitInDoubtException;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Ownership;
+import io.rollcall.server.registry.OwnershipLostException;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.store.RegistryIds;
 import java.io.IOException;
@@ -248,7 +249,7 @@ public final class EtcdStore implements RegistryStore {
         // Refuse the batch if this gateway has lost one of the affected slots since the batch was built. This applies
         // even if the gateway has since regained the slot, because another gateway may have committed in between.
         if (!batch.stream().allMatch(this::isUnderCurrentClaim)) {
-            throw new IOException("another gateway owns the namespace now");
+            throw new OwnershipLostException("another gateway owns the namespace now");
         }
         pending = prepare(batch);
         PendingCommit.Outcome outcome;
@@ -258,7 +259,8 @@ public final class EtcdStore implements RegistryStore {
             throw new CommitInDoubtException("a commit failed but may have reached etcd (" + e + ")", e);
         }
         if (!outcome.isCommitted()) {
-            throw new IOException("the commit had no effect: " + outcome.refusal());
+            String message = "the commit had no effect: " + outcome.refusal();
+            throw outcome.lost().isEmpty() ? new IOException(message) : new OwnershipLostException(message);
         }
     }
 

@@ -11,6 +11,7 @@ import io.rollcall.etcd.TxnResponse;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.CommitInDoubtException;
 import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.OwnershipLostException;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import io.rollcall.server.store.etcd.LossyEtcd.Loss;
@@ -192,7 +193,7 @@ class EtcdSharingTest {
                 .getLease());
         EtcdStoreFixture second = store(etcd(), "b").awaitOwnership();
         assertThatThrownBy(() -> first.store.commit(List.of(late.remove(1).take())))
-                .isInstanceOf(IOException.class)
+                .isInstanceOf(OwnershipLostException.class)
                 .hasMessageContaining("the commit had no effect: another gateway owns the namespace now");
         startOn(second);
         second.store.commit(List.of(alpha.register(2, 21).take()));
@@ -209,7 +210,7 @@ class EtcdSharingTest {
         alpha.startAs(first.branch() + 1);
         assertThatThrownBy(
                         () -> first.store.commit(List.of(alpha.register(1, 11).take())))
-                .isInstanceOf(IOException.class)
+                .isInstanceOf(OwnershipLostException.class)
                 .hasMessageContaining("another gateway owns the namespace now");
     }
 
