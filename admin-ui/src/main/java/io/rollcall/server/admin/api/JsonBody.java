@@ -147,7 +147,10 @@ final class JsonBody {
                 .map(nested -> new JsonBody(nested, prefix + field + ".", List.of(fields)));
     }
 
-    /** Returns a list of nested objects, each checked as in {@link #object}. Returns an empty list if the field is absent. */
+    /**
+     * Returns a list of nested objects, each checked as in {@link #object}. Returns an empty list if the field is
+     * absent.
+     */
     List<JsonBody> objects(String field, String... fields) {
         Predicate<JsonNode> isValid =
                 list -> list.isArray() && list.valueStream().allMatch(JsonNode::isObject);

@@ -88,7 +88,10 @@ final class ReplyStream<Q, R extends Message> implements AutoCloseable {
         call.request(Integer.MAX_VALUE);
     }
 
-    /** If a message cannot be parsed, gRPC cancels the call. This wrapper makes sure that the call then ends. It keeps the interface of protobuf's marshallers, through which an application's interceptor can look up the message type. */
+    /**
+     * If a message cannot be parsed, gRPC cancels the call. This wrapper makes sure that the call then ends. It keeps
+     * the interface of protobuf's marshallers, through which an application's interceptor can look up the message type.
+     */
     private final class GuardedMarshaller implements PrototypeMarshaller<R> {
         private final PrototypeMarshaller<R> delegate;
 

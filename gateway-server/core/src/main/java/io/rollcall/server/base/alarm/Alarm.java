@@ -174,8 +174,10 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         SETTINGS_MISMATCH,
         /**
-         * A gateway is missing from the gateway cluster. If it crashed or lost its connection, the alarm is raised as soon as its etcd lease expires. If it shut down gracefully, the alarm is raised after ten minutes, and only if a single gateway remains. Start the missing gateway again. If it will not return, dismiss it on the console's Gateways
-         * page, and keep its audit log.
+         * A gateway is missing from the gateway cluster. If it crashed or lost its connection, the alarm is raised as
+         * soon as its etcd lease expires. If it shut down gracefully, the alarm is raised after ten minutes, and only
+         * if a single gateway remains. Start the missing gateway again. If it will not return, dismiss it on the
+         * console's Gateways page, and keep its audit log.
          */
         GATEWAY_MISSING,
         /**

@@ -158,8 +158,9 @@ public record ClusterIssues(
     }
 
     /**
-     * Returns whether the nodes may have to rejoin. A recovery starts a new epoch, and records the old cluster's members
-     * as stopped, so they look the same as members that stopped later. To rejoin, they need a ready member to copy from.
+     * Returns whether the nodes may have to rejoin. A recovery starts a new epoch, and records the old cluster's
+     * members as stopped, so they look the same as members that stopped later. To rejoin, they need a ready member to
+     * copy from.
      */
     private boolean mayPredateRecovery(Reason reason) {
         return reason == Reason.STOPPED
