@@ -872,10 +872,8 @@
                     </requireMavenVersion>
                     <requirePluginVersions/>
                     <bannedDependencies>
-                      <message>Do not ship the development CA or shaded Netty, and use only the pinned Netty and gRPC versions.</message>
+                      <message>Do not ship shaded Netty, and use only the pinned Netty and gRPC versions.</message>
                       <excludes>
-                        <exclude>io.rollcall:rollcall-certs-dev:*:*:compile</exclude>
-                        <exclude>io.rollcall:rollcall-certs-dev:*:*:runtime</exclude>
                         <exclude>io.grpc:grpc-netty-shaded:*:*:compile</exclude>
                         <exclude>io.grpc:grpc-netty-shaded:*:*:runtime</exclude>
                         <exclude>io.netty:*:(,${netty.version})</exclude>

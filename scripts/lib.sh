@@ -321,10 +321,9 @@ archive_gateway_classes() {
 list_gateway_classes() {
   local scratch=$1 pid waited
   say "creating a JVM class-data archive, so that the gateway starts faster"
-  ROLLCALL_SKIP_BUILD=true "$ROOT/scripts/dev-certs" "$scratch/certs" --namespace training:1-1 >/dev/null || return
   java "-XX:DumpLoadedClassList=$scratch/list" "${SHORT_JVM[@]}" -cp "$(class_path "$GATEWAY")" \
-    io.rollcall.server.app.command.Main serve --config "$scratch/certs/gateway.yaml" --data-dir "$scratch/data" \
-    --port 0 --console-port 0 >"$scratch/output" 2>&1 &
+    io.rollcall.server.app.command.Main serve --dev "$scratch/dev" --port 0 --console-port 0 \
+    >"$scratch/output" 2>&1 &
   pid=$!
   trap 'kill "$pid"; exit 1' INT TERM # The gateway runs in the background and ignores Ctrl-C, so stop it explicitly.
   for ((waited = 0; waited < 900; waited++)); do

@@ -21,6 +21,10 @@
       <artifactId>rollcall-admin-ui</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.rollcall</groupId>
+      <artifactId>rollcall-certs-dev</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -73,11 +77,6 @@
           <!-- The console's tests create accounts with password hashes that are cheap to verify. -->
           <groupId>com.password4j</groupId>
           <artifactId>password4j</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>io.rollcall</groupId>
-          <artifactId>rollcall-certs-dev</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

@@ -16,5 +16,5 @@
     @if(model.isOidcEnabled())
         <a class="button" href="${model.oidcLink()}">Single sign-on</a>
     @endif
-    <p class="small">The first administrator is <code>admin</code>. The initial password is in the file <code>console-admin-password</code> in the gateway's data directory, or in the file that <code>console-admin-password-file</code> specifies. If the password is lost, run <code>rollcall-gateway reset-admin-password</code>.</p>
+    <p class="small">The first administrator is <code>admin</code>. The initial password is in the file <code>console-admin-password</code> in the gateway's data directory, or in the file that <code>console-admin-password-file</code> specifies. A development gateway prints it when it starts. If the password is lost, run <code>rollcall-gateway reset-admin-password</code>.</p>
 </section>

@@ -383,7 +383,7 @@ def _request(
         # runs on this machine and is still starting.
         raise EnrollmentError(
             "the join token has only loopback addresses, so it works only on the gateway's machine. For another"
-            " machine, add the gateway's host name to public-addresses in gateway.yaml (and to enroll-addresses, if"
+            " machine, add the gateway's host name to its setting public-addresses (and to enroll-addresses, if"
             f" set), check that host is 0.0.0.0, and create a new join token. On this machine: {failure}",
             failure.reason,
             is_transient=failure.is_transient,

@@ -98,7 +98,7 @@ launch() {
   set -f # JAVA_OPTS is split into words, but an option such as -Xlog:gc* must not be expanded as a file name pattern.
   # shellcheck disable=SC2086
   exec "$java" "@$options" $collector ${archive:+"-XX:SharedArchiveFile=$archive" -Xlog:cds=off} $counters \
-    ${cache_option:+"$cache_option"} ${JAVA_OPTS:-} -jar "$home/lib/$jar" "$@"
+    ${cache_option:+"$cache_option"} "-Drollcall.bin=$home/bin" ${JAVA_OPTS:-} -jar "$home/lib/$jar" "$@"
 }
 
 # run_server JAR ARGUMENT...: runs a program with the gateway's JVM options, and with the archive that

@@ -5,7 +5,7 @@
     <h2 id="h-limits">Timeouts, policy and quotas</h2>
     @if(model.refusal().isEmpty())<p id="saved" role="status">The settings were saved.</p>@else<p class="refusal" role="alert">${model.refusal()}</p>@endif
     @if(model.isImported())
-    <p data-testid="obstacle">The gateway's configuration file defines this namespace. To change a setting, edit that file.</p>
+    <p data-testid="obstacle">The gateway's configuration file defines this namespace. To change a setting, ${model.howToChangeImported()}.</p>
     @else
     <p class="small">The namespace's administrators can change these settings, but only administrators of all namespaces can change quotas. An empty field selects the default.</p>
     @endif

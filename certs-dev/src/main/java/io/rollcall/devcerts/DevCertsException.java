@@ -14,6 +14,6 @@ public final class DevCertsException extends RuntimeException {
 
     static DevCertsException damaged(Path file, Exception cause) {
         return new DevCertsException(
-                file + " is damaged (" + cause.getMessage() + "); delete the file and run dev-certs again", cause);
+                file + " is damaged (" + cause.getMessage() + "); delete the file and run the command again", cause);
     }
 }

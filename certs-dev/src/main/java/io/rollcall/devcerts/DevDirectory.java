@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
@@ -29,6 +30,8 @@ import org.bouncycastle.asn1.x509.KeyPurposeId;
  * DIR/alpha/reader-monitor/cert.pem key.pem token.jwt bundle.pem
  * </pre>
  *
+ * <p>{@code rollcall-gateway serve --dev} adds its own files to the directory, such as {@value #ADMIN_FILE}.
+ *
  * <p>All certificates and tokens are valid for 30 days and use P-256 and ES256. Methods that access files throw
  * {@link DevCertsException} with a message for the user. A POSIX file system is required. Instances are stateless and
  * thread-safe, and concurrent calls to {@link #issue} on one machine are serialized.
@@ -43,16 +46,26 @@ public class DevDirectory {
     /** The maximum length of a common name (ub-common-name in RFC 5280). */
     private static final int MAX_COMMON_NAME_LENGTH = 64;
 
+    private static final String GATEWAY_CA = "gateway/ca.pem";
+
     /** The trust domain of all development SPIFFE IDs. */
     public static final String TRUST_DOMAIN = "rollcall.dev";
 
     /** The {@code aud} claim of all development tokens. */
     public static final String AUDIENCE = "rollcall-gateway";
 
+    /** The nodes that get credentials unless the user names others. */
+    public static final List<NodeRange> DEFAULT_NODES =
+            List.of(NodeRange.of("alpha", 1, 5), NodeRange.of("beta", 1, 5));
+
+    /** The name of the administrator's credentials file, which a development gateway replaces at every start. */
+    public static final String ADMIN_FILE = "admin.json";
+
     final Path dir;
     final Clock clock;
 
-    DevDirectory(Path dir, Clock clock) {
+    /** Accesses no file. The directory does not have to exist yet. */
+    public DevDirectory(Path dir, Clock clock) {
         this.dir = dir.toAbsolutePath().normalize();
         this.clock = clock;
     }
@@ -80,6 +93,20 @@ public class DevDirectory {
         return OutputDirectoryLock.withLock(dir, () -> renew(ranges));
     }
 
+    /**
+     * Returns the path of a secret file in the directory. If the file does not exist, it is created with the given
+     * content, readable only by its owner.
+     */
+    public Path secretFile(String name, Supplier<String> initialContent) {
+        return OutputDirectoryLock.withLock(dir, () -> {
+            OutputDirectory output = new OutputDirectory(dir);
+            if (output.read(name) == null) {
+                output.writePrivate(name, initialContent.get());
+            }
+            return output.path(name);
+        });
+    }
+
     /** Returns the absolute path of the directory. */
     public Path dir() {
         return dir;
@@ -88,6 +115,18 @@ public class DevDirectory {
     /** Returns the path of the gateway's configuration file. */
     public Path configuration() {
         return dir.resolve(GatewayYaml.FILE);
+    }
+
+    /** Returns the path of the CA certificate with which clients verify the gateway. */
+    public Path gatewayCa() {
+        return dir.resolve(GATEWAY_CA);
+    }
+
+    /** Returns the path of the private key of {@link #gatewayCa}. */
+    public Path gatewayCaKey() {
+        return dir.resolve(IssuerFiles.DIRECTORY)
+                .resolve(NamespaceName.RESERVED)
+                .resolve("key.pem");
     }
 
     /** Returns the existing namespaces, ordered by name. */
@@ -106,7 +145,7 @@ public class DevDirectory {
         NavigableMap<NamespaceName, NavigableSet<Integer>> nodes = plan(output, issuers, ranges);
 
         CertificateAuthority server = issuers.renewCa(NamespaceName.RESERVED);
-        output.writePublic("gateway/ca.pem", PemText.of(server.authority()));
+        output.writePublic(GATEWAY_CA, PemText.of(server.authority()));
         new CredentialFiles(output, "gateway/")
                 .renew(CertificateSpec.server("CN=Rollcall development gateway"), server, clock);
         new CredentialFiles(output, "gateway/peer/").renew(peer("dev"), server, clock);
@@ -147,21 +186,21 @@ public class DevDirectory {
 
     /**
      * Throws if the directory was not created by dev-certs but contains files that dev-certs would write. This protects
-     * real certificates from being overwritten when the user specifies the wrong directory.
+     * real credentials from being overwritten when the user specifies the wrong directory.
      */
     private void refuseForeignFiles(Collection<NodeRange> ranges) {
         if (Files.exists(dir.resolve(IssuerFiles.DIRECTORY))) {
             return;
         }
         Stream<String> managedNames = Stream.concat(
-                Stream.of(GatewayYaml.FILE, NamespaceName.RESERVED),
+                Stream.of(GatewayYaml.FILE, ADMIN_FILE, NamespaceName.RESERVED),
                 ranges.stream().map(range -> range.namespace().value()));
         String foreign = managedNames
                 .distinct()
                 .filter(name -> Files.exists(dir.resolve(name)))
                 .collect(Collectors.joining(", "));
         if (!foreign.isEmpty()) {
-            throw new DevCertsException(dir + " contains files that dev-certs did not create (" + foreign
+            throw new DevCertsException(dir + " contains files that are not development credentials (" + foreign
                     + "); move them so that they are not overwritten, or choose another directory");
         }
     }

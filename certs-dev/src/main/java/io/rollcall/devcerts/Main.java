@@ -1,5 +1,6 @@
 package io.rollcall.devcerts;
 
+import io.rollcall.text.ShellWords;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.file.InvalidPathException;
@@ -29,8 +30,6 @@ import picocli.CommandLine.TypeConversionException;
 public final class Main implements Callable<Integer> {
     private static final int FAILED = 1;
     private static final int BAD_ARGUMENTS = 2;
-    private static final List<NodeRange> DEFAULT_RANGES =
-            List.of(NodeRange.of("alpha", 1, 5), NodeRange.of("beta", 1, 5));
 
     private final Clock clock;
 
@@ -94,7 +93,7 @@ public final class Main implements Callable<Integer> {
     @Override
     public Integer call() {
         DevDirectory certs = new DevDirectory(dir, clock);
-        List<Path> written = certs.issue(namespaces.isEmpty() ? DEFAULT_RANGES : namespaces);
+        List<Path> written = certs.issue(namespaces.isEmpty() ? DevDirectory.DEFAULT_NODES : namespaces);
         PrintWriter out = command.commandLine().getOut();
         out.println(
                 written.isEmpty()
@@ -107,6 +106,10 @@ public final class Main implements Callable<Integer> {
                         .map(name -> name + " (nodes: " + certs.nodes(name) + ")")
                         .collect(Collectors.joining(", ")));
         out.println("Configuration: " + certs.configuration());
+        out.println();
+        out.println("Next, start a development gateway with these certificates. It prints how to start a node.");
+        out.println("  " + ShellWords.quote(System.getProperty("rollcall.bin", "scripts") + "/run") + " --dev "
+                + ShellWords.quote(certs.dir().toString()));
         return 0;
     }
 

@@ -276,7 +276,7 @@ class DevCertsTest {
         assertThatThrownBy(() -> certs.issue(ALPHA))
                 .isInstanceOf(DevCertsException.class)
                 .hasMessageContaining("alpha/node-1/cert.pem is damaged")
-                .hasMessageContaining("delete the file and run dev-certs again");
+                .hasMessageContaining("delete the file and run the command again");
     }
 
     @Test
@@ -303,7 +303,7 @@ class DevCertsTest {
 
         assertThatThrownBy(() -> certs.issue(ALPHA))
                 .isInstanceOf(DevCertsException.class)
-                .hasMessageContaining("did not create (gateway)");
+                .hasMessageContaining("are not development credentials (gateway)");
         assertThat(files()).containsOnlyKeys("gateway/cert.pem");
     }
 

@@ -2,6 +2,7 @@ package io.rollcall.file;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.rollcall.text.ShellWords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ public final class OtherUserException extends IllegalStateException {
                 path + " belongs to user " + name.orElse(user) + ", who could make root read or overwrite other files";
         // runuser works only for a user who has an account. The user of a container often has none, so setpriv is
         // suggested in that case.
-        switchUser = name.map(known -> "runuser -u " + quote(known) + " --")
+        switchUser = name.map(known -> "runuser -u " + ShellWords.quote(known) + " --")
                 .orElse("setpriv --reuid=" + user + " --regid=" + group + " --clear-groups");
     }
 
@@ -57,10 +58,6 @@ public final class OtherUserException extends IllegalStateException {
      */
     public String withCommand(String program, List<String> arguments) {
         return getMessage() + ": " + switchUser + " " + program + " "
-                + arguments.stream().map(OtherUserException::quote).collect(Collectors.joining(" "));
-    }
-
-    private static String quote(String word) {
-        return word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+                + arguments.stream().map(ShellWords::quote).collect(Collectors.joining(" "));
     }
 }

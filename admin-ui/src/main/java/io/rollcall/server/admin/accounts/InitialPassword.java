@@ -5,6 +5,7 @@ import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.system.SmallFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.Optional;
 
 /** The password that the operator has configured for the first administrator. */
@@ -21,6 +22,11 @@ public record InitialPassword(String text) {
         if (text.chars().anyMatch(character -> Character.isISOControl(character) || character == INVALID_UTF8)) {
             throw new IllegalArgumentException("the password must be one line of UTF-8 text");
         }
+    }
+
+    /** Returns a random password. */
+    public static InitialPassword generate(SecureRandom random) {
+        return new InitialPassword(OneTimePassword.generate(random));
     }
 
     /** Omits the password, so that it cannot end up in a log. */

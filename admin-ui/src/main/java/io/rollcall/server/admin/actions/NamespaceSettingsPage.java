@@ -39,6 +39,7 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
 
     /**
      * @param values the text of each field, by its name
+     * @param howToChangeImported the advice that replaces the form's help if the configuration defines the namespace
      * @param refusal the error message for a refused submission, or empty
      */
     public record Model(
@@ -47,6 +48,7 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
             Settings defaults,
             List<QuotaReport> quotas,
             RoleBindings access,
+            String howToChangeImported,
             String csrf,
             String refusal) {
         public boolean isImported() {
@@ -124,8 +126,9 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
                         setting -> value(ctx, setting, namespace.settings().values())));
         String csrf = PageUser.of(ctx).orElseThrow().csrf();
         Settings defaults = viewer.facade().enrollment().defaultsFor(namespace);
+        String howToChange = viewer.facade().enrollment().howToChangeImported();
         List<QuotaReport> quotas = viewer.facade().reports().quotas(namespace.name());
-        Model form = new Model(namespace, values, defaults, quotas, viewer.access(), csrf, refusal);
+        Model form = new Model(namespace, values, defaults, quotas, viewer.access(), howToChange, csrf, refusal);
         pages.renderLive(ctx, () -> view(viewer, namespace.name()), "namespace/settings.jte", form);
     }
 

@@ -26,6 +26,7 @@ import io.rollcall.server.store.backup.BackupStamp;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.text.ShellWords;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -225,8 +226,7 @@ public final class AdminFacade {
      * instead.
      */
     public String dataDirArgument() {
-        String path = access.canViewAll() ? backend.dataDir().toString() : "DATA_DIR";
-        return path.matches("[\\w./-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
+        return access.canViewAll() ? ShellWords.quote(backend.dataDir().toString()) : "DATA_DIR";
     }
 
     /**

@@ -88,6 +88,11 @@ public final class EnrollmentFacade {
                 : withInitialTimeouts(NamespaceSettings.NONE).over(defaults());
     }
 
+    /** See {@link NamespaceEditor#howToChangeImported}. */
+    public String howToChangeImported() {
+        return enrollment.editor().howToChangeImported();
+    }
+
     /** See {@link NamespaceEditor#withInitialTimeouts}. */
     public NamespaceSettings withInitialTimeouts(NamespaceSettings requested) {
         return enrollment.editor().withInitialTimeouts(requested);

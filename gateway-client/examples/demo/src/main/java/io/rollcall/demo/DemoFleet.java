@@ -94,7 +94,6 @@ public final class DemoFleet implements Callable<Integer> {
             }
         }
         try (Operator operator = new Operator(targets, certs)) {
-            operator.resetIfBootstrapped(Framework.RATIS.namespace());
             Random random = seed == null ? new Random() : new Random(seed);
             Fleet fleet = new Fleet(nodes, operator, new FailureSchedule(random), noKill);
             try {

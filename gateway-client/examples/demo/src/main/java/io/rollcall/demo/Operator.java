@@ -29,23 +29,6 @@ final class Operator implements AutoCloseable {
         }
     }
 
-    /**
-     * Resets the namespace if an earlier run of the demo has left a cluster there. The new nodes have empty disks, and
-     * would otherwise wait forever for that cluster's members (B4).
-     */
-    void resetIfBootstrapped(String namespace) {
-        GatewayClient client = client(namespace);
-        if (client.stats().bootstrapInitiated()) {
-            long epoch = client.resetBootstrap(
-                            "the demo starts a new cluster",
-                            true,
-                            client.stats().revision().epoch())
-                    .epoch();
-            System.out.println(
-                    namespace + ": reset to epoch " + epoch + ", because the demo's nodes start with empty disks");
-        }
-    }
-
     /** Returns the leader's node ID, or empty if there is no leader or the call fails. */
     OptionalInt leaderOf(String namespace) {
         try {

@@ -143,7 +143,7 @@ public final class Gateway implements AutoCloseable {
         Lifecycle lifecycle = base.lifecycle();
         tenants.imports().finishStart();
         api.start(admin.forwardedActions());
-        int nodePort = api.nodePort.endpoint().port();
+        int nodePort = nodePort();
         tenants.enrollment().start(nodePort, api.enrollPort.port(), base.watchdog());
         base.watchdog().watch(lifecycle.register(reloader).start().heartbeat());
         lifecycle.register(deletion).start(admin.console()::removeRoles, base.threads());
@@ -163,8 +163,12 @@ public final class Gateway implements AutoCloseable {
 
     /** Returns the address of the node port as {@code host:port}. */
     public String address() {
-        return HostPort.text(
-                base.config().get(Setting.HOST), api.nodePort.endpoint().port());
+        return HostPort.text(base.config().get(Setting.HOST), nodePort());
+    }
+
+    /** Returns the number of the node port, which the gateway has picked itself if the setting is 0. */
+    public int nodePort() {
+        return api.nodePort.endpoint().port();
     }
 
     /** Returns a warning if the stored namespaces and their nodes need more memory than the gateway has. */

@@ -102,8 +102,9 @@ class NamespaceChangesTest extends GatewayConsoleTest {
         assertThat(put("shop")).startsWith("409").contains("is older (number 6");
         assertThat(put("shop?dry_run=true")).contains("is older (number 6");
         assertThat(put("issued")).startsWith("409").contains("Rollcall holds its CA");
-        assertThat(put("alpha")).startsWith("409").contains("edit that file");
-        assertThat(send(admin, "PATCH", "alpha", "{'quota_nodes': '5'}")).contains("edit that file");
+        assertThat(put("alpha")).startsWith("409").contains("restart the gateway with an option");
+        assertThat(send(admin, "PATCH", "alpha", "{'quota_nodes': '5'}"))
+                .contains("restart the gateway with an option");
         files.put("ca.pem", BadFile.expiredCaPem().getBytes(UTF_8));
         assertThat(put("other")).startsWith("409").contains("ca.pem", "expired on");
         files.put("ca.pem", "");

@@ -10,10 +10,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** An installed Rollcall has neither the checkout's scripts nor its development certificates. */
+/** An installed Rollcall does not have the checkout's scripts. */
 @Tag("lint")
 class CheckoutReferencesTest {
-    private static final Pattern CHECKOUT_ONLY = Pattern.compile("\\bscripts/|dev-certs");
+    private static final Pattern CHECKOUT_ONLY = Pattern.compile("\\bscripts/");
 
     /** The files that are not installed, and the pages that are about the checkout. */
     private static final Pattern FOR_DEVELOPERS = Pattern.compile(String.join(

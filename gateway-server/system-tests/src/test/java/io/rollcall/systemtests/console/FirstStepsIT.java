@@ -8,6 +8,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.server.app.init.Installation;
+import io.rollcall.server.app.init.Ports;
 import io.rollcall.server.store.backup.BackupStamp;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.systemtests.harness.BackupCommands;
@@ -97,7 +98,7 @@ class FirstStepsIT {
     }
 
     private InProcessGateway startNewGateway() throws Exception {
-        new Installation(dir, List.of("localhost"), "example.org", dir.resolve("data"))
+        new Installation(dir, List.of("localhost"), Ports.DEFAULT, "example.org", dir.resolve("data"))
                 .write(Clock.systemUTC(), new SecureRandom());
         // The test's clients look for the CA where the development certificates have it.
         Files.copy(

@@ -42,7 +42,7 @@ class ClassPathIT {
 
         assertThat(jarsIn(lib))
                 .containsExactlyInAnyOrderElementsOf(loaded)
-                .noneMatch(name -> name.matches(".*(certs-dev|demo|-tests|junit|assertj|codegen).*"));
+                .noneMatch(name -> name.matches(".*(demo|-tests|junit|assertj|codegen).*"));
     }
 
     @Test

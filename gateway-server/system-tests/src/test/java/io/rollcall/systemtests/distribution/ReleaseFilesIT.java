@@ -171,9 +171,10 @@ class ReleaseFilesIT {
         ShellCommand.lines(etc, """
                 mkdir namespaces && cp -R dev/gateway tls && cp -R dev/alpha namespaces
                 sed "s|issuer: .*|issuer: $2|" "$1/conf/gateway.yaml" >gateway.yaml
+                echo 'dev: true' >>gateway.yaml
                 """, full, certs.namespace("alpha").name().issuer());
         String serve = "JAVA_OPTS=-Xlog:class+load:classes"
-                + " exec \"$1/bin/rollcall-gateway\" serve --config gateway.yaml --data-dir data --dev"
+                + " exec \"$1/bin/rollcall-gateway\" serve --config gateway.yaml --data-dir data"
                 + " --trust-domain \"$2\" --max-token-lifetime 31d --host localhost --port 0 --console-port 0";
 
         try (ChildProcess gateway = ShellCommand.start(etc, serve, full, DevCerts.TRUST_DOMAIN)) {

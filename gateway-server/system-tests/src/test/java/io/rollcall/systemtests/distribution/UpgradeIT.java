@@ -96,6 +96,9 @@ class UpgradeIT {
     @Test
     void theStoreClientsSupervisorsAndBackupOfAnotherBuild_workWithThisBuild() throws Exception {
         run("old/bin/rollcall-gateway init --dns-name localhost --dir config --data-dir original");
+        if (GatewayBuilder.isEtcdRun()) {
+            run("echo 'dev: true' >>config/gateway.yaml"); // The test's etcd has no TLS.
+        }
         Files.writeString(admin.adminFile(), Files.readString(admin.adminFile()).replace(":8443", ":" + consolePort));
         ChildProcess oldGateway = serve(OLD, "original");
         createTenants();
@@ -281,7 +284,6 @@ class UpgradeIT {
                 "--enroll-port=" + enrollPort));
         if (GatewayBuilder.isEtcdRun()) {
             options.addAll(List.of(
-                    "--dev=true",
                     "--store=etcd",
                     "--peer-port=" + peerPort,
                     "--etcd-endpoints=" + SharedEtcd.get().endpoints(),

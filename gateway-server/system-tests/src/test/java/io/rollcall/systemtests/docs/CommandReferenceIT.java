@@ -75,7 +75,8 @@ class CommandReferenceIT {
         String name = option.longestName();
         if (command.root().name().equals("rollcall-gateway")) {
             boolean hasAllSettings = command.options().size() >= Setting.all().size();
-            boolean isSetting = Setting.all().stream().anyMatch(setting -> name.equals("--" + setting.name()));
+            boolean isSetting = Setting.all().stream()
+                    .anyMatch(setting -> setting.hasOption() && name.equals("--" + setting.name()));
             return hasAllSettings && isSetting ? Optional.of("all [settings](settings.md)") : Optional.empty();
         }
         if (command.mixins().getOrDefault(NODE_PORT_MIXIN, CommandSpec.create()).findOption(name) != null) {

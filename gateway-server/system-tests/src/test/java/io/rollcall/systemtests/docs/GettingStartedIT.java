@@ -3,7 +3,6 @@ package io.rollcall.systemtests.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,7 +13,7 @@ class GettingStartedIT {
 
     @Test
     void everyCommand_printsTheDocumentedOutput(@TempDir Path dir) throws Exception {
-        try (Transcript transcript = new Transcript(dir, UnaryOperator.identity())) {
+        try (Transcript transcript = new Transcript(dir)) {
             assertThat(transcript.run("docs/getting-started.md")).isEqualTo(7);
         }
     }

@@ -33,9 +33,8 @@ class ReadmeIT {
     @Test
     @Tag("long")
     void demoCommands_printTheDocumentedOutput(@TempDir Path dir) throws Exception {
-        // Any node can win the election, so ignore the "leader" marker when comparing the output.
-        try (Transcript transcript = new Transcript(dir, line -> line.replace(" leader ", " - "))) {
-            assertThat(transcript.run("README.md")).isEqualTo(2);
+        try (Transcript transcript = new Transcript(dir)) {
+            assertThat(transcript.run("README.md")).isEqualTo(1);
         }
     }
 

@@ -13,7 +13,6 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -30,24 +29,16 @@ final class Transcript implements AutoCloseable {
     private static final String READY = "Gateway ready: nodes ";
 
     private final Path directory;
-    private final UnaryOperator<String> ignoreVariation;
     private final Map<String, String> environment = new HashMap<>(Map.of("ROLLCALL_SKIP_BUILD", "true"));
     private final Deque<ChildProcess> running = new ArrayDeque<>();
 
-    /**
-     * Creates a runner whose commands run in the given directory.
-     *
-     * @param ignoreVariation a function that takes an output line and removes the text that varies between runs. The
-     *     function does not need to handle the console URL or relative times such as "3 s ago", because this class
-     *     already normalizes them.
-     */
-    Transcript(Path directory, UnaryOperator<String> ignoreVariation) {
+    /** Creates a runner whose commands run in the given directory. */
+    Transcript(Path directory) {
         this.directory = directory;
-        this.ignoreVariation = ignoreVariation;
     }
 
     /** Runs the commands in the given document, and returns how many there were. */
-    int run(String page) throws IOException {
+    int run(String page) throws IOException, InterruptedException {
         List<MatchResult> blocks =
                 BLOCK.matcher(Files.readString(Checkout.path(page))).results().toList();
         for (MatchResult block : blocks) {
@@ -62,9 +53,7 @@ final class Transcript implements AutoCloseable {
                 // The examples run too briefly to benefit from the optimizing compiler.
                 keepRunning(command.replaceFirst("^java ", "$0-XX:TieredStopAtLevel=1 -XX:+UseSerialGC "), expected);
             } else {
-                // Retry the command until its output matches, because the demo nodes register in the background.
-                await().untilAsserted(
-                                () -> assertThat(outputOf(command)).as(command).isEqualTo(expected));
+                assertThat(outputOf(command)).as(command).isEqualTo(expected);
             }
         }
         return blocks.size();
@@ -106,8 +95,7 @@ final class Transcript implements AutoCloseable {
         return lines.stream()
                 .map(line -> line.replaceAll("\\d+ m?s ago", "AGE")
                         .replaceAll("https://localhost:\\d+", "URL")
-                        .replaceAll("/.*/data/", "data/"))
-                .map(ignoreVariation)
+                        .replaceAll("first password \\w+", "first password"))
                 .map(line -> line.replaceAll(" +", " ").strip())
                 .toList();
     }

@@ -149,7 +149,7 @@ class DeclaredNamespacesIT {
             issued | {managed: true, kubernetes: {RULE, issuer: a, jwks: b}} | invalid JWKS URL
             issued | {EXTERNAL}                                 | Rollcall holds its CA
             own    | {EXTERNAL, kubernetes: {RULE}}             | kubernetes: unknown key
-            alpha  | {managed: true}                            | edit that file
+            alpha  | {managed: true}                            | restart the gateway with an option
             """)
     void anInvalidSection_isRefused_andChangesNothing(String name, String section, String error) throws IOException {
         Optional<NamespaceRecord> before = record(name);

@@ -18,6 +18,7 @@ import io.rollcall.server.access.cert.GatewayCa;
 import io.rollcall.server.admin.accounts.AdminToken;
 import io.rollcall.server.app.command.CommandResult;
 import io.rollcall.server.app.init.Installation;
+import io.rollcall.server.app.init.Ports;
 import io.rollcall.server.base.system.OwnerOnly;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.ConsoleHttp;
@@ -36,6 +37,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
@@ -64,7 +66,7 @@ class InitIT {
     void init() throws IOException {
         original = dir.resolve("original");
         Clock earlier = Clock.offset(Clock.systemUTC(), LIFETIME.multipliedBy(-2));
-        new Installation(original, List.of("localhost"), "example.org", dir.resolve("data"))
+        new Installation(original, List.of("localhost"), Ports.DEFAULT, "example.org", dir.resolve("data"))
                 .write(earlier, new SecureRandom());
         admin = new ObjectMapper().readTree(original.resolve("admin.json").toFile());
     }
@@ -83,21 +85,24 @@ class InitIT {
                 .options("--host=localhost", "--port=0", "--enroll-port=0");
     }
 
+    /** Like {@link #copy}, but allows the test's etcd, which has no TLS. */
+    private GatewayBuilder copyForEtcd(String name) throws IOException {
+        GatewayBuilder builder = copy(name);
+        Files.writeString(dir.resolve(name).resolve("gateway.yaml"), "dev: true\n", StandardOpenOption.APPEND);
+        return builder;
+    }
+
     private GatewayBuilder copyOnEtcd(String name) throws IOException {
-        return copy(name)
+        return copyForEtcd(name)
                 .onEtcd()
-                .options(
-                        "--dev",
-                        "--etcd-prefix=/" + dir.getFileName() + "/",
-                        "--cluster-lease-ttl=60s",
-                        "--peer-port=0");
+                .options("--etcd-prefix=/" + dir.getFileName() + "/", "--cluster-lease-ttl=60s", "--peer-port=0");
     }
 
     @Test
     void checkConfig_worksBeforeTheFirstStart_andChecksTheKeys() throws IOException {
         List<String> check = new ArrayList<>(List.of("check-config"));
-        check.addAll(copy("a")
-                .options("--store=etcd", "--etcd-endpoints=localhost:1", "--dev", "--peer-port=0")
+        check.addAll(copyForEtcd("a")
+                .options("--store=etcd", "--etcd-endpoints=localhost:1", "--peer-port=0")
                 .arguments());
 
         CommandResult valid = CommandResult.run(check.toArray());

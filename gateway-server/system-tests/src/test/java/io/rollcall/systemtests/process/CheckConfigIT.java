@@ -113,7 +113,7 @@ class CheckConfigIT {
                         options("--console-admin-password-file=@../data/console-admin-password")),
                 row(Effect.NO_START, "is a file", options("--data-dir=@junk")),
                 row(Effect.NO_START, "does not belong", options("--tls-key-file=@alpha/node-1/key.pem")),
-                row(Effect.NO_START, "alpha/ca.pem", options("--dev=false")),
+                row(Effect.NO_START, "alpha/ca.pem", yaml("dev: true", "dev: false")),
                 row(Effect.NO_START, "a usable token", options("--metrics-token-file=@junk")),
                 row(
                         Effect.NO_START,

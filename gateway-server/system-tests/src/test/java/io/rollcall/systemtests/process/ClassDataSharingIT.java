@@ -45,7 +45,7 @@ class ClassDataSharingIT {
         Files.createDirectories(target.resolve("lib"));
         Files.createFile(target.resolve("rollcall-gateway-server.jar"));
         Files.createFile(target.resolve("lib/one.jar"));
-        FakeProgram.write(root.resolve("scripts/dev-certs"), "exit 0");
+        Files.createDirectory(root.resolve("scripts"));
         Files.copy(Checkout.path("scripts/lib.sh"), root.resolve("scripts/lib.sh"));
         javaHome = jdk("17");
     }

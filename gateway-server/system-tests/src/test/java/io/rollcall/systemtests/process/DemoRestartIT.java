@@ -11,18 +11,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code scripts/run --demo} repeatedly with the same data directory. */
+/** Runs {@code scripts/run --demo} repeatedly in the same directory, where it must leave no registry. */
 @Tag("long")
 @Tag("alone")
 class DemoRestartIT {
-    private static final String ENROLL = "  Enroll    ";
-
     private final List<ProcessHandle> started = new ArrayList<>();
 
     @TempDir
@@ -31,7 +28,9 @@ class DemoRestartIT {
     @Test
     void bothClustersWorkAgain_afterTheScriptWasStoppedOrKilled() throws Exception {
         ChildProcess first = runUntilBothClustersWork();
-        enrollAsTheSummarySuggests(first.lines());
+        assertThat(first.lines())
+                .anyMatch(line -> line.startsWith("  export ROLLCALL_ADMIN="))
+                .noneMatch(line -> line.contains("node-1") && line.contains("--credentials"));
         first.terminate();
         assertThat(first.lines()).noneMatch(line -> line.matches(".*( INFO | ERROR |Exception|audit log).*"));
         awaitExitOfAllProcesses();
@@ -39,23 +38,8 @@ class DemoRestartIT {
         runUntilBothClustersWork().kill();
         awaitExitOfAllProcesses();
 
-        ChildProcess third = runUntilBothClustersWork();
-        assertThat(third.lines()).anyMatch(line -> line.startsWith("alpha: reset to epoch 3"));
-        third.terminate();
-    }
-
-    private void enrollAsTheSummarySuggests(List<String> output) throws Exception {
-        String commands = output.stream()
-                .dropWhile(line -> !line.startsWith(ENROLL))
-                .takeWhile(line -> !line.isEmpty())
-                .map(line -> line.substring(ENROLL.length()))
-                .collect(Collectors.joining(" && "));
-        String doctor = Checkout.path("scripts/rollcall") + " doctor --credentials dev-certs/my-node";
-        try (ChildProcess user = ChildProcess.command(
-                List.of("bash", "-c", "cd \"$1\" && " + commands + " && " + doctor, "bash", dir.toString()),
-                Map.of("ROLLCALL_SKIP_BUILD", "true"))) {
-            assertThat(user.exitCode()).as("%s", user.lines()).isZero();
-        }
+        runUntilBothClustersWork().terminate();
+        assertThat(dir.resolve("dev-certs/gateway/data")).doesNotExist();
     }
 
     @AfterEach

@@ -2,6 +2,8 @@ package io.rollcall.systemtests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.devcerts.DevCerts;
+import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -63,8 +65,13 @@ class StartPreconditionsIT {
 
     @Test
     void aDevelopmentCa_isRefused_outsideDevelopmentMode() throws Exception {
-        assertThat(startupError("--dev", "false"))
-                .contains("trust bundle of alpha: ", "is a development CA; use a production CA, or start with --dev");
+        DevCerts certs = DevCerts.in(dir.resolve("certs"));
+        certs.issue(NodeRange.parse("alpha:1-1"));
+        Files.writeString(
+                certs.configuration(), Files.readString(certs.configuration()).replace("dev: true", ""));
+
+        assertThat(FailedStart.message(GatewayBuilder.in(dir).certs(certs)))
+                .contains("trust bundle of alpha: ", "is a development CA; use a production CA");
     }
 
     @Test

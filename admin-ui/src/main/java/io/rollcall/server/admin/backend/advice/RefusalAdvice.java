@@ -125,7 +125,7 @@ public final class RefusalAdvice {
             case TOO_MUCH_METADATA -> "register nodes with less metadata, or " + raise("quota-metadata");
             case TOO_MANY_CONNECTIONS ->
                 "use one connection per client, or " + raise("quota-connections")
-                        + "; the limit of the whole gateway is max-connections in its configuration file";
+                        + "; the limit of the whole gateway is its setting max-connections";
             case TOO_MANY_CALLS -> "fix the client that leaves calls open, or " + raise("quota-connections");
             case MEMORY_BUDGET_EXHAUSTED ->
                 "give the gateway more memory (-Xmx in JAVA_OPTS), or lower the quotas on the Settings tab of its largest namespaces";

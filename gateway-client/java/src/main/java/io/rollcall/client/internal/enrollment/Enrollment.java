@@ -360,7 +360,7 @@ public final class Enrollment {
                 failure.reason(),
                 failure.isTransient(),
                 "the join token has only loopback addresses, so it works only on the gateway's machine. For another"
-                        + " machine, add the gateway's host name to public-addresses in gateway.yaml (and to"
+                        + " machine, add the gateway's host name to its setting public-addresses (and to"
                         + " enroll-addresses, if set), check that host is 0.0.0.0, and create a new join token. On"
                         + " this machine: "
                         + String.valueOf(failure.getMessage()).replace(EnrollmentPort.IF_MOVED, ""),

@@ -32,8 +32,8 @@ final class ConfigOptions {
             names = "--config",
             paramLabel = "FILE",
             description =
-                    "Path to the gateway's YAML configuration file. Every setting in the file is also an option,"
-                            + " such as --data-dir, which overrides the file. Default: gateway.yaml in ~/.config/rollcall (except for root) or in /etc/rollcall.")
+                    "Path to the gateway's YAML configuration file. The settings in the file are also options,"
+                            + " such as --data-dir, which override the file. Default: gateway.yaml in ~/.config/rollcall (except for root) or in /etc/rollcall.")
     private @Nullable Path file;
 
     /** Accepts all settings, but lists only {@code --config} and {@code --data-dir} in the help. */
@@ -54,17 +54,13 @@ final class ConfigOptions {
     void addSettingsTo(CommandSpec command) {
         this.command = command;
         if (!listsAllSettings) {
-            for (Setting<?> setting : Setting.all()) {
-                command.addOption(option(setting));
-            }
+            options(Setting.all()).forEach(command::addOption);
             return;
         }
         for (SettingGroup group : SettingGroup.values()) {
             ArgGroupSpec.Builder section =
                     ArgGroupSpec.builder().heading("%n" + group.title() + ":%n").validate(false);
-            for (Setting<?> setting : group.settings()) {
-                section.addArg(option(setting));
-            }
+            options(group.settings()).forEach(section::addArg);
             command.addArgGroup(section.build());
         }
     }
@@ -75,7 +71,7 @@ final class ConfigOptions {
      * exists.
      */
     ConfigSource source() {
-        Map<String, String> options = options();
+        Map<String, String> options = values();
         // A configuration file would contain the trust domain. A user who passes --trust-domain therefore intends to
         // configure everything with options, so do not look for the default file.
         boolean usesDefault = file == null && !options.containsKey(Setting.TRUST_DOMAIN.name());
@@ -86,7 +82,12 @@ final class ConfigOptions {
         return Main.defaultPaths(command).flatMap(DefaultPaths::configFile);
     }
 
-    private Map<String, String> options() {
+    boolean hasFile() {
+        return file != null;
+    }
+
+    /** Returns the settings on the command line, by name. */
+    Map<String, String> values() {
         Map<String, String> options = new TreeMap<>();
         for (Map.Entry<String, OptionSpec> setting : settings.entrySet()) {
             String value = setting.getValue().getValue();
@@ -118,7 +119,8 @@ final class ConfigOptions {
                 throw e;
             }
             String hint =
-                    "no configuration file was found; name one with --config, or create one with 'rollcall-gateway init'";
+                    "no configuration file was found; name one with --config, or create one with 'rollcall-gateway init'."
+                            + " To try Rollcall without one, run 'rollcall-gateway serve --dev'";
             throw new ConfigException(
                     source.options().isEmpty() ? List.of(hint) : List.of(String.valueOf(e.getMessage()), hint), e);
         }
@@ -129,12 +131,12 @@ final class ConfigOptions {
      * default configuration file.
      */
     boolean isEmpty() {
-        return options().isEmpty() && source().file() == null;
+        return values().isEmpty() && source().file() == null;
     }
 
     /** Returns whether the arguments specify at most a data directory, which is not a complete configuration. */
     boolean isDataDirOnly() {
-        return isEmpty() || (file == null && options().keySet().equals(Set.of(Setting.DATA_DIR.name())));
+        return isEmpty() || (file == null && values().keySet().equals(Set.of(Setting.DATA_DIR.name())));
     }
 
     /** Returns the data directory. Unlike {@link #read}, this method accepts {@code --data-dir} on its own. */
@@ -142,13 +144,17 @@ final class ConfigOptions {
         if (!isDataDirOnly()) {
             return read().get(Setting.DATA_DIR);
         }
-        String text = options()
-                .getOrDefault(Setting.DATA_DIR.name(), Objects.requireNonNull(Setting.DATA_DIR.defaultValue()));
+        String text =
+                values().getOrDefault(Setting.DATA_DIR.name(), Objects.requireNonNull(Setting.DATA_DIR.defaultValue()));
         try {
             return UserPath.of(text);
         } catch (IllegalArgumentException e) {
             throw new ConfigException(List.of("data-dir: '" + text + "' (" + e.getMessage() + ")"));
         }
+    }
+
+    private List<OptionSpec> options(List<Setting<?>> group) {
+        return group.stream().filter(Setting::hasOption).map(this::option).toList();
     }
 
     private OptionSpec option(Setting<?> setting) {

@@ -6,6 +6,7 @@ import io.rollcall.net.Host;
 import io.rollcall.server.access.cert.GatewayCa;
 import io.rollcall.server.admin.accounts.AdminToken;
 import io.rollcall.server.app.init.Installation;
+import io.rollcall.server.app.init.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "  rollcall-gateway init --dns-name gateway.example.org",
+            "  rollcall-gateway init --dns-name login.example.org --port 18090 --enroll-port 18091 --console-port 18443",
             "  rollcall-gateway init --dns-name gw1.example.org --dns-name gw2.example.org --dir ./rollcall"
         })
 final class InitCommand extends Subcommand {
@@ -67,6 +69,21 @@ final class InitCommand extends Subcommand {
             description = "The trust domain in the SPIFFE IDs of the nodes. Default: the first DNS name.")
     private @Nullable String trustDomain;
 
+    @Option(names = "--port", paramLabel = "N", description = "The port for nodes. Default: ${DEFAULT-VALUE}.")
+    private int port = Ports.DEFAULT.node();
+
+    @Option(
+            names = "--enroll-port",
+            paramLabel = "N",
+            description = "The port on which nodes enroll and renew their credentials. Default: ${DEFAULT-VALUE}.")
+    private int enrollPort = Ports.DEFAULT.enroll();
+
+    @Option(
+            names = "--console-port",
+            paramLabel = "N",
+            description = "The port for the console and for 'rollcall'. Default: ${DEFAULT-VALUE}.")
+    private int consolePort = Ports.DEFAULT.console();
+
     @Override
     void run() throws IOException {
         DefaultPaths defaults = Main.defaultPaths(spec()).orElseGet(DefaultPaths::ofThisProcess);
@@ -76,6 +93,7 @@ final class InitCommand extends Subcommand {
                         .toAbsolutePath()
                         .normalize(),
                 hosts,
+                ports(),
                 trustDomain(hosts),
                 Objects.requireNonNullElse(dataDir, defaults.dataDir())
                         .toAbsolutePath()
@@ -95,6 +113,14 @@ final class InitCommand extends Subcommand {
             return Host.advertisable(name).toLowerCase(Locale.ROOT);
         } catch (BadAddressException e) {
             throw usageError("--dns-name: " + e.getMessage());
+        }
+    }
+
+    private Ports ports() {
+        try {
+            return new Ports(port, enrollPort, consolePort);
+        } catch (IllegalArgumentException e) {
+            throw usageError(String.valueOf(e.getMessage()));
         }
     }
 

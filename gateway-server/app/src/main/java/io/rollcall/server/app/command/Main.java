@@ -50,7 +50,11 @@ import picocli.CommandLine.TypeConversionException;
             "74:standard output cannot be written"
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  rollcall-gateway init --dns-name gateway.example.org", "  rollcall-gateway serve"})
+        footer = {
+            "  rollcall-gateway serve --dev",
+            "  rollcall-gateway init --dns-name gateway.example.org",
+            "  rollcall-gateway serve"
+        })
 public final class Main {
     static final String NAME = "rollcall-gateway";
     private static final String SERVE = "serve";

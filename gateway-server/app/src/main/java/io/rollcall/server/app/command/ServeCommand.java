@@ -3,6 +3,7 @@ package io.rollcall.server.app.command;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.rollcall.server.api.health.StartupChecks;
 import io.rollcall.server.app.Gateway;
+import io.rollcall.server.app.dev.DevGateway;
 import io.rollcall.server.base.config.ConfigSource;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
@@ -17,9 +18,10 @@ import io.rollcall.server.store.DataDirectory;
 import io.rollcall.text.Durations;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -27,11 +29,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Starts a gateway, and runs it until the process is terminated. */
 @Command(
         name = "serve",
-        customSynopsis = "rollcall-gateway serve [--config=FILE] [OPTIONS]",
+        customSynopsis = "rollcall-gateway serve [--config=FILE | --dev[=DIR]] [OPTIONS]",
         description = {
             "Runs the gateway.",
             "",
@@ -49,7 +52,11 @@ import picocli.CommandLine.Mixin;
             "2:the arguments or the configuration are invalid",
             "3:the gateway ran out of memory"
         },
-        footer = {"  rollcall-gateway serve", "  rollcall-gateway serve --config gateway.yaml --log-level debug"})
+        footer = {
+            "  rollcall-gateway serve --dev",
+            "  rollcall-gateway serve",
+            "  rollcall-gateway serve --config gateway.yaml --log-level debug"
+        })
 final class ServeCommand extends Subcommand {
     private static final Logger log = LoggerFactory.getLogger(ServeCommand.class);
 
@@ -58,6 +65,17 @@ final class ServeCommand extends Subcommand {
      * shutdown, but shorter than the 30 seconds after which supervisors typically send SIGKILL.
      */
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(20);
+
+    @Option(
+            names = "--dev",
+            paramLabel = "DIR",
+            arity = "0..1",
+            fallbackValue = DevGateway.DEFAULT_DIRECTORY,
+            description =
+                    "Runs a development gateway, which needs no setup. It keeps its certificates, keys and data in"
+                            + " DIR, and prints how to sign in and how to start a node. Never use it in production. Default"
+                            + " DIR: ./${FALLBACK-VALUE}.")
+    private @Nullable Path devDirectory;
 
     @Mixin
     private ConfigOptions options = ConfigOptions.listingAllSettings();
@@ -68,6 +86,11 @@ final class ServeCommand extends Subcommand {
     /** Starts a gateway with the given configuration. */
     interface Starter {
         Gateway start(GatewayConfig config) throws IOException;
+    }
+
+    /** Tells the user that the gateway has started. */
+    private interface Announcer {
+        void announce(Gateway gateway, GatewayConfig config) throws IOException;
     }
 
     /**
@@ -85,7 +108,14 @@ final class ServeCommand extends Subcommand {
 
     @Override
     void run() throws IOException, InterruptedException {
-        start(options.source(), Objects.requireNonNull(hangUpSignal, "the command was not prepared"));
+        if (devDirectory == null) {
+            start(options.source(), (gateway, config) -> announce(gateway));
+        } else if (options.hasFile()) {
+            throw usageError("--dev generates its own configuration; omit either --dev or --config");
+        } else {
+            DevGateway dev = new DevGateway(devDirectory, Clock.systemUTC(), new SecureRandom());
+            start(dev.prepare(options.values()), (gateway, config) -> announce(dev, gateway, config));
+        }
         new CountDownLatch(1).await(); // The shutdown hook halts the process.
     }
 
@@ -95,7 +125,8 @@ final class ServeCommand extends Subcommand {
                 + (LogFormat.isJson() ? " " + reason : "\n" + reason.indent(2).stripTrailing());
     }
 
-    private void start(ConfigSource source, HangUpSignal hangUp) throws IOException {
+    private void start(ConfigSource source, Announcer announcer) throws IOException {
+        HangUpSignal hangUp = Objects.requireNonNull(hangUpSignal, "the command was not prepared");
         source.logFormat().ifPresent(LogFormat::set);
         LogQueue.install();
         GatewayConfig config = ConfigOptions.read(source);
@@ -116,11 +147,9 @@ final class ServeCommand extends Subcommand {
             Gateway gateway = lifecycle.register(starter.start(config));
             gateway.findMemoryShortage().ifPresent(log::warn);
             gateway.watchConfig(source, hangUp);
-            Optional<Path> password = gateway.consolePasswordFile();
             onExit.set(() -> shutDown(gateway));
-            LogQueue.STDERR.drain(); // On a terminal, the startup log must appear before the lines below.
-            password.ifPresent(file -> out().println("Console sign-in: user admin, password in " + file));
-            out().println(readyLine(gateway));
+            LogQueue.STDERR.drain(); // On a terminal, the startup log must appear before the announcement.
+            announcer.announce(gateway, config);
         } catch (IOException | RuntimeException | Error e) {
             onExit.set(() -> {}); // The shutdown hook must not replace the failure's exit code with 0.
             lifecycle.closeAfter(e);
@@ -128,15 +157,30 @@ final class ServeCommand extends Subcommand {
         }
     }
 
+    private void announce(Gateway gateway) {
+        gateway.consolePasswordFile()
+                .ifPresent(file -> out().println("Console sign-in: user admin, password in " + file));
+        out().println(readyLine(gateway));
+    }
+
+    private void announce(DevGateway dev, Gateway gateway, GatewayConfig config) throws IOException {
+        dev.writeAdminFile(gateway, config);
+        out().println(dev.instructions(gateway, config) + readyLineWithoutEnrollment(gateway));
+    }
+
     /**
      * Returns the line that announces readiness. Scripts and supervisors wait for this line, so its format must not
      * change.
      */
     static String readyLine(Gateway gateway) {
-        return "Gateway ready: nodes " + gateway.address() + ", console " + gateway.consoleUrl()
+        return readyLineWithoutEnrollment(gateway)
                 + gateway.enrollAddress()
                         .map(address -> ", enrollment " + address)
                         .orElse("");
+    }
+
+    private static String readyLineWithoutEnrollment(Gateway gateway) {
+        return "Gateway ready: nodes " + gateway.address() + ", console " + gateway.consoleUrl();
     }
 
     private static void shutDown(Gateway gateway) {

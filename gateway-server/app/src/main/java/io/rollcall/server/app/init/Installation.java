@@ -26,7 +26,6 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -39,7 +38,7 @@ import java.util.stream.Stream;
  * @param hosts the DNS names and IP addresses at which clients reach the gateway, in canonical form. Never empty.
  * @param dataDir the absolute path of the data directory
  */
-public record Installation(Path directory, List<String> hosts, String trustDomain, Path dataDir) {
+public record Installation(Path directory, List<String> hosts, Ports ports, String trustDomain, Path dataDir) {
     public static final String CONFIG = "gateway.yaml";
     public static final String CA = "ca.pem";
     public static final String CA_KEY = "ca-key.pem";
@@ -52,8 +51,15 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
             # The configuration of a Rollcall gateway. After a change, run "rollcall-gateway check-config".
             # Relative paths are resolved against this file's directory. "rollcall-gateway serve --help" lists all settings.
 
-            # The address to listen on. Nodes use ports 8090 and 8091. Administrators, probes and Prometheus use port 8443.
+            # The address to listen on.
             host: 0.0.0.0
+
+            # The ports that nodes use.
+            port: %s
+            enroll-port: %s
+
+            # The port for administrators, probes and Prometheus. After a change, run "rollcall-gateway reset-admin-token".
+            console-port: %s
 
             # The comma-separated names at which nodes reach the gateways. The gateway's certificate includes them.
             public-addresses: %s
@@ -98,10 +104,10 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
     }
 
     /**
-     * Returns whether the directory already holds this installation. Only the host names, the trust domain and the data
-     * directory are compared, because the user may have edited other settings since.
+     * Returns whether the directory already holds this installation. Only the host names, the ports, the trust domain
+     * and the data directory are compared, because the user may have edited other settings since.
      *
-     * @throws IOException if the directory holds an installation in which one of those three differs
+     * @throws IOException if the directory holds an installation in which one of those differs
      */
     public boolean exists() throws IOException {
         if (!Stream.of(CONFIG, CA, CA_KEY, MASTER_KEY).map(directory::resolve).allMatch(Files::isRegularFile)) {
@@ -117,6 +123,11 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
             throw new IOException(directory + " already contains an installation for " + String.join(", ", names)
                     + ", with trust domain " + config.get(Setting.TRUST_DOMAIN) + " and data directory "
                     + config.get(Setting.DATA_DIR) + ". Edit " + CONFIG + ", or choose another directory with --dir");
+        }
+        if (ports.conflictWith(config)) {
+            throw new IOException(directory + " already contains an installation with other ports. Change port,"
+                    + " enroll-port and console-port in " + CONFIG + ", and then run 'rollcall-gateway"
+                    + " reset-admin-token', which writes the console's new address to " + ADMIN);
         }
         return true;
     }
@@ -170,9 +181,7 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
     }
 
     public String consoleUrl() {
-        return "https://"
-                + HostPort.text(
-                        hosts.get(0), Integer.parseInt(Objects.requireNonNull(Setting.CONSOLE_PORT.defaultValue())));
+        return "https://" + HostPort.text(hosts.get(0), ports.console());
     }
 
     private String gatewayYaml(AdminToken token) {
@@ -180,6 +189,9 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
                 .map(host -> host.contains(":") ? "[" + host + "]" : host)
                 .collect(Collectors.joining(", "));
         return TEMPLATE.formatted(
+                ports.node(),
+                ports.enroll(),
+                ports.console(),
                 quoted(addresses),
                 quoted(dataDir.toString()),
                 quoted(trustDomain),

@@ -83,6 +83,32 @@ class InitCommandTest {
         }
     }
 
+    @Test
+    void thePorts_goIntoTheConfigurationAndAdminJson_andALaterRunMustNotContradictThem() throws IOException {
+        Object[] init = {"init", HOST, "--port=1090", "--enroll-port=1091", "--console-port=1443"};
+
+        assertThat(run(init).exit()).isZero();
+
+        assertThat(List.of(Setting.PORT, Setting.ENROLL_PORT, Setting.CONSOLE_PORT))
+                .map(config()::get)
+                .containsExactly(1090, 1091, 1443);
+        assertThat(dir.resolve("admin.json")).content().contains("https://gateway.example.org:1443");
+        assertThat(run(init).out()).contains("is unchanged");
+        assertThat(run("init", HOST).out()).contains("is unchanged");
+        assertThat(run("init", HOST, "--console-port=2443").err()).contains("other ports", "reset-admin-token");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"--port=0", "--enroll-port=65536", "--console-port=-1", "--port=8443", "--enroll-port=8090"})
+    void anInvalidOrRepeatedPort_isRefused(String option) {
+        CommandResult result = run("init", HOST, option);
+
+        assertThat(result.exit()).isEqualTo(2);
+        assertThat(result.err()).contains(option.split("=", 2)[0], "(expected: ");
+        assertThat(dir).doesNotExist();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"gateway.yaml", "ca.pem", "ca-key.pem", "master.key", "admin.json"})
     void writesNothingIfOneOfTheFilesExists_evenAsADanglingLink(String name) throws IOException {

@@ -40,12 +40,22 @@ class MainTest {
     }
 
     @Test
+    void dev_refusesAConfiguration_andIsNoOptionOfTheOtherCommands(@TempDir Path dir) {
+        CommandResult both = run("serve", "--dev=" + dir.resolve("dev"), "--config=gateway.yaml");
+
+        assertThat(both.exit()).isEqualTo(2);
+        assertThat(both.err()).contains("omit either --dev or --config");
+        assertThat(dir).isEmptyDirectory();
+        assertThat(run("check-config", "--dev").err()).contains("--dev: unknown option");
+    }
+
+    @Test
     void help_listsEverySettingWithItsDefault_groupedByTopic() {
         String help = run("serve", "--help").out().replaceAll("\\s+", " ");
         assertThat(help)
                 .containsSubsequence(
                         " Listeners: --host=HOST", "--port=N", " Failure detection: --heartbeat-interval=DURATION");
-        assertThat(Setting.all()).allSatisfy(setting -> {
+        assertThat(Setting.all()).filteredOn(Setting::hasOption).allSatisfy(setting -> {
             String defaultValue = setting.defaultValue();
             boolean hasDefault = defaultValue != null && !defaultValue.isEmpty();
 

@@ -54,8 +54,8 @@ public final class TrustBundle {
                 PemFile.certificates(purpose, file).stream().distinct().toList();
         for (X509Certificate ca : authorities) {
             if (!dev && isDevelopmentCa(ca)) {
-                throw new StartRefusedException(
-                        name(source, ca) + "is a development CA; use a production CA, or start with --dev");
+                throw new StartRefusedException(name(source, ca)
+                        + "is a development CA; use a production CA, or set dev: true in the configuration file");
             }
         }
         return of(source, authorities);

@@ -27,15 +27,17 @@ public final class ConfigReader {
 
     private final ConfigFile file;
     private final Map<String, String> options;
+    private final boolean isGenerated;
     private final Problems problems = new Problems();
     /** The values that were parsed successfully. */
     private final Map<Setting<?>, Object> values = new HashMap<>();
 
     private final Map<NamespaceName, NamespaceSettings> ownSettings = new HashMap<>();
 
-    private ConfigReader(ConfigFile file, Map<String, String> options) {
-        this.file = file;
-        this.options = options;
+    private ConfigReader(ConfigSource source) {
+        this.file = source.file() == null ? ConfigFile.none() : ConfigFile.read(source.file());
+        this.options = source.options();
+        this.isGenerated = source.isGenerated();
     }
 
     /**
@@ -44,7 +46,11 @@ public final class ConfigReader {
      * @throws ConfigException if the configuration is invalid; the message lists all errors
      */
     public static GatewayConfig read(@Nullable Path file, Map<String, String> options) {
-        return new ConfigReader(file == null ? ConfigFile.none() : ConfigFile.read(file), options).read();
+        return read(new ConfigSource(file, options));
+    }
+
+    static GatewayConfig read(ConfigSource source) {
+        return new ConfigReader(source).read();
     }
 
     /**
@@ -66,14 +72,18 @@ public final class ConfigReader {
         checkConstraints();
         List<NamespaceConfig> namespaces = namespaces();
         ConfigException.throwIfAny(problems);
-        Settings settings = new Settings(values);
-        NamespaceSettings explicitTimeouts = NamespaceSettings.NONE;
+        return new GatewayConfig(new Settings(values), namespaces, ownSettings, explicitTimeouts());
+    }
+
+    /** Returns the {@link GatewayConfig#explicitTimeouts}. Both timeouts must have been parsed successfully. */
+    private NamespaceSettings explicitTimeouts() {
+        NamespaceSettings explicit = NamespaceSettings.NONE;
         for (Setting<?> setting : List.of(Setting.HEARTBEAT_INTERVAL, Setting.NODE_TIMEOUT)) {
             if (isSet(setting)) {
-                explicitTimeouts = explicitTimeouts.with(setting, settings.text(setting));
+                explicit = explicit.with(setting, new Settings(values).text(setting));
             }
         }
-        return new GatewayConfig(settings, namespaces, ownSettings, explicitTimeouts);
+        return explicit;
     }
 
     /**
@@ -219,7 +229,7 @@ public final class ConfigReader {
         });
         checkIfParsed(Setting.DEV, Setting.ETCD_CA, (dev, ca) -> {
             if (ca.isEmpty() && !dev && isOnEtcd()) {
-                problems.add("etcd-ca: missing (connecting to etcd without TLS is allowed only in dev mode)");
+                problems.add("etcd-ca: missing (connecting to etcd without TLS is allowed only with dev: true)");
             }
         });
         if (values.get(Setting.CLUSTER_LEASE_TTL) instanceof Duration lease
@@ -272,7 +282,7 @@ public final class ConfigReader {
         List<NamespaceConfig> found = new ArrayList<>();
         JsonNode tree = file.root().path(NAMESPACES);
         if (isOnEtcd()) {
-            if (!tree.isEmpty()) {
+            if (!tree.isEmpty() && !isGenerated) {
                 problems.add(
                         "namespaces: not allowed if store is etcd (move this section to a separate file, and run 'rollcall namespace apply -f FILE')");
             }
@@ -304,7 +314,10 @@ public final class ConfigReader {
     private void addSettings(NamespaceName name, NamespaceSettings own) {
         try {
             if (values.keySet().containsAll(Setting.ofNamespaces())) {
-                ownSettings.put(name, NamespaceSettings.NONE.merge(own, new Settings(values)));
+                // Shorten the namespace's timeouts, and not the gateway's. A client with the legacy stubs cannot learn
+                // a shorter interval, and relies on the gateway-wide values (T1).
+                NamespaceSettings initial = isGenerated ? own.withInitialTimeouts(explicitTimeouts()) : own;
+                ownSettings.put(name, NamespaceSettings.NONE.merge(initial, new Settings(values)));
             }
         } catch (IllegalArgumentException e) {
             problems.add(NAMESPACES + "." + name + "." + e.getMessage());

@@ -11,15 +11,22 @@ import org.jspecify.annotations.Nullable;
  *
  * @param file the configuration file, or null if there is none
  * @param options the command-line options, keyed by setting name
+ * @param isGenerated whether {@code serve --dev} has generated the file. Its namespaces then get the short timeouts of a
+ *     managed namespace, and are ignored if the store is etcd.
  */
-public record ConfigSource(@Nullable Path file, Map<String, String> options) {
+public record ConfigSource(@Nullable Path file, Map<String, String> options, boolean isGenerated) {
     public ConfigSource {
         options = Map.copyOf(options);
     }
 
+    /** Describes a configuration that the user maintains. */
+    public ConfigSource(@Nullable Path file, Map<String, String> options) {
+        this(file, options, false);
+    }
+
     /** @throws ConfigException if the configuration is invalid; the message lists all errors */
     public GatewayConfig read() {
-        return ConfigReader.read(file, options);
+        return ConfigReader.read(this);
     }
 
     /** Returns the unvalidated value of {@code log-format}, which applies even if other settings are invalid. */

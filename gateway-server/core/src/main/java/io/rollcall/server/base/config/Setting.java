@@ -76,7 +76,9 @@ public final class Setting<T> {
             List.of("text", "json"),
             "Format of the log on standard error. With json, each line is one JSON object.");
     public static final Setting<Boolean> DEV = flag(
-                    "dev", "Accept development CAs, and allow etcd without TLS. Never use it in production.")
+                    "dev",
+                    "Accept development CAs, and allow etcd without TLS. Never use it in production. This setting"
+                            + " exists only in the file; the option --dev starts a development gateway instead.")
             .reloadable();
 
     // Listeners
@@ -440,7 +442,7 @@ public final class Setting<T> {
     public static final Setting<Optional<Path>> ETCD_CA = optionalPath(
             "etcd-ca",
             "PEM file with the CAs that verify etcd. If not set, the gateway connects without TLS, which is allowed"
-                    + " only in dev mode.");
+                    + " only with dev: true in the configuration file.");
     /** The value is empty if the gateway presents no client certificate to etcd. */
     public static final Setting<Optional<Path>> ETCD_CERTIFICATE =
             optionalPath("etcd-certificate", "PEM file with the gateway's client certificate for etcd.");
@@ -846,6 +848,11 @@ public final class Setting<T> {
     /** Returns whether a change takes effect without a restart. */
     boolean isReloadable() {
         return isReloadable;
+    }
+
+    /** Returns whether the setting can be given on the command line, and not only in the configuration file. */
+    public boolean hasOption() {
+        return !equals(DEV);
     }
 
     /** Returns whether the command-line option may be given without a value. */

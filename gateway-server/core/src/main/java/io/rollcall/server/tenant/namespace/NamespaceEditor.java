@@ -9,6 +9,7 @@ import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.config.NamespaceDefinition;
 import io.rollcall.server.base.config.NamespaceDefinition.Managed;
 import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.Settings;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.reload.WatchedFiles.Outcome;
@@ -378,10 +379,19 @@ public final class NamespaceEditor {
         served.update(new NamespaceName(next.name()));
     }
 
-    private static NamespaceRecord requireEditable(NamespaceRecord record) throws ChangeRefusedException {
+    /** Returns advice on how to change a namespace from the configuration file, as an imperative clause. */
+    public String howToChangeImported() {
+        // A development configuration is usually generated, and an edit would be overwritten at the next start.
+        return config.get().get(Setting.DEV)
+                ? "restart the gateway with an option such as --node-timeout, or use a namespace from"
+                        + " 'rollcall namespace create'"
+                : "edit that file";
+    }
+
+    private NamespaceRecord requireEditable(NamespaceRecord record) throws ChangeRefusedException {
         if (record.source() == Source.FILE) {
             throw new ChangeRefusedException("the gateway's configuration file defines the namespace " + record.name()
-                    + "; edit that file instead");
+                    + "; to change it, " + howToChangeImported());
         }
         return record;
     }

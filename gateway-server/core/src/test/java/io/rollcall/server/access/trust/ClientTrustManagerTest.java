@@ -333,7 +333,7 @@ class ClientTrustManagerTest {
         assertThatThrownBy(() -> load(false, bundle))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("trust bundle of alpha: " + bundle)
-                .hasMessageContaining("start with --dev");
+                .hasMessageContaining("set dev: true");
     }
 
     @Test

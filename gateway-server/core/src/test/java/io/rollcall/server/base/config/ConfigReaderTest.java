@@ -395,7 +395,8 @@ class ConfigReaderTest {
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("etcd-endpoints: missing (store is etcd, so list the etcd members")
                 .hasMessageContaining("etcd-certificate, etcd-key-file: only one is set (set both or neither)")
-                .hasMessageContaining("etcd-ca: missing (connecting to etcd without TLS is allowed only in dev mode)")
+                .hasMessageContaining(
+                        "etcd-ca: missing (connecting to etcd without TLS is allowed only with dev: true)")
                 .hasMessageContaining("cluster-lease-ttl: 2500ms (expected: whole seconds)");
         assertThatThrownBy(() -> read(MINIMAL + "cluster-grace: 2h\n")).hasMessageContainingAll("cluster-grace", "1h");
         String withoutTls = NO_NAMESPACES + "store: etcd\netcd-endpoints: 'localhost:2379, [::1]:2379'\n";

@@ -226,7 +226,7 @@ class NamespaceImportTest {
     void aDevelopmentCaWithoutDevMode_preventsStartup_andRaisesAnAlarmOnReload() throws IOException {
         assertThatThrownBy(() -> start("dev", "false"))
                 .isInstanceOf(StartRefusedException.class)
-                .hasMessageContaining("is a development CA; use a production CA, or start with --dev");
+                .hasMessageContaining("is a development CA; use a production CA, or set dev: true");
 
         Files.writeString(bundle, BadFile.expiredCaPem() + validContents.get(bundle));
         assertThatThrownBy(() -> start("dev", "false"))
