@@ -28,6 +28,7 @@ from unittest import mock
 
 from rollcall import GatewayClient, NodeSession
 from rollcall._calls import GET_STATS
+from rollcall.legacy import _sigterm
 from rollcall.v1 import gateway_pb2 as pb
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -41,6 +42,8 @@ LONG_LEASES = ("--heartbeat-interval", "1s", "--node-timeout", "1h", "--suspect-
 SHORT_LEASES = ("--heartbeat-interval", "200ms", "--node-timeout", "2s")
 """Gateway options under which leases expire quickly. On a slow machine, even a healthy node may expire."""
 _OUTPUT = "gateway-output"
+_PERMANENT = (_OUTPUT, _sigterm.THREAD_NAME)
+"""The threads that may outlast a test."""
 _ADMIN_TOKEN = f"rollcall_{secrets.token_urlsafe(32)}"
 
 
@@ -439,7 +442,7 @@ class GatewayCase(unittest.TestCase):
 
     def _assert_no_leaked_threads(self, before: Set[threading.Thread]) -> None:
         def leaked_threads() -> List[str]:
-            return [thread.name for thread in set(threading.enumerate()) - before if thread.name != _OUTPUT]
+            return [thread.name for thread in set(threading.enumerate()) - before if thread.name not in _PERMANENT]
 
         client_threads = [name for name in leaked_threads() if name.startswith("rollcall")]
         self.assertEqual([], client_threads, "threads left after close()")

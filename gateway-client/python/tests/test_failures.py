@@ -2,7 +2,6 @@
 
 import asyncio
 import contextlib
-import socket
 import subprocess
 import sys
 
@@ -14,12 +13,6 @@ from rollcall.v1 import gateway_pb2 as pb
 
 ADDRESS = ("10.0.0.1", 5000)
 SECRET = "the password is swordfish"
-LEGACY_NODE = """
-import atexit, signal, socket, subprocess, sys
-from rollcall.legacy import GRPCGatewayClient
-client = GRPCGatewayClient("localhost", int(sys.argv[1]), credentials=sys.argv[2])
-client.discover_cluster(1, "127.0.0.1", int(sys.argv[3]), [])
-"""
 
 
 class FailureTest(GatewayCase):
@@ -115,39 +108,8 @@ class FailureTest(GatewayCase):
             self.assert_reported(failure)
 
     @e2e
-    def test_h2_b4_a_legacy_program_reports_an_uncaught_exception_unless_its_server_may_outlive_it(self):
-        listen = "server = socket.create_server(('127.0.0.1', int(sys.argv[3])))"
-        for ending, failures in (
-            ("1 / 0", ["ZeroDivisionError"]),
-            (listen + "; 1 / 0", ["ZeroDivisionError"]),
-            ("1 / 0  # Another process listens.", []),
-            ("try: 1 / 0\nfinally: client.shutdown()", ["ZeroDivisionError"]),
-            ("atexit.register(client.unregister_node); 1 / 0", ["ZeroDivisionError"]),
-            ("try: 1 / 0\nexcept Exception: client.shutdown()", []),
-            ("raise KeyboardInterrupt", []),
-            ("server = subprocess.Popen('cat', stdin=subprocess.PIPE); 1 / 0", []),
-        ):
-            with self.subTest(ending), socket.create_server(("127.0.0.1", 0)) as other:
-                port = other.getsockname()[1]
-                if "Another process" not in ending:
-                    other.close()
-                self.run_legacy_node(ending, port)
-                self.assertEqual(failures, self.failures())
-                self.assertTrue(self.admin.evict(1), "the node is still listed")
-
-    @e2e
-    def test_h2_a_legacy_signal_handler_does_not_report_the_exception_that_it_interrupts(self):
-        handler = "signal.signal(signal.SIGTERM, lambda *_: client.unregister_node())"
-        self.run_legacy_node(handler + "\ntry: 1 / 0\nexcept Exception: signal.raise_signal(signal.SIGTERM)", 5000)
-        self.assert_reported(None)
-
-    def run_legacy_node(self, ending, port):
-        command = [sys.executable, "-c", LEGACY_NODE + ending, str(self.gateway.port), self.node(1), str(port)]
-        subprocess.run(command, check=False, capture_output=True, timeout=TIMEOUT)
-
-    @e2e
     def test_h2_the_program_in_the_readme_reports_an_uncaught_exception(self):
-        program = (ROOT / "README.md").read_text().split("```python\n")[1].split("```")[0]
+        program = (ROOT / "README.md").read_text().split("```python\n")[-1].split("```")[0]
         program = program.replace("GatewayClient()", "GatewayClient(*sys.argv[1:])")
         program = program.replace("member.wait_for_end()", f"raise LookupError('{SECRET}')")
         command = [sys.executable, "-c", program, self.gateway.target, self.node(1)]

@@ -301,6 +301,10 @@ class SessionLoop:
         if self._state.is_terminal:
             raise ValueError(f"the session of node {self.node_id} has ended with state {self._state.value}")
 
+    def stop_soon(self) -> None:
+        """Ends the loop without deregistering the node. Unlike :meth:`close`, this does not wait for its threads."""
+        self._transition_to(SessionState.CLOSED)
+
     def close(self, remove: bool = True) -> None:
         if self._calls.connections.is_inherited:
             return

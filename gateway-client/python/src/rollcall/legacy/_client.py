@@ -22,7 +22,7 @@ from .._session import EligibleSession
 from .._session_events import SessionListener
 from ..testing import _credentials_at
 from ..v1 import gateway_pb2 as pb
-from . import _crash
+from . import _exit
 from ._join import LegacyJoin
 from ._leader import LeaderReporter, id_of
 
@@ -50,8 +50,10 @@ class GRPCGatewayClient:
     result has neither, register again to keep waiting, or call :meth:`shutdown`. A client that has created or joined a
     cluster belongs to that cluster, so create a new client for each new cluster.
 
-    If an exception ends the program, the client reports the node as failed. It does so when the program unregisters the
-    node, or otherwise when the process exits.
+    When the program exits, even after :meth:`shutdown`, its nodes deregister. If an exception has ended the program,
+    they are reported as failed. To do the same on SIGTERM, a client that is created or registered on the main thread
+    installs a signal handler, unless the program has one. If the node's server may outlive the program, for example in
+    a child process, the node instead stays registered until its lease expires.
     """
 
     def __init__(
@@ -82,6 +84,7 @@ class GRPCGatewayClient:
         self._interval: Optional[float] = None
         self._join: Optional[LegacyJoin] = None  # None unless the node began to join under when-empty.
         self._join_lock = threading.Lock()  # Held while a call waits for the join.
+        _exit.handle_sigterm()  # The program may register on another thread, which cannot install a handler.
 
     @property
     def last_heartbeat(self) -> float:
@@ -264,6 +267,7 @@ class GRPCGatewayClient:
                     session.update()
                 raise
             reporter.observe(registration.revision, id_of(registration.leader), registration.term)
+        _exit.deregister_at_exit(self._target, session, *address, metadata)
         if self._join is not None:
             with self._join_lock:
                 return self._complete_join(self._join) or self._for_application(registration)
@@ -293,7 +297,6 @@ class GRPCGatewayClient:
         if self._interval is not None:
             session._heartbeat_interval = self._interval
         self._session, self._reporter = session, reporter
-        _crash.report_at_exit(self._target, session, *address, metadata)
         return session, reporter
 
     @property
@@ -410,19 +413,27 @@ class GRPCGatewayClient:
         If this node removes itself while an exception is being handled, as in a ``finally`` block, the gateway marks
         the node as failed.
         """
-        if self.is_registered and node_id == self.node_id:
+        session = self._session if node_id == self.node_id else None
+        failure = ""
+        if self.is_registered and session is not None:
             # Stop the heartbeats first. A heartbeat after the removal could make the session register the node again.
             self.stop_heartbeat()
             self.is_registered = False
-            if self._session is not None and (failure := _crash.current_failure()):
-                request = _crash.failure_request(self._session, failure)
+            failure = _exit.current_failure()
 
-                def report() -> bool:
-                    reply: pb.RemoveNodeResponse = self._get_client()._calls.call(REMOVE_NODE, request)
-                    return bool(reply.status == "removed")
+        def remove() -> bool:
+            client = self._get_client()
+            if session is not None and failure:
+                is_removed = (
+                    client._calls.call(REMOVE_NODE, _exit.removal_request(session, failure)).status == "removed"
+                )
+            else:
+                is_removed = client.evict(node_id)
+            if session is not None:
+                _exit.forget(self._target, session)
+            return bool(is_removed)
 
-                return bool(self._call_or_none("Reporting the failure", report))
-        return bool(self._call_or_none("Removing the node", lambda: self._get_client().evict(node_id)))
+        return bool(self._call_or_none("Reporting the failure" if failure else "Removing the node", remove))
 
     def unregister_node(self, node_id: Optional[int] = None) -> bool:
         """Like :meth:`remove_node`, but defaults to this node. Only some versions of the legacy client have it."""
@@ -461,18 +472,17 @@ class GRPCGatewayClient:
             self._join.member.close()
 
     def shutdown(self) -> None:
-        """Stops the heartbeats and closes the connection. The node stays registered until its lease expires.
+        """Stops the heartbeats and closes the connection.
 
-        Under the bootstrap policy ``when-empty``, a member is also marked as unready, so that new nodes do not try to
-        join through it. A node that is still waiting for a cluster is removed immediately.
+        The node's server may still be running, so the node stays registered until the program exits or the lease
+        expires. Under the bootstrap policy ``when-empty``, a member is also marked as unready, so that new nodes do not
+        try to join through it. A node that is still waiting for a cluster is removed immediately.
         """
         if self._join is not None and self._is_waiting:
             self._join.member.close()  # Otherwise, the node could hold the grant until its lease expires.
         self.stop_heartbeat()
         if self._joined is not None and self._session is not None and self.is_registered:
             try:
-                # The node stays registered until its lease expires. Mark it as unready, so that the nodes of a cluster
-                # that starts in the meantime do not try to join it.
                 self._session.report_unready(min(self.timeout, _SHUTDOWN_TIMEOUT))
             except FAILURES as e:
                 _log.info("Node %s could not report that it has stopped: %s", self.node_id, e)

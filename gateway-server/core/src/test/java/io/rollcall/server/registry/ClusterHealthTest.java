@@ -203,6 +203,22 @@ class ClusterHealthTest {
                 .isEqualTo(cluster.total());
     }
 
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            memory 1, unready 1                       | true
+            memory 3, unready 1 2, suspect 1          | true
+            memory 1, stop 1, join 1                  | true
+            memory 1, unready 1, wait 10              | false
+            memory 1, stop 1, join 1, wait 10         | false
+            memory 2, unready 1, crash 2              | false
+            memory 2, suspect 1                       | false
+            etcd 3, unready 1                         | false
+            memory 1                                  | false
+            """)
+    void h5_onlyTheBriefStepsOfAnOrderlyStopOrStart_areATransition(String history, boolean isInTransition) {
+        assertThat(play(history).isInTransition(alpha.now)).isEqualTo(isInTransition);
+    }
+
     @ParameterizedTest(name = "{0} under {1}")
     @CsvSource(delimiter = '|', textBlock = """
             memory 1, crash 1           | ONCE       | true

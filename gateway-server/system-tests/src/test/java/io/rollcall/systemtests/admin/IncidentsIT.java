@@ -167,6 +167,29 @@ class IncidentsIT {
         }
     }
 
+    @Test
+    @Tag("e2e")
+    void h5_aMemberThatMayBeLeaving_causesAnIncidentOnlyIfItStays() throws Exception {
+        try (InProcessGateway gateway =
+                        OperatedCluster.configure(GatewayBuilder.in(dir)).start();
+                OperatedCluster cluster = new OperatedCluster(gateway, dir);
+                OperatedCluster witness = new OperatedCluster(gateway, dir)) {
+            gateway.clock().freeze();
+            NodeCalls.join(cluster.node(1), 1, request -> request.setJoining(false)
+                    .setMemberOfEpoch(1)
+                    .setUnready(true));
+
+            // Once the second cluster's incident is listed, the recorder has also seen the first cluster.
+            witness.startMember(1);
+            NodeCalls.leave(witness.node(1), 1, request -> request);
+            awaitIncidents(witness.admin, witness.name, "down ongoing stopped");
+            assertThat(describe(cluster.admin, cluster.name)).isEmpty();
+
+            gateway.elapse(Duration.ofSeconds(11));
+            awaitIncidents(cluster.admin, cluster.name, "down ongoing cannot_serve");
+        }
+    }
+
     private static void awaitIncidents(AdminCli admin, String namespace, String... expected) {
         await().pollInterval(Duration.ofMillis(200))
                 .untilAsserted(() -> assertThat(describe(admin, namespace)).containsExactly(expected));

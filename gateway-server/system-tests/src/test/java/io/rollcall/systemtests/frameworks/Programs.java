@@ -102,13 +102,13 @@ final class Programs {
             case "Java, legacy classes" -> java(readme, "once", JAVA_JOIN, JAVA_LEGACY + SERVE + ";");
             case "Apache Ratis", "JGroups", "Hazelcast", "Apache Pekko" -> adapter(row);
             case "Python, `join`" ->
-                python(replace(find("```python\n(.*?)```", readme), "member\\.wait_for_end\\(\\)", "serve()"));
+                python(replace(
+                        find("`join.py`.*?```python\n(.*?)```", readme), "member\\.wait_for_end\\(\\)", "serve()"));
             case "Python, `register`" -> python(PYTHON_PRELUDE + PYTHON_REGISTER);
             case "Python, asyncio" -> python(PYTHON_PRELUDE + PYTHON_ASYNCIO);
             case "Python, legacy classes with `unregister_node()`" ->
                 python(PYTHON_PRELUDE + PYTHON_LEGACY.formatted("client.unregister_node()"));
-            case "Python, legacy classes with only `shutdown()`" ->
-                python(PYTHON_PRELUDE + PYTHON_LEGACY.formatted(""));
+            case "Python, legacy classes" -> python("import rollcall.legacy\n" + PYTHON_LEGACY.formatted(""));
             case "Gossip learning with PySyncObj and `--run`" -> python(PYTHON_GOSSIP);
             case "torchrun" -> torchrun();
             case "`rollcall register`" -> commandLine("", "register", "--address=127.0.0.1:5000");

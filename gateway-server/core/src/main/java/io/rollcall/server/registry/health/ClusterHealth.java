@@ -18,6 +18,7 @@ import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.Software;
 import io.rollcall.server.registry.leader.LeaderConflict;
 import java.lang.ref.SoftReference;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Some rules differ between clusters, and depend on the {@link ClusterKind}.
  */
 public final class ClusterHealth {
+    private static final Duration TRANSITION_TIME = Duration.ofSeconds(10);
 
     private final NamespaceState state;
     private final boolean isCurrent;
@@ -381,6 +383,29 @@ public final class ClusterHealth {
      */
     public Optional<Instant> since() {
         return since;
+    }
+
+    /**
+     * Returns whether each fault is a step that an orderly stop or start also passes through, and has lasted less than
+     * {@link #TRANSITION_TIME}. A member may declare itself unready just before it leaves, as a legacy client does in
+     * {@code shutdown()}. The first node of the next run finds no ready member until it has requested a new epoch.
+     * Neither applies to a cluster with disks, which expects its members to return.
+     */
+    public boolean isInTransition(Instant now) {
+        long steps = awaited.stream()
+                .filter(node -> node.reason() == NodeHealth.Reason.NO_READY_MEMBER || mayBeLeaving(node))
+                .filter(node -> now.isBefore(node.since().plus(TRANSITION_TIME)))
+                .count();
+        return !state.bootstrap().hasDisks()
+                && steps > 0
+                && steps == faultTimes().count();
+    }
+
+    private boolean mayBeLeaving(NodeHealth node) {
+        return node.message().isEmpty()
+                && state.live(NodeId.of(node.id()))
+                        .filter(live -> live.role().isUnready())
+                        .isPresent();
     }
 
     public int ready() {

@@ -171,6 +171,9 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
         if (seen.health() == Health.UNKNOWN) {
             return;
         }
+        if (entry.latest.ongoing().isEmpty() && seen.isInTransition(clock.instant())) {
+            return; // The namespace stays pending, so an incident begins later if the transition does not end.
+        }
         if (seen != entry.lastSeen) {
             Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
             String muteReason = mutes.active(name).map(Mute::reason).orElse(null);
