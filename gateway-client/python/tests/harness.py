@@ -27,7 +27,7 @@ from typing import Callable, List, Optional, Set, Tuple
 from unittest import mock
 
 from rollcall import GatewayClient, NodeSession
-from rollcall._calls import GET_STATS
+from rollcall._internal.connection.calls import GET_STATS
 from rollcall.legacy import _sigterm
 from rollcall.v1 import gateway_pb2 as pb
 
@@ -436,7 +436,7 @@ class GatewayCase(unittest.TestCase):
         if not LONG:
             # Increase the client's heartbeat timeout, because on a busy machine a call can take longer than the
             # default of one second.
-            patch = mock.patch("rollcall._session_loop._MIN_CALL_TIMEOUT", TIMEOUT)
+            patch = mock.patch("rollcall._internal.session.session_loop._MIN_CALL_TIMEOUT", TIMEOUT)
             patch.start()
             self.addCleanup(patch.stop)
 

@@ -11,7 +11,7 @@ from unittest import mock
 import rollcall
 from harness import TIMEOUT, GatewayCase, await_heartbeats, cluster_health
 from rollcall import EpochEndedError, EpochFile, SessionListener, SessionState, aio
-from rollcall._session_loop import SessionLoop
+from rollcall._internal.session.session_loop import SessionLoop
 
 
 def on_event_loop(test):

@@ -11,7 +11,7 @@ from unittest import mock
 import grpc
 
 from harness import TIMEOUT, GatewayCase, Relay, eventually, long_form
-from rollcall._peer_grpc import FailureDetector, channel_options, server_options
+from rollcall._internal.credentials.peer_grpc import FailureDetector, channel_options, server_options
 
 STYLES = {
     "blocking": lambda channel, timeout: channel.unary_unary("/Peer/Echo")(b"x", timeout),
@@ -74,9 +74,9 @@ class DeadConnectionsTest(GatewayCase):
         self.addCleanup(channel.close)
         return relay, channel
 
-    @mock.patch("rollcall._peer_grpc._MAX_SILENCE", 0)
-    @mock.patch("rollcall._peer_grpc._CHANNEL_PING_INTERVAL", 3600)
-    @mock.patch("rollcall._peer_grpc._PING_TIMEOUT", 3600)
+    @mock.patch("rollcall._internal.credentials.peer_grpc._MAX_SILENCE", 0)
+    @mock.patch("rollcall._internal.credentials.peer_grpc._CHANNEL_PING_INTERVAL", 3600)
+    @mock.patch("rollcall._internal.credentials.peer_grpc._PING_TIMEOUT", 3600)
     def test_a_peer_channel_reconnects_after_missed_deadlines(self):
         relay, channel = self.connect()
         for style, send in STYLES.items():

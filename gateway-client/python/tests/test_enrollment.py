@@ -26,8 +26,8 @@ from harness import (
     untrusted_files,
 )
 from rollcall import EnrollmentError, EpochFile, GatewayClient, GatewayError, SessionState, enroll
-from rollcall._enrollment import enroll_with_any_id
-from rollcall._node_key import generate_key
+from rollcall._internal.enrollment.enrollment import enroll_with_any_id
+from rollcall._internal.enrollment.node_key import generate_key
 from test_renewal import edit_state, make_due, renew_now
 from test_sessions import RecordingListener
 from test_shared_cases import cases
@@ -165,7 +165,7 @@ class EnrollmentTest(GatewayCase):
         before, uses = contents(directory), self.uses(token)
 
         try:
-            with mock.patch("rollcall._enrollment._log") as log:
+            with mock.patch("rollcall._internal.enrollment.enrollment._log") as log:
                 enroll(token, directory, timeout=TIMEOUT, replace=kind in ("replace", "other-namespace"))
             self.assertIn(expected, ("unverified",) if log.warning.called else ("kept", "renewed", "enrolled"))
         except EnrollmentError as e:
@@ -227,9 +227,9 @@ class EnrollmentTest(GatewayCase):
         self.assert_fails(revoked, "join_token_revoked", "revoked")
         self.assert_fails(exhausted, "no_free_node_id", "taken")
         self.assert_fails(valid[:-43] + SECRET, "join_token_unknown", "join token")
-        with mock.patch("rollcall._enrollment.time", wraps=time) as clock:
+        with mock.patch("rollcall._internal.enrollment.enrollment.time", wraps=time) as clock:
             clock.time = lambda: time.time() + 600
-            with mock.patch("rollcall._enrollment.retry_delay", return_value=TIMEOUT):
+            with mock.patch("rollcall._internal.enrollment.enrollment.retry_delay", return_value=TIMEOUT):
                 self.assertTrue(self.assert_fails(valid, "clock_skew", "clock").is_transient)
         for port, evidence in ((self.gateway.port, "node port"), (self.gateway.console_port, "HTTP status")):
             self.assert_fails(with_addresses(valid, f"localhost:{port}"), "wrong_port", evidence)
@@ -241,7 +241,10 @@ class EnrollmentTest(GatewayCase):
         token = self.token(max_uses=2)
         directories = [self.enroll(token, name) for name in ("node", "observer")]
         relay, listener, views = self.relay(self.gateway), RecordingListener(), queue.SimpleQueue()
-        with mock.patch("rollcall._renewal._POLL_INTERVAL", 0.02), mock.patch("rollcall._watch._log") as watch_log:
+        with (
+            mock.patch("rollcall._internal.enrollment.renewal._POLL_INTERVAL", 0.02),
+            mock.patch("rollcall._internal.watch.watch._log") as watch_log,
+        ):
             node, observer = (self.client_of(directory, relay.target) for directory in directories)
             session = node._register_eligible("10.0.0.1", 5000, listener=listener)
             session._heartbeat_interval = 0.05
@@ -264,7 +267,10 @@ class EnrollmentTest(GatewayCase):
 
     def test_renewals_between_two_heartbeats_do_not_count_as_broken_streams(self):
         directory = self.enroll(self.token(), "node")
-        with mock.patch("rollcall._renewal._POLL_INTERVAL", 0.02), mock.patch("rollcall._heartbeats._log") as log:
+        with (
+            mock.patch("rollcall._internal.enrollment.renewal._POLL_INTERVAL", 0.02),
+            mock.patch("rollcall._internal.session.heartbeats._log") as log,
+        ):
             session = self.client_of(directory, self.gateway.target).register("10.0.0.1", 5000)
             session._heartbeat_interval = 600
             await_heartbeats(session, 1)

@@ -18,8 +18,8 @@ from unittest import mock
 from fake_enrollment import SECRET, FakeEnrollment, pin_of, with_addresses
 from harness import TIMEOUT, shared_files, untrusted_files
 from rollcall import CredentialsError, EnrollmentError, enroll
-from rollcall._https import Deadline
-from rollcall._join_token import JoinToken
+from rollcall._internal.connection.https import Deadline
+from rollcall._internal.enrollment.join_token import JoinToken
 
 _NOBODY = 65534
 
@@ -127,7 +127,10 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
     def test_the_stored_addresses_and_those_of_the_token_share_the_timeout(self):
         enroll(self.server.token, self.directory, timeout=TIMEOUT)
         self.server.refuse(503, "wrong_master_key")
-        with mock.patch("rollcall._enrollment.Deadline", wraps=Deadline) as deadline, self.assertLogs("rollcall"):
+        with (
+            mock.patch("rollcall._internal.enrollment.enrollment.Deadline", wraps=Deadline) as deadline,
+            self.assertLogs("rollcall"),
+        ):
             with mock.patch("time.sleep"):
                 enroll(with_addresses(self.server.token, "localhost:1", "localhost:2"), self.directory, timeout=9)
         shares = [call.args[0] for call in deadline.call_args_list]
@@ -178,7 +181,7 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
         self.server.respond = lambda handler: respond(handler, b" " * 4096, 0)
         self.assert_fails("is too large")
         self.server.respond = lambda handler: respond(handler, b" ", 0.01)
-        with mock.patch("rollcall._enrollment.MAX_REQUEST_TIMEOUT", 0.2):
+        with mock.patch("rollcall._internal.enrollment.enrollment.MAX_REQUEST_TIMEOUT", 0.2):
             self.assertTrue(self.assert_fails("did not respond in time", timeout=0).is_transient)
 
     def test_missing_ipv6_does_not_hide_the_error_of_the_ipv4_address(self):
@@ -191,7 +194,7 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
                 ([no_ipv6, no_ipv6], "no IPv6"),
             ):
                 with self.subTest(failures), mock.patch("socket.getaddrinfo", return_value=entries):
-                    with mock.patch("rollcall._https._connect_to_ip", side_effect=failures):
+                    with mock.patch("rollcall._internal.connection.https._connect_to_ip", side_effect=failures):
                         self.assert_fails(f"is unreachable: {reported}", timeout=0)
 
     def test_a_name_lookup_that_hangs_is_abandoned(self):
@@ -203,7 +206,10 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
             finished.set()
             raise socket.gaierror()
 
-        with mock.patch("socket.getaddrinfo", hang), mock.patch("rollcall._enrollment.MAX_REQUEST_TIMEOUT", 0.05):
+        with (
+            mock.patch("socket.getaddrinfo", hang),
+            mock.patch("rollcall._internal.enrollment.enrollment.MAX_REQUEST_TIMEOUT", 0.05),
+        ):
             self.assert_fails("did not respond in time", timeout=0)
         self.assertFalse(finished.is_set())
 
@@ -224,7 +230,7 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
     def test_credentials_that_are_invalid_on_this_clock_report_the_skew(self):
         self.server.lifetime = 30
         for self.server.clock_offset, message in ((280, "behind the gateway's"), (-100, "ahead of the gateway's")):
-            with mock.patch("rollcall._enrollment.retry_delay", return_value=TIMEOUT):
+            with mock.patch("rollcall._internal.enrollment.enrollment.retry_delay", return_value=TIMEOUT):
                 error = self.assert_fails(message)
             self.assertEqual(("clock_skew", True), (error.reason, error.is_transient))
             self.assert_only_key_remains()

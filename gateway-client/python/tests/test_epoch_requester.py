@@ -6,7 +6,7 @@ from types import SimpleNamespace
 from unittest import mock
 
 from harness import reserve_ports
-from rollcall._epoch_requester import EpochRequester, _Wait
+from rollcall._internal.session.epoch_requester import EpochRequester, _Wait
 from rollcall.v1 import gateway_pb2 as pb
 
 NODE_TIMEOUT = 300
@@ -16,7 +16,9 @@ PROBE_ID = 42
 class EpochRequesterTest(unittest.TestCase):
     def setUp(self):
         self.now, self.port, self.requests = 0, reserve_ports(), []
-        clock = mock.patch("rollcall._epoch_requester.time", SimpleNamespace(monotonic=lambda: self.now))
+        clock = mock.patch(
+            "rollcall._internal.session.epoch_requester.time", SimpleNamespace(monotonic=lambda: self.now)
+        )
         clock.start()
         self.addCleanup(clock.stop)
         loop = SimpleNamespace(node_id=2, connected_for=0, registration=SimpleNamespace(node_timeout=NODE_TIMEOUT))

@@ -7,7 +7,7 @@ import sys
 
 from harness import ROOT, TIMEOUT, GatewayCase, cluster_health, e2e
 from rollcall import aio
-from rollcall._calls import GET_STATS
+from rollcall._internal.connection.calls import GET_STATS
 from rollcall.legacy import GRPCGatewayClient
 from rollcall.v1 import gateway_pb2 as pb
 

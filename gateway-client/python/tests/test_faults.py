@@ -87,7 +87,7 @@ class FaultTest(GatewayCase):
     def test_i2_alert_during_the_handshake_is_no_proof_of_a_revocation(self):
         alert = ssl.SSLError()
         alert.reason = "SSLV3_ALERT_CERTIFICATE_REVOKED"
-        with mock.patch("rollcall._diagnosis._handshake", side_effect=alert):
+        with mock.patch("rollcall._internal.connection.diagnosis._handshake", side_effect=alert):
             with self.assertRaisesRegex(GatewayError, "is revoked") as raised:
                 self.client(1, "127.0.0.1:1").stats()
         self.assertIsNone(raised.exception.reason)
@@ -134,7 +134,9 @@ class FaultTest(GatewayCase):
             self.client(1, self.shared().target).register("10.0.0.1", 5000, metadata={"unassigned": "\uffff"})
         self.assertTrue(raised.exception._needs_intervention)
 
-    @mock.patch("rollcall._backoff._LONG_BACKOFF", 600)  # Only the changed file can trigger a retry in time.
+    @mock.patch(
+        "rollcall._internal.concurrent.backoff._LONG_BACKOFF", 600
+    )  # Only the changed file can trigger a retry in time.
     def test_permanent_session_failure_is_reported_once_and_retried_when_a_file_changes(self):
         relay = self.relay(self.shared())
         listener = RecordingListener()

@@ -10,7 +10,7 @@ import time
 from unittest import mock
 
 from harness import ROOT, TIMEOUT, GatewayCase, eventually, interruptible, within
-from rollcall import _calls
+from rollcall._internal.connection import calls as _calls
 from rollcall.legacy import GatewayDiscoveryInterface, GRPCGatewayClient, GRPCGatewayDiscoveryMixin
 
 NODE = {"node_id", "ip_address", "port", "capabilities", "status", "last_seen", "join_timestamp", "metadata"}

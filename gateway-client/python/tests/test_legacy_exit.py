@@ -8,7 +8,7 @@ import subprocess
 import sys
 
 from harness import TIMEOUT, GatewayCase, e2e, eventually, interruptible, reserve_ports
-from rollcall._calls import GET_STATS
+from rollcall._internal.connection.calls import GET_STATS
 from rollcall.v1 import gateway_pb2 as pb
 
 PRELUDE = """

@@ -5,7 +5,7 @@ from unittest import mock
 
 from harness import SHORT_LEASES, await_heartbeats, eventually, long_form
 from rollcall import GatewayError
-from rollcall._calls import GET_LEADER, UPDATE_LEADER
+from rollcall._internal.connection.calls import GET_LEADER, UPDATE_LEADER
 from test_legacy import LegacyCase
 
 
@@ -51,7 +51,7 @@ class LegacyLeaderTest(LeaderCase):
         self.assertNotIn(UPDATE_LEADER, self.calls)
 
     def test_b3_the_grant_is_confirmed_before_the_registration_returns(self):
-        with mock.patch("rollcall._worker.Worker.start"):
+        with mock.patch("rollcall._internal.concurrent.worker.Worker.start"):
             self.assertTrue(self.register()["is_bootstrap"])
         self.first.unregister_node()
         self.assertFalse(self.second().registration.is_bootstrap)
@@ -96,7 +96,9 @@ class LegacyLeaderTest(LeaderCase):
             eventually(lambda: self.first._reporter._claim is None, "node 1 has read the leader")
         self.assert_never_reports_again()
 
-    @mock.patch("rollcall._worker.Worker.start", mock.Mock())  # Only the reply under test shows the successor.
+    @mock.patch(
+        "rollcall._internal.concurrent.worker.Worker.start", mock.Mock()
+    )  # Only the reply under test shows the successor.
     def test_any_reply_with_another_leader_ends_the_claim(self):
         self.register()
         for read in (self.first.get_leader, self.first.get_stats, self.register, self.register_again):

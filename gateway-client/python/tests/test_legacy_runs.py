@@ -7,7 +7,7 @@ from unittest import mock
 
 from harness import SHORT_LEASES, TIMEOUT, e2e, eventually, long_form
 from rollcall import GatewayError
-from rollcall._calls import REPORT_READY, REQUEST_EPOCH
+from rollcall._internal.connection.calls import REPORT_READY, REQUEST_EPOCH
 from rollcall.legacy import GRPCGatewayDiscoveryMixin
 from test_legacy import LegacyCase
 from test_migration import AFTER
@@ -164,7 +164,7 @@ class WhenEmptyTest(LegacyCase):
     @e2e
     def test_a_refused_registration_fails_and_can_be_repeated(self):
         client = self.legacy(0)
-        with mock.patch("rollcall._session_loop._VERSION", "not a version"):
+        with mock.patch("rollcall._internal.session.session_loop._VERSION", "not a version"):
             self.assertRaisesRegex(GatewayError, "BAD_FIELD", discover, client)
         self.assertEqual(BOOTSTRAPS, discover(client))
 

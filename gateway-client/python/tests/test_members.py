@@ -17,9 +17,9 @@ from unittest import mock
 
 from harness import ROOT, SHORT_LEASES, TIMEOUT, GatewayCase, eventually, long_form, needs
 from rollcall import EpochEndedError, EpochFile, GatewayError, LeaderConflict, SessionState, aio
-from rollcall._calls import GET_STATS, REPORT_READY, UPDATE_LEADER
-from rollcall._session_loop import SessionLoop
-from rollcall._start_finder import find_start
+from rollcall._internal.connection.calls import GET_STATS, REPORT_READY, UPDATE_LEADER
+from rollcall._internal.session.session_loop import SessionLoop
+from rollcall._internal.session.start_finder import find_start
 from rollcall.v1 import gateway_pb2 as pb
 from test_sessions import RecordingListener
 
@@ -589,7 +589,7 @@ class MemberTest(GatewayCase):
             self.assertEqual([(2, False), (2, True)], sorted(executor.map(start, waiting)))
 
     @long_form
-    @mock.patch("rollcall._epoch_requester._MIN_PAUSE", 0.1)
+    @mock.patch("rollcall._internal.session.epoch_requester._MIN_PAUSE", 0.1)
     def test_b4_when_empty_bootstraps_again_only_after_an_expired_member_has_become_unreachable(self):
         self.gateway = self.start(*SHORT_LEASES, "--bootstrap-policy", "when-empty")
         relay, listener = self.relay(self.gateway), RecordingListener()

@@ -12,11 +12,11 @@ from unittest import mock
 
 from harness import e2e, needs, untrusted_files
 from rollcall import CredentialsError, GatewayClient, GatewayError, NodeCredentials
-from rollcall._certificate import certificates
-from rollcall._connections import preference_order
-from rollcall._credentials import Token
-from rollcall._hosts import address, canonical
-from rollcall._rendezvous import await_local_address
+from rollcall._internal.connection.connections import preference_order
+from rollcall._internal.connection.hosts import address, canonical
+from rollcall._internal.credentials.certificate import certificates
+from rollcall._internal.credentials.credentials import Token
+from rollcall.torchrun._rendezvous import await_local_address
 
 
 class AddressTest(unittest.TestCase):

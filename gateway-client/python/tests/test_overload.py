@@ -12,7 +12,7 @@ from rollcall import GatewayClient, GatewayError, enroll
 from test_enrollment_faults import FakeEnrollmentCase
 
 
-@mock.patch("rollcall._update_check._INTERVAL", (86_400, 86_400))
+@mock.patch("rollcall._internal.enrollment.update_check._INTERVAL", (86_400, 86_400))
 class OverloadTest(FakeEnrollmentCase):
     def setUp(self):
         super().setUp()
@@ -50,15 +50,15 @@ class OverloadTest(FakeEnrollmentCase):
         with client._connections.preferred() as connection:
             self.assertEqual(["DEADLINE_EXCEEDED"] * 3, [self.failure_of(client) for _ in range(3)])
             self.assertFalse(connection.is_retired)
-            with mock.patch("rollcall._calls._HANDSHAKE_TIMEOUT", 0.1):
+            with mock.patch("rollcall._internal.connection.calls._HANDSHAKE_TIMEOUT", 0.1):
                 self.failure_of(client)
             self.assertTrue(connection.is_retired)
 
     def test_a_connection_that_is_closed_after_a_wait_is_a_timeout_and_gets_no_diagnosis(self):
         for slow, code, diagnoses in ((TIMEOUT, "UNAVAILABLE", 1), (0, "DEADLINE_EXCEEDED", 0)):
-            with self.subTest(code), mock.patch("rollcall._calls._SLOW_HANDSHAKE", slow):
+            with self.subTest(code), mock.patch("rollcall._internal.connection.calls._SLOW_HANDSHAKE", slow):
                 threading.Thread(target=lambda: self.listener.accept()[0].close(), daemon=True).start()
-                with mock.patch("rollcall._calls.diagnose", return_value=None) as diagnose:
+                with mock.patch("rollcall._internal.connection.calls.diagnose", return_value=None) as diagnose:
                     self.assertEqual((code, diagnoses), (self.failure_of(self.client(TIMEOUT)), diagnose.call_count))
 
     def test_a_waiting_connection_is_closed_once_another_gateway_responds(self):

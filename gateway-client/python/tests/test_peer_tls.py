@@ -24,8 +24,8 @@ from grpc.experimental.session_cache import ssl_session_cache_lru
 
 from harness import TIMEOUT, GatewayCase, Relay, e2e, eventually, long_form
 from rollcall import CredentialsError, enroll
-from rollcall._credentials import read_certificates
-from rollcall._test_issuer import Issuer
+from rollcall._internal.credentials.credentials import read_certificates
+from rollcall.testing._issuer import Issuer
 from test_renewal import renew_now
 
 MARKER = b"the-secret-weights"
@@ -67,7 +67,7 @@ class TransportTests:
         directory = self.copy(issuer.client(f"node/{node_id}"))
         names = [x509.DNSName(f"node-{node_id}.test.rollcall.internal")]
         names += map(x509.UniformResourceIdentifier, uris or certificate(directory).uris)
-        with mock.patch("rollcall._test_issuer._LIFETIME", timedelta(seconds=lifetime)):
+        with mock.patch("rollcall.testing._issuer._LIFETIME", timedelta(seconds=lifetime)):
             _, files = issuer._leaf([ExtendedKeyUsageOID.CLIENT_AUTH, ExtendedKeyUsageOID.SERVER_AUTH], names)
         for name, content in files.items():
             (directory / name).write_bytes(content)
@@ -126,7 +126,7 @@ class TransportTests:
             result.result()
 
     # A client's report could advance the rotation between the forced steps.
-    @mock.patch("rollcall._update_check._INTERVAL", (86_400, 86_400))
+    @mock.patch("rollcall._internal.enrollment.update_check._INTERVAL", (86_400, 86_400))
     def join_after_renewals_and_a_rotation(self, renew):
         first, second = self.enroll("node/1"), self.enroll("node/2")
         retired, old_ca = self.copy(second), read_certificates(first / "bundle.pem")[0]
@@ -420,7 +420,7 @@ class SslPeerTlsTest(TransportTests, GatewayCase):
         context = self.tls(self.node(1)).server_context()
         with socket.create_server(("127.0.0.1", 0)) as listener, socket.create_connection(listener.getsockname()):
             self.assertRaisesRegex(OSError, "wrap each accepted socket", context.wrap_socket, listener, True)
-            with mock.patch("rollcall._peer_ssl._HANDSHAKE_TIMEOUT", 0.01):
+            with mock.patch("rollcall._internal.credentials.peer_ssl._HANDSHAKE_TIMEOUT", 0.01):
                 self.assertRaises(socket.timeout, context.wrap_socket, listener.accept()[0], True)
 
     def test_asyncio_checks_both_sides(self):

@@ -107,7 +107,10 @@ class ProxiedGatewayTest(GatewayCase):
             port = silent.getsockname()[1]
             with (
                 mock.patch.dict(os.environ, grpc_proxy="http://127.0.0.1:1", no_grpc_proxy="localhost"),
-                mock.patch("rollcall._hosts.resolve", return_value=["127.0.0.1:1", f"127.0.0.1:{gateway.port}"]),
+                mock.patch(
+                    "rollcall._internal.connection.hosts.resolve",
+                    return_value=["127.0.0.1:1", f"127.0.0.1:{gateway.port}"],
+                ),
             ):
                 client = self.client(1, f"localhost:{port}")
                 with client._connections.preferred() as connection:

@@ -17,9 +17,9 @@ from unittest import mock
 
 import rollcall
 from harness import SHORT_LEASES, TIMEOUT, GatewayCase, cluster_health, e2e, eventually, long_form
-from rollcall._presence import Peer, Prober, Responder, answer_of
-from rollcall._rendezvous import ClosedError, Job, Rendezvous
-from rollcall._rounds import RUNNING, WAITING, AgentState, holders, incumbents, queue
+from rollcall.torchrun._presence import Peer, Prober, Responder, answer_of
+from rollcall.torchrun._rendezvous import ClosedError, Job, Rendezvous
+from rollcall.torchrun._rounds import RUNNING, WAITING, AgentState, holders, incumbents, queue
 
 JOB = Job("job", min_agents=2, max_agents=3, last_call_timeout=0, join_timeout=math.inf)
 
@@ -199,7 +199,7 @@ class RendezvousTest(AgentCase):
     def test_agent_reports_an_unreachable_gateway_and_keeps_trying(self):
         relay = self.relay(self.gateway)
         relay.cut()
-        with mock.patch("rollcall._rendezvous._FIRST_LOG_DELAY", 0.01):
+        with mock.patch("rollcall.torchrun._rendezvous._FIRST_LOG_DELAY", 0.01):
             starting = self.pool.submit(self.agent, 0, target=relay.target)
             try:
                 self.await_message("Node 0 is waiting for the gateway")
@@ -214,7 +214,7 @@ class OutageTest(AgentCase):
 
     def setUp(self):
         super().setUp()
-        patch = mock.patch("rollcall._presence._PROBE_INTERVAL", 0.2)
+        patch = mock.patch("rollcall.torchrun._presence._PROBE_INTERVAL", 0.2)
         patch.start()
         self.addCleanup(patch.stop)
 
@@ -374,7 +374,10 @@ class PresenceTest(unittest.TestCase):
         self.assertTrue(self.peer.answers())
         self.assertFalse(self.peer._replace(node_id=2).answers())
         self.assertFalse(self.peer._replace(round=8).answers())
-        with socket.create_server(("127.0.0.1", 0)) as frozen, mock.patch("rollcall._presence._PROBE_TIMEOUT", 0.01):
+        with (
+            socket.create_server(("127.0.0.1", 0)) as frozen,
+            mock.patch("rollcall.torchrun._presence._PROBE_TIMEOUT", 0.01),
+        ):
             self.assertFalse(self.peer._replace(port=frozen.getsockname()[1]).answers())
         self.responder.close()
         self.assertFalse(self.peer.answers())
@@ -383,7 +386,7 @@ class PresenceTest(unittest.TestCase):
         cases = {"no gateway": ([False], False, [1]), "glitch": ([False, True], True, [1]), "gone": ([False], True, [])}
         for name, (answers, reaches_gateway, expected) in cases.items():
             peer = mock.Mock(node_id=1, answers=mock.Mock(side_effect=itertools.cycle(answers)))
-            with self.subTest(name), mock.patch("rollcall._presence._PROBE_INTERVAL", 0.001):
+            with self.subTest(name), mock.patch("rollcall.torchrun._presence._PROBE_INTERVAL", 0.001):
                 with contextlib.closing(Prober(lambda: reaches_gateway, lambda: 0)) as prober:
                     prober.remaining([peer])
                     eventually(lambda: peer.answers.call_count > 2, "a complete probe")
@@ -391,7 +394,7 @@ class PresenceTest(unittest.TestCase):
 
     @contextlib.contextmanager
     def fast_prober(self, timeout):
-        with mock.patch("rollcall._presence._PROBE_INTERVAL", 0.01):
+        with mock.patch("rollcall.torchrun._presence._PROBE_INTERVAL", 0.01):
             with contextlib.closing(Prober(lambda: True, timeout)) as prober:
                 yield prober
 

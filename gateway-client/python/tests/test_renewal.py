@@ -16,11 +16,11 @@ from fake_enrollment import decode
 from fake_gateway import FakeGateway
 from harness import TIMEOUT, eventually, untrusted_files
 from rollcall import CredentialsError, EnrollmentError, GatewayClient, GatewayError, enroll
-from rollcall._credentials import Validity
-from rollcall._enrolled_directory import EnrolledDirectory
-from rollcall._enrollment import renew
-from rollcall._enrollment_state import EnrollmentState
-from rollcall._renewal_schedule import RenewalSchedule
+from rollcall._internal.credentials.credentials import Validity
+from rollcall._internal.enrollment.enrolled_directory import EnrolledDirectory
+from rollcall._internal.enrollment.enrollment import renew
+from rollcall._internal.enrollment.enrollment_state import EnrollmentState
+from rollcall._internal.enrollment.renewal_schedule import RenewalSchedule
 from rollcall.legacy import GRPCGatewayClient
 from rollcall.v1 import gateway_pb2 as pb
 from test_enrollment_faults import FakeEnrollmentCase, read_only
@@ -124,7 +124,7 @@ class RenewalTest(FakeEnrollmentCase):
 
     def enroll_expired(self):
         self.server.clock_offset = -7200
-        with mock.patch("rollcall._issued._require_valid"):
+        with mock.patch("rollcall._internal.enrollment.issued._require_valid"):
             self.enroll()
         self.server.clock_offset = 0
 
@@ -173,7 +173,10 @@ class RenewalTest(FakeEnrollmentCase):
         self.enroll_expired()
         skew = '{"error": "clock_skew", "message": "the time is %d"}'
         self.server.respond = lambda handler: handler.reply(400, skew % len(self.server.claims))
-        with self.assertLogs("rollcall", "WARNING") as logs, mock.patch("rollcall._backoff.INITIAL_BACKOFF", 0.03):
+        with (
+            self.assertLogs("rollcall", "WARNING") as logs,
+            mock.patch("rollcall._internal.concurrent.backoff.INITIAL_BACKOFF", 0.03),
+        ):
             member = self.client().join("10.0.0.1", 5000)
             eventually(lambda: member._loop._failures >= 3, "three attempts to register")
         self.assertEqual(2, len(logs.output), "the renewal and the session each warn once")
@@ -196,7 +199,10 @@ class RenewalTest(FakeEnrollmentCase):
             client.stats()
         self.assertLessEqual(len(self.server.claims), 4, "at most one renewal for each fault")
 
-    @mock.patch("rollcall._renewal_schedule.RenewalSchedule.record_failure", lambda self, _: self._schedule(86_400))
+    @mock.patch(
+        "rollcall._internal.enrollment.renewal_schedule.RenewalSchedule.record_failure",
+        lambda self, _: self._schedule(86_400),
+    )
     def test_a_repair_that_fails_halfway_keeps_its_retry_delay(self):
         def replace(source, target, real=os.replace):
             real(source, target if target.name == "current" else target / "impossible")
@@ -216,8 +222,8 @@ class RenewalTest(FakeEnrollmentCase):
         self.server.fields = {"targets": [moved.target], "version": "2"}
         return moved
 
-    @mock.patch("rollcall._update_check._INTERVAL", (0.02, 0.02))
-    @mock.patch("rollcall._update_check._REPORT_DELAY", 0.02)
+    @mock.patch("rollcall._internal.enrollment.update_check._INTERVAL", (0.02, 0.02))
+    @mock.patch("rollcall._internal.enrollment.update_check._REPORT_DELAY", 0.02)
     def test_a_client_that_only_watches_follows_a_move_and_reports_it(self):
         self.enroll()
         edit_state(self.directory, enroll_addresses=["localhost:1"])
@@ -244,7 +250,7 @@ class RenewalTest(FakeEnrollmentCase):
             client.stats()
         self.assertEqual((1, 0), (len(self.gateway.requests), len(moved.requests)))
 
-    @mock.patch("rollcall._update_check._INTERVAL", (86_400, 86_400))
+    @mock.patch("rollcall._internal.enrollment.update_check._INTERVAL", (86_400, 86_400))
     def test_an_unavailable_node_port_causes_a_renewal_at_the_second_check_and_then_at_every_eighth(self):
         self.enroll()
         self.gateway.refuse("UNAVAILABLE")
@@ -255,7 +261,7 @@ class RenewalTest(FakeEnrollmentCase):
             renewals.append(len(self.server.claims) - 1)
         self.assertEqual([0, *[1] * 8, 2], renewals)
 
-    @mock.patch("rollcall._update_check._INTERVAL", (0.02, 0.02))
+    @mock.patch("rollcall._internal.enrollment.update_check._INTERVAL", (0.02, 0.02))
     def test_a_client_returns_once_mistyped_addresses_are_corrected(self):
         self.server.fields = {"targets": ["localhost:1"], "enroll_addresses": ["localhost:1"]}
         self.enroll()
@@ -283,7 +289,7 @@ class RenewalTest(FakeEnrollmentCase):
             {"aud", "namespace", "iat", "kubernetes_token", "installed_version"}, set(self.server.claims[1])
         )
 
-    @mock.patch("rollcall._renewal.MAX_REQUEST_TIMEOUT", 86_400)
+    @mock.patch("rollcall._internal.enrollment.renewal.MAX_REQUEST_TIMEOUT", 86_400)
     def test_close_cancels_a_renewal_that_hangs(self):
         self.enroll()
         make_due(self.directory)

@@ -11,7 +11,7 @@ from unittest import mock
 from fake_gateway import FakeGateway
 from harness import TIMEOUT, e2e, untrusted_files
 from rollcall import CredentialsError, EnrollmentError, EpochFile, GatewayClient, enroll
-from rollcall._files import read_file
+from rollcall._internal.credentials.files import read_file
 from test_enrollment_faults import FakeEnrollmentCase, read_only
 from test_renewal import edit_state
 from test_repair import tree

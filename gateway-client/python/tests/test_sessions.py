@@ -16,7 +16,7 @@ import grpc
 from fake_gateway import FakeGateway
 from harness import SHORT_LEASES, TIMEOUT, GatewayCase, await_heartbeats, eventually, long_form
 from rollcall import EpochFile, GatewayError, SessionListener, SessionState
-from rollcall._calls import REGISTER_NODE
+from rollcall._internal.connection.calls import REGISTER_NODE
 
 
 class RecordingListener(SessionListener):
@@ -81,7 +81,7 @@ class SessionTest(GatewayCase):
     def test_a_node_is_listed_with_the_version_of_its_client(self):
         client = self.client(1, self.shared().target)
         client.register("10.0.0.1", 5000)
-        with mock.patch("rollcall._session_loop._VERSION", ""):
+        with mock.patch("rollcall._internal.session.session_loop._VERSION", ""):
             self.client(2, self.shared().target).register("10.0.0.2", 5000)
         versions = [node.client_version for node in client.nodes()]
         self.assertEqual([importlib.metadata.version("rollcall-client"), None], versions)
@@ -92,7 +92,7 @@ class SessionTest(GatewayCase):
         client.register("10.0.0.1", 5000)._heartbeat()
         self.assertTrue(before == random.getstate())
 
-    @mock.patch("rollcall._session_loop._LEAVE_TIMEOUT", TIMEOUT)
+    @mock.patch("rollcall._internal.session.session_loop._LEAVE_TIMEOUT", TIMEOUT)
     def test_a_registration_that_is_interrupted_or_loses_its_reply_is_removed(self):
         client = self.client(1, self.shared().target)
         for failure in (KeyboardInterrupt(), GatewayError("no reply", "DEADLINE_EXCEEDED")):

@@ -28,13 +28,13 @@ from rollcall import (
     SessionState,
     WatchListener,
 )
-from rollcall._calls import GET_STATS
 from rollcall._description import NodeDescription
-from rollcall._details import Details
-from rollcall._freshness import SearchSchedule
-from rollcall._route import AdvertisedAddress
-from rollcall._session_loop import SessionLoop
-from rollcall._watch import WatchStream
+from rollcall._internal.connection.calls import GET_STATS
+from rollcall._internal.connection.freshness import SearchSchedule
+from rollcall._internal.connection.route import AdvertisedAddress
+from rollcall._internal.session.details import Details
+from rollcall._internal.session.session_loop import SessionLoop
+from rollcall._internal.watch.watch import WatchStream
 from rollcall.legacy import GRPCGatewayClient
 from rollcall.v1 import gateway_pb2 as pb
 from rollcall.v1 import refusal_pb2
@@ -71,7 +71,7 @@ class SharedCasesTest(unittest.TestCase):
 
     def client(self, *targets, timeout=TIMEOUT):
         """Returns a client that tries the targets in the given order."""
-        with mock.patch("rollcall._connections.preference_order", lambda given, _: given):
+        with mock.patch("rollcall._internal.connection.connections.preference_order", lambda given, _: given):
             return self.resources.enter_context(GatewayClient(targets, self.files.node(1), timeout=timeout))
 
     @cases("advertised-addresses")
@@ -79,7 +79,7 @@ class SharedCasesTest(unittest.TestCase):
         address, losses = AdvertisedAddress(), 0
         for check in checks.split():
             error = OSError(errno.EMFILE if check == "error" else errno.EADDRNOTAVAIL, check)
-            with mock.patch("rollcall._route._bind", side_effect=None if check == "has" else error):
+            with mock.patch("rollcall._internal.connection.route._bind", side_effect=None if check == "has" else error):
                 losses += address.detect_loss("192.0.2.2" if check == "other" else host)
         self.assertEqual(int(expected), losses)
 
@@ -203,7 +203,9 @@ class SharedCasesTest(unittest.TestCase):
         # client that verified the address instead of the name would fail.
         hosts = [[self.listen(kind, timeout) for kind in host.split(" + ")] for host in addresses.split(", ")]
         resolved = {ports[0]: [f"[::ffff:127.0.0.1]:{port}" for port in ports] for ports in hosts}
-        self.resources.enter_context(mock.patch("rollcall._hosts.resolve", lambda _, port: resolved.get(port, [])))
+        self.resources.enter_context(
+            mock.patch("rollcall._internal.connection.hosts.resolve", lambda _, port: resolved.get(port, []))
+        )
         client = self.client(*(f"localhost:{port}" for port in resolved), timeout=timeout)
         if operation == "watch":
             watch = client.watch()
@@ -449,7 +451,9 @@ class SharedCasesTest(unittest.TestCase):
         def dial(address, *options, secure_channel=grpc.secure_channel):
             return secure_channel(next(balanced[address]) if address in balanced else address, *options)
 
-        self.resources.enter_context(mock.patch("rollcall._hosts.resolve", lambda _, port: resolved.get(port, [])))
+        self.resources.enter_context(
+            mock.patch("rollcall._internal.connection.hosts.resolve", lambda _, port: resolved.get(port, []))
+        )
         self.resources.enter_context(mock.patch("grpc.secure_channel", dial))
         return self.client(*(f"localhost:{port}" for port in resolved))
 
@@ -466,7 +470,7 @@ class SharedCasesTest(unittest.TestCase):
         self.assertEqual([int(age)] * 4, [read().age for read in reads])
 
     @cases("moved-watches")
-    @mock.patch("rollcall._backoff.INITIAL_BACKOFF", 0.01)
+    @mock.patch("rollcall._internal.concurrent.backoff.INITIAL_BACKOFF", 0.01)
     def test_watch_follows_the_calls_to_another_gateway(self, gateways, fault):
         def has_moved():
             with contextlib.suppress(GatewayError):
@@ -501,15 +505,15 @@ class SharedCasesTest(unittest.TestCase):
         for _ in range(2):
             self.assertEqual(2, client.leader().revision.number)
             client._connections._failback_timer.cancel()
-            with mock.patch("rollcall._calls._HEALTH_CHECK_TIMEOUT", TIMEOUT):
+            with mock.patch("rollcall._internal.connection.calls._HEALTH_CHECK_TIMEOUT", TIMEOUT):
                 client._connections._try_failback()
         self.assertEqual(3, client.leader().revision.number)
 
     @cases("stale-everywhere")
     def test_r2_client_with_only_stale_targets_searches_rarely_and_finds_a_recovery(self, duration, minimum, maximum):
         first, second = self.gateway_in("1@60"), self.gateway_in("1@58")
-        self.resources.enter_context(mock.patch("rollcall._hosts.resolve", return_value=[]))
-        self.resources.enter_context(mock.patch("rollcall._backoff.jitter.uniform", return_value=1))
+        self.resources.enter_context(mock.patch("rollcall._internal.connection.hosts.resolve", return_value=[]))
+        self.resources.enter_context(mock.patch("rollcall._internal.concurrent.backoff.jitter.uniform", return_value=1))
         client, clock = self.client(first.target, second.target), mock.Mock(return_value=0)
         client._reads._schedule = SearchSchedule(clock)
         for clock.return_value in range(int(duration)):

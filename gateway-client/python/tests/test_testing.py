@@ -99,12 +99,14 @@ class RunningGatewayTest(TestingCase):
             (10, [now - years, now], "cert.pem: the certificate has expired"),
             (11, [now, now - years], "TOKEN_EXPIRED.*token.jwt"),
         ):
-            with mock.patch("rollcall._test_issuer.datetime", **{"now.side_effect": issued_at}):
+            with mock.patch("rollcall.testing._issuer.datetime", **{"now.side_effect": issued_at}):
                 directory = self.server.credentials(node_id)
             with self.assertRaisesRegex(GatewayError, message) as raised:
                 call(directory)
             self.assertFalse(raised.exception.is_transient)
-        with mock.patch("rollcall._credentials.datetime", wraps=datetime, **{"now.return_value": now + years}):
+        with mock.patch(
+            "rollcall._internal.credentials.credentials.datetime", wraps=datetime, **{"now.return_value": now + years}
+        ):
             call(self.server.credentials(12))
 
 

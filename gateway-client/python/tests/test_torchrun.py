@@ -13,13 +13,13 @@ from contextlib import closing
 from pathlib import Path
 
 from harness import ROOT, TIMEOUT, GatewayCase, cluster_health, code_blocks, eventually, long_form
-from rollcall._rendezvous import Job, Rendezvous
+from rollcall.torchrun._rendezvous import Job, Rendezvous
 
 TORCHRUN = ROOT / "target" / "tools" / "torch" / "bin" / "torchrun"
 WORKER = Path(__file__).with_name("torchrun_worker.py")
 WITH_SHORT_STORE_TIMEOUT = """
-import datetime, rollcall._torchrun_handler, torch.distributed.run
-rollcall._torchrun_handler._STORE_TIMEOUT = datetime.timedelta(seconds=3)
+import datetime, rollcall.torchrun._handler, torch.distributed.run
+rollcall.torchrun._handler._STORE_TIMEOUT = datetime.timedelta(seconds=3)
 torch.distributed.run.main()
 """
 ON_NAMED_HOST = """

@@ -7,8 +7,8 @@ from unittest import mock
 from fake_gateway import FakeGateway
 from harness import LONG_LEASES, SHORT_LEASES, TIMEOUT, GatewayCase, await_heartbeats, eventually, long_form
 from rollcall import GatewayError, SessionState
-from rollcall._calls import REGISTER_NODE
 from rollcall._description import NodeDescription
+from rollcall._internal.connection.calls import REGISTER_NODE
 from test_sessions import RecordingListener
 from test_shared_cases import cases, details_of
 
@@ -118,7 +118,7 @@ class UpdateTest(GatewayCase):
                 eventually(lambda updates=updates: updates() == 2, "the second update")
                 session.close()
 
-    @mock.patch("rollcall._backoff._LONG_BACKOFF", 0.1)
+    @mock.patch("rollcall._internal.concurrent.backoff._LONG_BACKOFF", 0.1)
     def test_a_refusal_does_not_discard_a_newer_value(self):
         def refuse(send):
             self.update("2")

@@ -5,8 +5,8 @@ import sys
 import unittest
 
 from rollcall import Node
-from rollcall._view import RunFilter
-from rollcall._watch import _ViewBuilder
+from rollcall._internal.watch.view import RunFilter
+from rollcall._internal.watch.watch import _ViewBuilder
 from rollcall.v1 import gateway_pb2 as pb
 
 
@@ -74,6 +74,9 @@ class ViewTest(unittest.TestCase):
                 self.assertEqual((size - 1, 2), (len(view.nodes), view.leader.id))
             finally:
                 sys.setprofile(None)
-            return sum(module in ("rollcall._model", "rollcall._view", "rollcall._watch") for module in calls)
+            return sum(
+                module in ("rollcall._model", "rollcall._internal.watch.view", "rollcall._internal.watch.watch")
+                for module in calls
+            )
 
         self.assertEqual(count_calls(5), count_calls(500))

@@ -6,7 +6,7 @@ import threading
 import unittest
 
 from harness import TIMEOUT
-from rollcall._waiting import Wakeups
+from rollcall._internal.concurrent.waiting import Wakeups
 
 
 class WakeupsTest(unittest.TestCase):

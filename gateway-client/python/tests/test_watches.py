@@ -7,7 +7,7 @@ from unittest import mock
 
 from harness import SHORT_LEASES, TIMEOUT, GatewayCase, e2e, eventually, untrusted_files, within
 from rollcall import EpochEndedError, GatewayError, Registration, WatchListener
-from rollcall._watch import _ViewBuilder
+from rollcall._internal.watch.watch import _ViewBuilder
 from test_sessions import RecordingListener
 
 
@@ -62,7 +62,7 @@ class WatchTest(GatewayCase):
             self.assertRaisesRegex(ValueError, "the watch is closed", waiting.result)
         self.assertRaisesRegex(ValueError, "the client is closed", client.watch)
 
-    @mock.patch("rollcall._watch._MAX_BACKLOG", 2)
+    @mock.patch("rollcall._internal.watch.watch._MAX_BACKLOG", 2)
     def test_a_slow_loop_and_a_slow_listener_skip_to_the_latest_views(self):
         client, resume, received = self.client(1, self.shared().target), threading.Event(), []
         self.addCleanup(resume.set)
@@ -139,7 +139,7 @@ class WatchTest(GatewayCase):
 
     def test_watch_continues_after_an_internal_error(self):
         builders = mock.Mock(side_effect=[KeyError("bug"), _ViewBuilder(None)])
-        with mock.patch("rollcall._watch._ViewBuilder", builders), self.assertLogs("rollcall", "ERROR"):
+        with mock.patch("rollcall._internal.watch.watch._ViewBuilder", builders), self.assertLogs("rollcall", "ERROR"):
             self.client(1, self.shared().target).watch().wait_for_view(bool, timeout=TIMEOUT)
 
     def test_reader_watches_node_zero_until_an_operator_removes_it(self):

@@ -24,10 +24,13 @@ from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from ._client import GatewayClient
-    from ._credentials import NodeCredentials
-    from ._enrollment import enroll
     from ._epoch_file import EpochFile
     from ._errors import CredentialsError, EnrollmentError, EpochEndedError, GatewayError
+    from ._internal.credentials.credentials import NodeCredentials
+    from ._internal.enrollment.enrollment import enroll
+    from ._internal.session.session_events import SessionListener, SessionState
+    from ._internal.watch.view import ClusterView
+    from ._internal.watch.watch import ClusterWatch, WatchListener
     from ._member import ClusterMember
     from ._model import (
         ClusterStart,
@@ -43,9 +46,6 @@ if TYPE_CHECKING:
     )
     from ._peer_tls import PeerTls
     from ._session import NodeSession
-    from ._session_events import SessionListener, SessionState
-    from ._view import ClusterView
-    from ._watch import ClusterWatch, WatchListener
 
 __all__ = [
     "ClusterMember",
@@ -80,16 +80,16 @@ __all__ = [
 # Rollcall, and that import must not load grpc.
 if not TYPE_CHECKING:
     _MODULES = (
-        "_credentials",
-        "_enrollment",
+        "_internal.credentials.credentials",
+        "_internal.enrollment.enrollment",
         "_epoch_file",
         "_errors",
         "_member",
         "_model",
         "_peer_tls",
         "_session",
-        "_session_events",
-        "_watch",
+        "_internal.session.session_events",
+        "_internal.watch.watch",
         "_client",
     )
 

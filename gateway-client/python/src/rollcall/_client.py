@@ -5,8 +5,10 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any, Callable, List, Mapping, Optional, Sequence, Union
 
-from . import _arguments, _environment
-from ._calls import (
+from . import _arguments
+from ._description import NodeDescription
+from ._epoch_file import EpochFile
+from ._internal.connection.calls import (
     GET_LEADER,
     GET_NODES,
     GET_STATS,
@@ -15,27 +17,26 @@ from ._calls import (
     RESET_BOOTSTRAP,
     Calls,
 )
-from ._connections import Connections
-from ._credentials import NodeCredentials
-from ._description import NodeDescription
-from ._enrolled_directory import EnrolledDirectory
-from ._enrollment import repair
-from ._enrollment_state import EnrollmentState
-from ._epoch_file import EpochFile
-from ._failure import failure_of
-from ._hosts import canonical
+from ._internal.connection.connections import Connections
+from ._internal.connection.hosts import canonical
+from ._internal.connection.reads import Reads
+from ._internal.connection.route import local_address
+from ._internal.credentials.credentials import NodeCredentials
+from ._internal.credentials.peer_files import PeerFiles
+from ._internal.enrollment import environment
+from ._internal.enrollment.enrolled_directory import EnrolledDirectory
+from ._internal.enrollment.enrollment import repair
+from ._internal.enrollment.enrollment_state import EnrollmentState
+from ._internal.enrollment.renewal import Renewal
+from ._internal.enrollment.update_check import UpdateCheck
+from ._internal.session.failure import failure_of
+from ._internal.session.session_events import SessionListener, checked_listener
+from ._internal.session.session_loop import SessionLoop
+from ._internal.watch.watch import ClusterWatch, Listener, NodeObserver, WatchStream
 from ._member import ClusterMember
 from ._model import Health, Leadership, NodeList, Revision, Stats
-from ._peer_files import PeerFiles
 from ._peer_tls import PeerTls
-from ._reads import Reads
-from ._renewal import Renewal
-from ._route import local_address
 from ._session import EligibleSession, NodeSession
-from ._session_events import SessionListener, checked_listener
-from ._session_loop import SessionLoop
-from ._update_check import UpdateCheck
-from ._watch import ClusterWatch, Listener, NodeObserver, WatchStream
 from .v1 import gateway_pb2 as pb
 
 _DEFAULT_CALL_TIMEOUT = 10.0
@@ -97,7 +98,7 @@ class GatewayClient:
         requested = [targets] if isinstance(targets, str) else () if targets is None else targets
         addresses = list(dict.fromkeys(canonical(_arguments.text("target", target)) for target in requested))
         if credentials is None:
-            credentials = _environment.credentials(timeout)
+            credentials = environment.credentials(timeout)
         elif not isinstance(credentials, NodeCredentials):
             credentials = NodeCredentials.from_directory(_arguments.path("credentials", credentials))
         path = credentials._enrolled_directory()

@@ -4,8 +4,9 @@ import os
 import re
 from typing import Literal, NamedTuple, Optional, Union, cast
 
-from . import _arguments, _root_guard
-from ._files import sync_directory
+from . import _arguments
+from ._internal.credentials import root_guard
+from ._internal.credentials.files import sync_directory
 
 _FORMAT = re.compile(rb"epoch=([1-9][0-9]{0,17}) state=(bootstrapping|joining|ready)\s*")
 
@@ -30,7 +31,7 @@ class EpochFile:
 
     def __init__(self, directory: Union[str, "os.PathLike[str]"]) -> None:
         self.path = _arguments.path("directory", directory).absolute() / "rollcall-epoch"
-        _root_guard.check(self.path)
+        root_guard.check(self.path)
 
     def epoch(self) -> Optional[int]:
         """Returns the recorded epoch, or None if the node has not created or joined a cluster yet."""
@@ -62,7 +63,7 @@ class EpochFile:
     def _write(self, content: Content) -> None:
         self.path.parent.mkdir(parents=True, exist_ok=True)
         temporary = self.path.with_suffix(".new")
-        _root_guard.check(self.path)  # Another user may have created the directory first.
+        root_guard.check(self.path)  # Another user may have created the directory first.
         temporary.unlink(missing_ok=True)
         with open(temporary, "xb") as file:
             file.write(f"epoch={content.epoch} state={content.state}\n".encode())

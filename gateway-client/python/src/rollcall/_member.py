@@ -10,21 +10,21 @@ from datetime import datetime
 from typing import Callable, ContextManager, Iterator, Mapping, Optional, Sequence, Tuple, TypeVar
 
 from . import _arguments
-from ._calls import Calls
 from ._description import NodeDescription
 from ._epoch_file import Content, EpochFile, State
-from ._epoch_requester import EpochRequester
 from ._errors import EpochEndedError, GatewayError
-from ._failure import failure_of
-from ._member_reports import MemberReports, is_same_cluster
+from ._internal.concurrent.waiting import Wait, Wakeups
+from ._internal.connection.calls import Calls
+from ._internal.connection.reads import Reads
+from ._internal.session.epoch_requester import EpochRequester
+from ._internal.session.failure import failure_of
+from ._internal.session.member_reports import MemberReports, is_same_cluster
+from ._internal.session.session_events import SessionListener, SessionState
+from ._internal.session.session_loop import SessionLoop
+from ._internal.session.start_finder import describe_wait, find_start, is_outdated
+from ._internal.watch.view import ClusterView, RunFilter
+from ._internal.watch.watch import ClusterWatch, Listener, WatchStream
 from ._model import ClusterStart
-from ._reads import Reads
-from ._session_events import SessionListener, SessionState
-from ._session_loop import SessionLoop
-from ._start_finder import describe_wait, find_start, is_outdated
-from ._view import ClusterView, RunFilter
-from ._waiting import Wait, Wakeups
-from ._watch import ClusterWatch, Listener, WatchStream
 
 _log = logging.getLogger("rollcall")
 _FIRST_LOG_DELAY = 10.0

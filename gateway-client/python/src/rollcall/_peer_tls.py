@@ -10,12 +10,18 @@ from urllib.parse import quote
 import grpc
 
 from . import _arguments
-from ._certificate import Certificate, parse
-from ._credentials import SPIFFE_ID, node_dns_name
-from ._hosts import canonical
-from ._peer_files import PeerFiles
-from ._peer_grpc import PeerChannel, PeerInterceptor, channel_options, server_credentials, server_options
-from ._peer_ssl import PeerContext
+from ._internal.connection.hosts import canonical
+from ._internal.credentials.certificate import Certificate, parse
+from ._internal.credentials.credentials import SPIFFE_ID, node_dns_name
+from ._internal.credentials.peer_files import PeerFiles
+from ._internal.credentials.peer_grpc import (
+    PeerChannel,
+    PeerInterceptor,
+    channel_options,
+    server_credentials,
+    server_options,
+)
+from ._internal.credentials.peer_ssl import PeerContext
 
 _parse = functools.lru_cache(maxsize=256)(parse)  # A gRPC server checks the certificate in every call.
 

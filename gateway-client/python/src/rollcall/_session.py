@@ -4,11 +4,11 @@ from datetime import datetime
 from typing import Mapping, Optional, Sequence, Tuple
 
 from . import _arguments
-from ._calls import REPORT_READY, UPDATE_LEADER, Calls
-from ._failure import failure_of
+from ._internal.connection.calls import REPORT_READY, UPDATE_LEADER, Calls
+from ._internal.session.failure import failure_of
+from ._internal.session.session_events import SessionState
+from ._internal.session.session_loop import SessionLoop
 from ._model import LeaderReport, Registration, Revision, leader_id_of
-from ._session_events import SessionState
-from ._session_loop import SessionLoop
 from .v1 import gateway_pb2 as pb
 
 

@@ -34,18 +34,19 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any, Callable, Optional, TypeVar, Union, cast
 
-from . import _client, _member, _session, _watch
-from ._backoff import Failure
-from ._credentials import NodeCredentials
+from . import _client, _member, _session
 from ._description import NodeDescription
 from ._epoch_file import EpochFile
 from ._errors import EpochEndedError
+from ._internal.concurrent.backoff import Failure
+from ._internal.concurrent.waiting import Wait, Wakeups
+from ._internal.credentials.credentials import NodeCredentials
+from ._internal.session.session_events import SessionListener, SessionState
+from ._internal.watch import watch as _watch
+from ._internal.watch.view import ClusterView
+from ._internal.watch.watch import Listener
 from ._model import ClusterStart, Health, Leadership, NodeList, Registration, Revision, Stats
 from ._peer_tls import PeerTls
-from ._session_events import SessionListener, SessionState
-from ._view import ClusterView
-from ._waiting import Wait, Wakeups
-from ._watch import Listener
 
 __all__ = ["ClusterMember", "ClusterWatch", "GatewayClient", "NodeSession"]
 

@@ -7,21 +7,23 @@ import threading
 import time
 from typing import Any, Callable, Dict, List, Optional, Tuple, TypeVar
 
-from .. import _arguments, _environment
-from .._calls import REMOVE_NODE
-from .._client import GatewayClient
-from .._credentials import NodeCredentials
-from .._enrollment import require_gateway
-from .._enrollment_state import is_enrolled
-from .._errors import CredentialsError, EnrollmentError, EpochEndedError, GatewayError
-from .._hosts import join_address
-from .._join_token import JoinToken
-from .._model import Node, NodeStatus, Registration
-from .._peer_tls import PeerTls
-from .._session import EligibleSession
-from .._session_events import SessionListener
-from ..testing import _credentials_at
-from ..v1 import gateway_pb2 as pb
+from rollcall import _arguments
+from rollcall._client import GatewayClient
+from rollcall._errors import CredentialsError, EnrollmentError, EpochEndedError, GatewayError
+from rollcall._internal.connection.calls import REMOVE_NODE
+from rollcall._internal.connection.hosts import join_address
+from rollcall._internal.credentials.credentials import NodeCredentials
+from rollcall._internal.enrollment import environment
+from rollcall._internal.enrollment.enrollment import require_gateway
+from rollcall._internal.enrollment.enrollment_state import is_enrolled
+from rollcall._internal.enrollment.join_token import JoinToken
+from rollcall._internal.session.session_events import SessionListener
+from rollcall._model import Node, NodeStatus, Registration
+from rollcall._peer_tls import PeerTls
+from rollcall._session import EligibleSession
+from rollcall.testing import _credentials_at
+from rollcall.v1 import gateway_pb2 as pb
+
 from . import _exit
 from ._join import LegacyJoin
 from ._leader import LeaderReporter, id_of
@@ -132,7 +134,7 @@ class GRPCGatewayClient:
                 "this node cannot enroll before its id is known; register it first, or set the attribute node_id"
             )
         try:
-            return _environment.credentials(self.timeout, node_id)
+            return environment.credentials(self.timeout, node_id)
         except EnrollmentError as e:
             if e.is_transient:  # Legacy nodes wait for a gateway by catching GatewayError.
                 raise GatewayError(str(e), "UNAVAILABLE", reason=e.reason) from e
@@ -141,7 +143,7 @@ class GRPCGatewayClient:
     def _must_enroll(self) -> bool:
         if self._client or self._credentials or _credentials_at(self._target, self.node_id):
             return False
-        return bool(_environment.join_token()) and not is_enrolled(_environment.directory())
+        return bool(environment.join_token()) and not is_enrolled(environment.directory())
 
     def _get_node_client(self, node_id: int) -> GatewayClient:
         client = self._get_client(node_id)
@@ -196,7 +198,7 @@ class GRPCGatewayClient:
 
     def _health(self) -> Dict[str, Any]:
         if self._must_enroll():
-            require_gateway(JoinToken.parse(_environment.join_token()), self.timeout)
+            require_gateway(JoinToken.parse(environment.join_token()), self.timeout)
             return {"status": "healthy", "timestamp": time.time(), "version": ""}
         health = self._get_client().health()
         return {"status": health.status, "timestamp": health.time.timestamp(), "version": health.version}

@@ -25,12 +25,13 @@ from typing import Dict, Mapping, NamedTuple
 
 import grpc
 
-from .._calls import REMOVE_NODE, Calls
-from .._connections import Connections
-from .._errors import CredentialsError, GatewayError
-from .._failure import failure_of
-from .._session import EligibleSession
-from ..v1 import gateway_pb2 as pb
+from rollcall._errors import CredentialsError, GatewayError
+from rollcall._internal.connection.calls import REMOVE_NODE, Calls
+from rollcall._internal.connection.connections import Connections
+from rollcall._internal.session.failure import failure_of
+from rollcall._session import EligibleSession
+from rollcall.v1 import gateway_pb2 as pb
+
 from . import _sigterm
 from ._own_server import stop_serving
 

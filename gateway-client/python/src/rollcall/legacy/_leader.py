@@ -3,13 +3,13 @@
 import threading
 from typing import NamedTuple, Optional
 
-from .. import _arguments
-from .._client import GatewayClient
-from .._errors import GatewayError
-from .._freshness import is_before
-from .._model import Node, Registration, Revision
-from .._session import EligibleSession
-from .._worker import Worker
+from rollcall import _arguments
+from rollcall._client import GatewayClient
+from rollcall._errors import GatewayError
+from rollcall._internal.concurrent.worker import Worker
+from rollcall._internal.connection.freshness import is_before
+from rollcall._model import Node, Registration, Revision
+from rollcall._session import EligibleSession
 
 
 class _Claim(NamedTuple):

@@ -5,8 +5,8 @@ import os
 import socket
 from typing import AbstractSet, List
 
-from .._epoch_requester import is_running
-from ..v1 import gateway_pb2 as pb
+from rollcall._internal.session.epoch_requester import is_running
+from rollcall.v1 import gateway_pb2 as pb
 
 # A thread that is blocked in accept() keeps its socket open until a connection wakes it. Each probe wakes one thread.
 _MAX_PROBES = 64

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from ..testing import Gateway
+from rollcall.testing import Gateway
 
 
 class GRPCGatewayServer(Gateway):

@@ -42,7 +42,7 @@ class _Handler:
         os.close(self._writer)
 
     def _is_installed(self) -> bool:
-        return signal.getsignal(signal.SIGTERM) is self
+        return isinstance(signal.getsignal(signal.SIGTERM), _Handler)
 
     def __call__(self, *_: object) -> None:
         if not self._is_installed():

@@ -1,0 +1,1 @@
+"""Backoff, waiting and background threads."""

@@ -1,0 +1,1 @@
+"""Reads and reloads credential files, for connections to the gateway and between nodes."""

@@ -1,0 +1,306 @@
+"""Loads a node's credential files, and reloads them when they change. Replace a file atomically, with a rename."""
+
+import base64
+import json
+import logging
+import os
+import re
+import ssl
+import threading
+from dataclasses import dataclass, field, replace
+from datetime import datetime, timedelta, timezone
+from pathlib import Path
+from typing import Any, Callable, Dict, List, Optional, Tuple, TypeVar, Union
+
+from rollcall import _arguments
+from rollcall._errors import CredentialsError
+from rollcall._internal.enrollment.enrollment_state import current_issue, is_enrolled
+
+from . import root_guard
+from .certificate import Certificate, certificates, pem_blocks
+from .files import file_stamp, read_file
+
+SPIFFE_ID = re.compile(
+    r"spiffe://(?P<domain>[A-Za-z0-9._-]+)/ns/(?P<namespace>[a-z0-9-]+)"
+    r"/(?:node/(?P<node>0|[1-9][0-9]*)|(?:operator|reader)/[A-Za-z0-9._-]+)"
+)
+_log = logging.getLogger("rollcall")
+# The gateway accepts tokens up to this length. The client checks the length itself, because a much longer token makes
+# the gateway close the connection without an error message.
+_MAX_TOKEN_LENGTH = 4096
+_MAX_WARNING_PERIOD = timedelta(days=1)
+
+T = TypeVar("T")
+
+
+@dataclass(frozen=True)
+class Identity:
+    """The node, operator or reader that a certificate identifies. ``node_id`` is None unless it is a node."""
+
+    uri: str
+    namespace: str
+    node_id: Optional[int]
+    is_ephemeral: bool = field(compare=False)
+
+
+@dataclass(frozen=True)
+class Validity:
+    """The validity period of the certificate or token in a file."""
+
+    path: Path
+    not_before: datetime
+    expires_at: datetime
+
+    def has_expired(self) -> bool:
+        return datetime.now(timezone.utc) > self.expires_at
+
+    def expires_soon(self) -> bool:
+        """Returns whether less than a tenth of the lifetime is left, and less than a day."""
+        warning_period = min((self.expires_at - self.not_before) / 10, _MAX_WARNING_PERIOD)
+        return self.expires_at - datetime.now(timezone.utc) < warning_period
+
+
+@dataclass(frozen=True)
+class TlsMaterial:
+    """The contents of the certificate, key and CA files, read together and validated."""
+
+    identity: Identity
+    certificate: bytes
+    key: bytes = field(repr=False)
+    ca_certificates: bytes
+    validity: Validity
+
+
+@dataclass(frozen=True)
+class NodeCredentials:
+    """The paths of a client's four credential files.
+
+    The client certificate, its private key and the gateway's CA certificates are in PEM format. The token is a JWT.
+    The certificate file starts with the node's own certificate, followed by any intermediate certificates.
+    """
+
+    certificate: Path
+    key: Path
+    ca_certificates: Path
+    token: Path
+
+    def __post_init__(self) -> None:
+        for name, value in list(vars(self).items()):
+            object.__setattr__(self, name, _arguments.path(name, value))
+
+    @classmethod
+    def from_directory(
+        cls, directory: Union[str, Path], *, ca_certificates: Optional[Union[str, Path]] = None
+    ) -> "NodeCredentials":
+        """Returns credentials that use ``cert.pem``, ``key.pem``, ``token.jwt`` and ``ca.pem`` in the directory.
+
+        If a PEM file is missing, the name that Kubernetes TLS secrets use for it is tried instead: ``tls.crt``,
+        ``tls.key`` or ``ca.crt``. If the directory has no CA file, ``../../gateway/ca.pem`` is used, which is the CA's
+        location in credentials that were generated for development.
+        """
+        base = _arguments.path("directory", directory).absolute()
+        if ca_certificates is None:
+            shared = base.parent.parent / "gateway" / "ca.pem"
+            ca_certificates = _first_existing(base / "ca.pem", base / "ca.crt", shared)
+        return cls(
+            _first_existing(base / "cert.pem", base / "tls.crt"),
+            _first_existing(base / "key.pem", base / "tls.key"),
+            _arguments.path("ca_certificates", ca_certificates),
+            base / "token.jwt",
+        )
+
+    def _enrolled_directory(self) -> Optional[Path]:
+        """Returns the directory of these files if it is enrolled, in which case a client renews the files."""
+        base = self.certificate.parent
+        standard = (base / "cert.pem", base / "key.pem", base / "token.jwt")
+        return base if (self.certificate, self.key, self.token) == standard and is_enrolled(base) else None
+
+    def _resolved(self) -> "NodeCredentials":
+        """Returns a copy whose certificate and token paths point into the latest ``issued-…`` directory.
+
+        In an enrolled directory, each renewal writes a new ``issued-…`` subdirectory, and the certificate and token
+        files are links into it. A token works only with its own certificate. If the client read both through the links,
+        a renewal between the two reads could pair the old certificate with the new token. Credentials that are not
+        enrolled are returned unchanged.
+        """
+        base = self._enrolled_directory()
+        issued = base and current_issue(base)
+        return replace(self, certificate=issued / "cert.pem", token=issued / "token.jwt") if issued else self
+
+    def _read(self, may_be_expired: bool = False) -> TlsMaterial:
+        """Reads and validates the certificate, key and CA files. Raises CredentialsError if one cannot be used."""
+        chain, key = read_certificates(self.certificate), read_file(self.key)
+        leaf, certificate = chain[0], "".join(each.pem for each in chain).encode()
+        if not may_be_expired:
+            _require_valid_now(self.certificate, leaf)
+        ca_certificates = read_ca_certificates(self.ca_certificates).encode()
+        try:
+            # Load the certificate and key into a throwaway SSLContext, which is the standard library's only way to
+            # check that the two match.
+            self._load_into(ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT))
+        except (ssl.SSLError, OSError, ValueError) as e:
+            raise CredentialsError(
+                f"{self.key} does not match {self.certificate} (expected: the certificate's key, as unencrypted PEM)"
+            ) from e
+        validity = Validity(self.certificate, leaf.not_before, leaf.not_after)
+        return TlsMaterial(identity_of(self.certificate, leaf), certificate, key, ca_certificates, validity)
+
+    def _load_into(self, context: ssl.SSLContext) -> None:
+        """Loads the certificate and the key into the context. Raises OSError or ValueError.
+
+        The files are read from disk again, because the module ``ssl`` accepts only paths.
+        """
+        with root_guard.pinned(self.certificate) as certificate, root_guard.pinned(self.key) as key:
+            context.load_cert_chain(certificate, key, _reject_encrypted_key)
+
+    def _stamp(self) -> Tuple[Tuple[int, int, int, int], ...]:
+        """Returns a value that changes when the certificate, key or CA file is replaced or modified."""
+        return tuple(file_stamp(path) for path in (self.certificate, self.key, self.ca_certificates))
+
+    def _stamp_with_token(self) -> Tuple[Tuple[int, int, int, int], ...]:
+        """Returns a value that changes when the certificate, key, CA or token file is replaced or modified."""
+        return (*self._stamp(), file_stamp(self.token))
+
+
+class Token:
+    """The bearer token, which is reloaded when its file changes. Thread-safe."""
+
+    def __init__(self, path: Path) -> None:
+        self._path = path
+        self._lock = threading.Lock()
+        self._stamp: Optional[Tuple[int, int, int, int]] = None
+        self._text = ""
+        self._validity: Optional[Validity] = None
+
+    @property
+    def path(self) -> Path:
+        return self._path
+
+    def header(self) -> Tuple[str, str]:
+        """Returns the authorization header. Raises CredentialsError if the token is missing or malformed."""
+        with self._lock:
+            self._reload_if_changed()
+            return "authorization", "Bearer " + self._text
+
+    def validity(self) -> Optional[Validity]:
+        """Returns the current token's validity, or None if it has no valid ``exp`` claim. Raises CredentialsError."""
+        with self._lock:
+            self._reload_if_changed()
+            return self._validity
+
+    def _reload_if_changed(self) -> None:
+        stamp = file_stamp(self._path)
+        if stamp != self._stamp or not self._text:
+            self._stamp = stamp
+            self._read()
+
+    def _read(self) -> None:
+        try:
+            # Trim and validate the token before using it. A newline in the header would make every call fail, and
+            # grpcio would include the secret token in the error message.
+            text = parse_jwt(self._path, read_file(self._path))
+        except CredentialsError as e:
+            if not self._text:
+                raise
+            _log.warning("Cannot use the new token; keeping the previous one: %s", e)
+            return
+        self._text = text
+        expires_at = _time(text, "exp")
+        issued_at = _time(text, "iat") or datetime.now(timezone.utc)
+        self._validity = None if expires_at is None else Validity(self._path, issued_at, expires_at)
+
+
+def read_ca_certificates(path: Path) -> str:
+    """Returns the PEM text of the CAs with which a connection verifies the gateway. Raises CredentialsError.
+
+    The certificates are validated with OpenSSL instead of the package ``cryptography``. The file may be the system's CA
+    bundle, which has old root certificates that ``cryptography`` objects to.
+    """
+    pem = "".join(_read_pem(path, pem_blocks))
+    try:
+        ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(cadata=pem)
+    except ssl.SSLError as e:
+        raise CredentialsError(f"{path} contains a malformed certificate") from e
+    return pem
+
+
+def read_certificates(path: Path) -> List[Certificate]:
+    """Returns at least one certificate. Raises CredentialsError."""
+    return _read_pem(path, certificates)
+
+
+def _read_pem(path: Path, parse: Callable[[str], List[T]]) -> List[T]:
+    try:
+        parsed = parse(read_file(path).decode("ascii", "replace"))
+    except ValueError as e:
+        raise CredentialsError(f"{path} contains a malformed certificate: {e}") from e
+    if not parsed:
+        raise CredentialsError(f"{path} does not contain a certificate (expected: PEM format)")
+    return parsed
+
+
+def _first_existing(*paths: Path) -> Path:
+    """Returns the first path that exists. If none does, returns the first path, so that the error names that file."""
+    return next((path for path in paths if os.path.exists(path)), paths[0])
+
+
+def _time(jwt: str, claim: str) -> Optional[datetime]:
+    seconds: Any = jwt_claims(jwt).get(claim)
+    try:
+        return datetime.fromtimestamp(float(seconds), timezone.utc)
+    except (TypeError, ValueError, OverflowError, OSError):
+        return None  # The claim is unreadable. Send the token anyway; the gateway's error will explain the problem.
+
+
+def parse_jwt(path: Path, content: bytes) -> str:
+    text = content.decode("ascii", "replace").strip()
+    if not re.fullmatch(r"[A-Za-z0-9_-]+\.[A-Za-z0-9_-]+\.[A-Za-z0-9_-]+", text):
+        raise CredentialsError(f"{path} does not contain a token (expected: one line, a signed JWT)")
+    if len(text) > _MAX_TOKEN_LENGTH:
+        raise CredentialsError(f"{path} has a token of {len(text)} characters (expected: at most {_MAX_TOKEN_LENGTH})")
+    return text
+
+
+def jwt_claims(jwt: str) -> Dict[str, Any]:
+    payload = jwt.split(".")[1]
+    try:
+        claims = json.loads(base64.urlsafe_b64decode(payload + "=" * (-len(payload) % 4)))
+    except ValueError:
+        return {}  # The claims are malformed. Send the token anyway; the gateway's error will explain the problem.
+    return claims if isinstance(claims, dict) else {}
+
+
+def identity_of(path: Path, certificate: Certificate) -> Identity:
+    for uri in certificate.uris:
+        match = SPIFFE_ID.fullmatch(uri)
+        if match:
+            node_id = int(match["node"]) if match["node"] else None
+            return Identity(uri, match["namespace"], node_id, certificate.is_ephemeral)
+    raise CredentialsError(
+        f"{path} has no valid SPIFFE ID among its URI SANs: {', '.join(certificate.uris) or 'none'}"
+        " (expected: spiffe://DOMAIN/ns/NAMESPACE/node/ID, .../operator/NAME or .../reader/NAME)"
+    )
+
+
+def node_dns_name(namespace: str, node_id: int) -> str:
+    """Returns the DNS name that a node's certificate contains in addition to its SPIFFE ID.
+
+    The name is for TLS libraries that can verify a host name but not a URI. It does not have to exist in DNS.
+    """
+    return f"node-{node_id}.{namespace}.rollcall.internal"
+
+
+def _require_valid_now(path: Path, certificate: Certificate) -> None:
+    now = datetime.now(timezone.utc)
+    if now > certificate.not_after:
+        raise CredentialsError(
+            f"{path} expired at {certificate.not_after:%Y-%m-%d %H:%M:%S} UTC; replace it with a new one"
+        )
+    if now < certificate.not_before:
+        raise CredentialsError(
+            f"{path} is not valid until {certificate.not_before:%Y-%m-%d %H:%M:%S} UTC; check this machine's clock"
+        )
+
+
+def _reject_encrypted_key() -> str:
+    raise ValueError("encrypted private keys are not supported")

@@ -1,0 +1,1 @@
+"""Obtains credentials with a join token, stores them in a directory, and renews them."""

@@ -1,0 +1,1 @@
+"""Keeps a node registered, and sends a member's reports."""

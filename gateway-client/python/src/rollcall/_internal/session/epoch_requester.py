@@ -1,0 +1,160 @@
+"""Requests a new epoch from the gateway while a joining node has no member through which it could join (B4).
+
+Members whose leases have expired may still be running. Before it starts a new epoch, the gateway therefore asks this
+node to check whether those members still accept TCP connections.
+"""
+
+import errno
+import logging
+import math
+import socket
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+from typing import Callable, NamedTuple, Optional
+
+from rollcall._errors import CredentialsError, GatewayError
+from rollcall._internal.connection.calls import REQUEST_EPOCH, Calls
+from rollcall._internal.watch.view import ClusterView
+from rollcall.v1 import gateway_pb2 as pb
+
+from .session_loop import SessionLoop
+from .start_finder import is_stalled
+
+_log = logging.getLogger("rollcall")
+_MIN_PAUSE = 2.0
+_PAUSE_PER_NODE = 0.05  # All waiting nodes together then use a tenth of the namespace's default write rate.
+_PROBE_TIMEOUT = 2.0  # Allows for one lost SYN, which is sent again after a second (RFC 6298 §2.1).
+_MAX_CONCURRENT_PROBES = 64
+LOCAL_ERRORS = (errno.EMFILE, errno.ENFILE, errno.ENOBUFS, errno.ENOMEM)
+
+
+class _Wait(NamedTuple):
+    """The state of a node that waits for a new epoch. If a field changes, the request is repeated at once."""
+
+    incarnation: int
+    has_live_member: bool
+
+
+class EpochRequester:
+    """Requests the next epoch on a background thread, which runs only while the node cannot join.
+
+    Thread-safe; only :meth:`close` blocks.
+    """
+
+    def __init__(self, calls: Calls, loop: SessionLoop, view: Callable[[], Optional[ClusterView]]) -> None:
+        self._calls = calls
+        self._loop = loop
+        self._view = view
+        self._presumed_running_until = time.monotonic()  # A node timeout after the last successful probe.
+        self._changed = threading.Condition()  # Guards the fields below, and is never held during a call.
+        self._wait: Optional[_Wait] = None
+        self._pause = _MIN_PAUSE
+        self._response = pb.RequestEpochResponse()
+        self._responded_at = 0.0
+        self._thread: Optional[threading.Thread] = None
+
+    def on_change(self) -> None:
+        """Must be called whenever the session or the view has changed."""
+        with self._changed:
+            registration, view, wait = self._loop.latest, self._view(), None
+            is_new_node = not self._loop.member_of_epoch and not self._loop.state.is_terminal
+            if is_new_node and registration and view and is_stalled(registration, view):
+                has_live_member = any(node.leader_eligible and not node.joining for node in view.nodes.values())
+                wait = _Wait(registration.incarnation, has_live_member)
+                self._pause = max(_MIN_PAUSE, _PAUSE_PER_NODE * len(view.all_nodes))
+            if wait != self._wait:
+                self._wait, self._response = wait, pb.RequestEpochResponse()
+                self._changed.notify_all()
+            if wait and self._thread is None:
+                thread = threading.Thread(target=self._run, name=f"rollcall-epoch-{self._loop.node_id}", daemon=True)
+                thread.start()
+                self._thread = thread
+
+    def describe_wait(self) -> Optional[str]:
+        """Returns why the gateway has not started the next epoch, or None if it has not stated a reason.
+
+        The text completes the sentence "The node is waiting for".
+        """
+        with self._changed:
+            response = self._response
+            left = response.time_left_ms / 1000 - (time.monotonic() - self._responded_at)
+        time_left = f" ({math.ceil(left)} s left)" if left > 0 else ""
+        return f"{response.waiting_for}{time_left}; {response.remedy}" if response.waiting_for else None
+
+    def close(self) -> None:
+        """Waits for the background thread to terminate. Call this only after the SessionLoop has ended."""
+        self.on_change()
+        thread = self._thread
+        if thread is not None:
+            thread.join()
+
+    def _run(self) -> None:
+        while True:
+            with self._changed:
+                wait = self._wait
+                if wait is None:
+                    self._thread = None
+                    return
+            response = self._try_request(wait)
+            with self._changed:
+                if wait == self._wait:
+                    self._response, self._responded_at = response, time.monotonic()
+                    self._changed.wait(min(self._pause, response.time_left_ms / 1000 or math.inf))
+
+    def _try_request(self, wait: _Wait) -> pb.RequestEpochResponse:
+        """Requests the next epoch. If the request fails, logs the error and returns an empty response."""
+        try:
+            return self._request(wait)
+        except (GatewayError, CredentialsError) as e:
+            _log.debug("Node %s could not request the next epoch: %s", self._loop.node_id, e)
+        except Exception:  # pylint: disable=broad-except
+            if not self._loop.state.is_terminal:
+                _log.exception("Node %s could not request the next epoch; retrying", self._loop.node_id)
+        return pb.RequestEpochResponse()
+
+    def _request(self, wait: _Wait) -> pb.RequestEpochResponse:
+        response = self._send(wait, 0)
+        if not response.to_probe:
+            return response
+        for first in range(0, len(response.to_probe), _MAX_CONCURRENT_PROBES):
+            batch = response.to_probe[first : first + _MAX_CONCURRENT_PROBES]
+            with ThreadPoolExecutor(len(batch), "rollcall-probe") as executor:
+                running = [member for member, accepts in zip(batch, executor.map(is_running, batch)) if accepts]
+            if running:
+                self._presumed_running_until = time.monotonic() + self._loop.registration.node_timeout
+                response.waiting_for = (
+                    f"the process that last served as node {running[0].node_id} to reconnect to the gateway,"
+                    f" for as long as {running[0].host} accepts connections on port {running[0].port}"
+                )
+            if running or wait != self._wait:
+                return response
+        # No expired member has accepted a connection this time. Tell the gateway that they are gone only when a whole
+        # node timeout has passed since the last successful probe. Members that are running but cut off from the gateway
+        # may be probed thousands of times, and one brief network fault during a probe must not end their epoch.
+        response.time_left_ms = int((self._presumed_running_until - time.monotonic()) * 1000)
+        return response if response.time_left_ms > 0 else self._send(wait, response.probe_id)
+
+    def _send(self, wait: _Wait, probe_id: int) -> pb.RequestEpochResponse:
+        request = pb.RequestEpochRequest(
+            node_id=self._loop.node_id,
+            incarnation=wait.incarnation,
+            connected_ms=int(self._loop.connected_for * 1000),
+            probe_id=probe_id,
+        )
+        response: pb.RequestEpochResponse = self._calls.call(REQUEST_EPOCH, request)
+        return response
+
+
+def is_running(member: pb.ProbeTarget) -> bool:
+    """Returns whether the member accepts a TCP connection.
+
+    Raises OSError if this process cannot create a socket, because that says nothing about the member.
+    """
+    try:
+        with socket.create_connection((member.host, member.port), _PROBE_TIMEOUT):
+            return True
+    except OSError as e:
+        if e.errno in LOCAL_ERRORS:
+            raise
+        return False

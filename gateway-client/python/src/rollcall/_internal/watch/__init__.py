@@ -1,0 +1,1 @@
+"""Maintains a view of a namespace from a stream of changes."""

@@ -1,0 +1,185 @@
+"""Adapts :class:`Rendezvous` to torch's interface, and connects the agents of a round to the store of rank 0."""
+
+import atexit
+import contextlib
+import functools
+import logging
+import os
+import socket
+import sys
+import threading
+from concurrent import futures
+from datetime import timedelta
+from pathlib import Path
+from typing import Callable, Iterator, Optional, TypeVar
+
+from torch.distributed import DistError, PrefixStore, TCPStore
+from torch.distributed.elastic.multiprocessing import SignalException
+from torch.distributed.elastic.rendezvous import (
+    RendezvousClosedError,
+    RendezvousConnectionError,
+    RendezvousHandler,
+    RendezvousInfo,
+    RendezvousParameters,
+    RendezvousStoreInfo,
+    RendezvousTimeoutError,
+)
+
+from rollcall._client import GatewayClient
+from rollcall._errors import CredentialsError, GatewayError
+from rollcall._internal.enrollment.enrollment import enroll_with_any_id
+from rollcall._internal.enrollment.environment import join_token
+from rollcall._internal.enrollment.join_token import JoinToken
+
+from ._rendezvous import ClosedError, Job, Rendezvous, await_local_address
+from ._rounds import Round
+
+_log = logging.getLogger("rollcall")
+_SETTINGS = ("credentials", "server_name", "join_timeout", "last_call_timeout")
+_STORE_TIMEOUT = timedelta(seconds=60)
+_MAX_STORE_ATTEMPTS = 3
+
+T = TypeVar("T")
+
+
+class RollcallHandler(RendezvousHandler):
+    """The rendezvous handler of one agent. Every agent serves a TCPStore, so that any agent can become rank 0."""
+
+    def __init__(self, parameters: RendezvousParameters) -> None:
+        self._job = _job_of(parameters)
+        with _torch_errors(), contextlib.ExitStack() as on_failure:
+            self._client = on_failure.enter_context(_client_of(parameters, self._job.join_timeout))
+            self._host = parameters.local_addr or await_local_address(self._client, self._job.join_timeout)
+            self._server = TCPStore(self._host, 0, is_master=True, wait_for_workers=False, timeout=_STORE_TIMEOUT)
+            self._rendezvous = Rendezvous(self._client, (self._host, self._server.port), self._job)
+            on_failure.pop_all()
+        # Deregister the agent when the process exits. After a signal, torchrun stops the workers but does not call
+        # shutdown, so the other agents would otherwise have to wait for this agent's lease to expire.
+        atexit.register(self._close, is_job_finished=False)
+
+    def get_backend(self) -> str:
+        return "rollcall"
+
+    def get_run_id(self) -> str:
+        return self._job.id
+
+    def next_rendezvous(self) -> RendezvousInfo:
+        failures = 0
+        while True:
+            with _torch_errors():
+                current = self._rendezvous.next_round()
+            address, store = f"{current.host}:{current.port}", None
+            try:
+                store = _call_store(functools.partial(TCPStore, current.host, current.port, timeout=_STORE_TIMEOUT))
+                return _call_store(functools.partial(self._meet_members, current, PrefixStore(current.key, store)))
+            except DistError as e:
+                # This agent gives up after several failed rounds, but counts only those in which it could not connect
+                # itself. If it also counted the failures of other members, one misconfigured agent would make all
+                # agents give up.
+                if store is None:
+                    failures += 1
+                    problem = f"this agent cannot reach rank 0 at {address}"
+                else:
+                    problem = f"nodes {list(current.members)} did not all reach rank 0 at {address}"
+                if failures == _MAX_STORE_ATTEMPTS:
+                    raise RendezvousConnectionError(f"{problem}; check --local-addr and the firewall") from e
+                _log.warning("Round %s is abandoned, because %s: %s", current.number, problem, e)
+
+    def _meet_members(self, current: Round, store: PrefixStore) -> RendezvousInfo:
+        rank, size = current.members.index(self._rendezvous.node_id), len(current.members)
+        # Check that all members can reach rank 0's store. A failure here only abandons the round, but after this method
+        # has returned, a failure of the store makes torchrun exit.
+        store.set(f"arrived/{rank}", "")
+        store.wait([f"arrived/{other}" for other in range(size)])
+        return RendezvousInfo(store, rank, size, RendezvousStoreInfo.build(rank, store, self._host))
+
+    def num_nodes_waiting(self) -> int:
+        with _torch_errors():
+            return self._rendezvous.restart_reasons()
+
+    def is_closed(self) -> bool:
+        return self._rendezvous.is_closed
+
+    def set_closed(self) -> None:
+        self._close(is_job_finished=True)
+
+    def shutdown(self) -> bool:
+        # torchrun calls this method from a finally block, so a current exception means that the workers did not
+        # succeed. Mark the job as finished only if there is no exception. The other agents can then continue the job
+        # after this agent has failed.
+        error = sys.exc_info()[1]
+        # A spare agent exits with RendezvousClosedError when the job has finished without it.
+        is_orderly = isinstance(error, (RendezvousClosedError, SignalException))
+        self._close(is_job_finished=error is None, error=None if is_orderly else error)
+        return True
+
+    def _close(self, is_job_finished: bool, error: Optional[BaseException] = None) -> None:
+        atexit.unregister(self._close)
+        self._rendezvous.close(is_job_finished, error)
+        self._client.close()
+
+
+def _call_store(call: Callable[[], T]) -> T:
+    """Runs a TCPStore call on a daemon thread, so that this agent can stop waiting for the call.
+
+    TCPStore ignores its own timeout if the store's server stops responding. An agent that hung in such a call would
+    keep its lease, and so would prevent every later round.
+    """
+    result: "futures.Future[T]" = futures.Future()
+
+    def run() -> None:
+        try:
+            result.set_result(call())
+        except Exception as e:
+            result.set_exception(e)
+
+    threading.Thread(target=run, name="rollcall-store", daemon=True).start()
+    timeout = 2 * _STORE_TIMEOUT.total_seconds()
+    try:
+        return result.result(timeout)
+    except futures.TimeoutError:
+        raise DistError(f"the store did not respond within {timeout:g} s") from None
+
+
+def _job_of(parameters: RendezvousParameters) -> Job:
+    # Accept "timeout" although it is not one of this backend's settings. torchrun always adds it to the configuration,
+    # with the value 900 unless the user has set it.
+    unknown = sorted(set(parameters.config) - {*_SETTINGS, "timeout"})
+    if unknown:
+        raise ValueError(f"--rdzv-conf: unknown setting {unknown[0]} (expected: any of {', '.join(_SETTINGS)})")
+    join_timeout = parameters.get_as_int("join_timeout", parameters.get_as_int("timeout", 900))
+    last_call_timeout = parameters.get_as_int("last_call_timeout", 30)
+    if not 0 <= last_call_timeout < join_timeout:
+        raise ValueError(
+            f"--rdzv-conf: last_call_timeout is {last_call_timeout} (expected: 0 or more seconds, and less than"
+            f" join_timeout, which is {join_timeout})"
+        )
+    return Job(parameters.run_id, parameters.min_nodes, parameters.max_nodes, last_call_timeout, join_timeout)
+
+
+def _client_of(parameters: RendezvousParameters, timeout: float) -> GatewayClient:
+    credentials = parameters.get("credentials") or os.environ.get("ROLLCALL_CREDENTIALS")
+    if token := join_token():
+        # Give each host its own subdirectory. Hosts often share a home directory, and with a shared key, they would be
+        # the same node and would end each other's sessions.
+        parent = Path(credentials or Path.home() / ".rollcall" / JoinToken.parse(token).namespace)
+        credentials = enroll_with_any_id(token, parent / socket.gethostname(), timeout)
+    if not credentials:
+        raise ValueError(
+            "no credentials were given; set ROLLCALL_JOIN_TOKEN, pass --rdzv-conf credentials=DIR or set"
+            " ROLLCALL_CREDENTIALS"
+        )
+    targets = [target.strip() for target in parameters.endpoint.split(",")] if parameters.endpoint else None
+    return GatewayClient(targets, credentials, server_name=parameters.get("server_name"))
+
+
+@contextlib.contextmanager
+def _torch_errors() -> Iterator[None]:
+    try:
+        yield
+    except ClosedError as e:
+        raise RendezvousClosedError(str(e)) from None
+    except TimeoutError as e:
+        raise RendezvousTimeoutError(str(e)) from None
+    except (GatewayError, CredentialsError) as e:
+        raise RendezvousConnectionError(str(e)) from None
