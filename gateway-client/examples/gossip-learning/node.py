@@ -160,7 +160,8 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--gateway", help="the gateway's address, as HOST:PORT (default: that of the enrollment)")
     parser.add_argument(
-        "--credentials", help="the directory with this node's credentials (default: $ROLLCALL_CREDENTIALS)"
+        "--credentials",
+        help="the directory with this node's credentials (default: from the environment)",
     )
     mode = parser.add_mutually_exclusive_group(required=True)
     mode.add_argument("--state", type=Path, help="the directory that keeps the Raft log and the model across restarts")
@@ -176,7 +177,7 @@ def main():
     for number in signal.SIGINT, signal.SIGTERM:
         signal.signal(number, stop)
     try:
-        with GatewayClient(options.gateway, options.credentials) as client:
+        with GatewayClient(options.gateway, options.credentials, has_disk=bool(options.state)) as client:
             options.host = options.host or client.local_address()
             run(client, options)
     except (EpochEndedError, JoinError) as e:

@@ -26,7 +26,6 @@ from harness import (
     untrusted_files,
 )
 from rollcall import EnrollmentError, EpochFile, GatewayClient, GatewayError, SessionState, enroll
-from rollcall._internal.enrollment.enrollment import enroll_with_any_id
 from rollcall._internal.enrollment.node_key import generate_key
 from test_renewal import edit_state, make_due, renew_now
 from test_sessions import RecordingListener
@@ -198,24 +197,6 @@ class EnrollmentTest(GatewayCase):
         with mock.patch("os.replace", side_effect=KeyboardInterrupt):
             self.assertRaises(KeyboardInterrupt, self.enroll, token, "node")
         self.assertTrue(enroll(token, directory, timeout=TIMEOUT)._read().identity.is_ephemeral)
-
-    def test_only_an_ephemeral_host_whose_id_was_reused_gets_a_new_id(self):
-        def lose_id(node, **options):
-            token = self.token(node_ids=f"{node}-99", max_uses=9, **options)
-            directory = self.enroll(token, node)
-            self.gateway.administer(f"/{self.name}/remove-nodes", nodes=[node], reason="test")
-            self.enroll(token, f"{node}-successor")
-            return token, directory
-
-        self.assertRaisesRegex(EnrollmentError, "identity_in_use", enroll_with_any_id, *lose_id("10"), TIMEOUT)
-
-        token, directory = lose_id("20", ephemeral=True)
-        with GatewayClient(credentials=enroll_with_any_id(token, directory, TIMEOUT), timeout=TIMEOUT) as client:
-            self.assertEqual(21, client.register("10.0.0.1", 5000).node_id)
-
-        self.gateway.administer(f"/{self.name}/revoke-nodes", nodes=["21"], reason="test")
-        token = self.token(ephemeral=True)
-        self.assertRaisesRegex(EnrollmentError, "identity_revoked", enroll_with_any_id, token, directory, TIMEOUT)
 
     def test_each_refusal_has_its_own_message(self):
         expired = self.token(lifetime=1)

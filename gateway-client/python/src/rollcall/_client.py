@@ -60,8 +60,14 @@ class GatewayClient:
     of each call in seconds (0.1 to 300), including failover. That time is divided among the addresses. If one does not
     respond within its share, the next address is tried too.
 
-    Without ``credentials``, the client uses the directory in the environment variable ``ROLLCALL_CREDENTIALS``. If
-    ``ROLLCALL_JOIN_TOKEN`` is set too, the constructor first calls :func:`enroll`, which can block for ``timeout``.
+    Without ``credentials``, the client uses two environment variables. The constructor calls :func:`enroll` with the
+    token in ``ROLLCALL_JOIN_TOKEN``, which can block for ``timeout``, and keeps the credentials in the directory that
+    ``ROLLCALL_CREDENTIALS`` names. A join token alone is enough. The process then enrolls as an ephemeral node, which
+    uses the token once, and keeps the credentials in a temporary directory until it exits.
+
+    Pass ``has_disk=True`` if the node will join with an epoch file. Such a member must keep its ID (E6). The
+    constructor then refuses to enroll without a named directory, or with a join token for ephemeral nodes, and leaves
+    the token unused. Otherwise, only :meth:`join` detects that mistake.
 
     If the directory is enrolled (see :func:`enroll`), a background thread renews the credentials until :meth:`close`.
     Without ``targets``, the client uses the gateway addresses that are stored in the directory, which each renewal
@@ -88,7 +94,9 @@ class GatewayClient:
         *,
         server_name: Optional[str] = None,
         timeout: float = _DEFAULT_CALL_TIMEOUT,
+        has_disk: bool = False,
     ) -> None:
+        _arguments.instance("has_disk", has_disk, bool)
         timeout = _arguments.seconds("timeout", timeout, 0.1, 300)
         if server_name is not None:
             _arguments.text("server_name", server_name)
@@ -98,7 +106,7 @@ class GatewayClient:
         requested = [targets] if isinstance(targets, str) else () if targets is None else targets
         addresses = list(dict.fromkeys(canonical(_arguments.text("target", target)) for target in requested))
         if credentials is None:
-            credentials = environment.credentials(timeout)
+            credentials = environment.credentials(timeout, has_disk=has_disk)
         elif not isinstance(credentials, NodeCredentials):
             credentials = NodeCredentials.from_directory(_arguments.path("credentials", credentials))
         path = credentials._enrolled_directory()
@@ -110,7 +118,7 @@ class GatewayClient:
         if not addresses:
             raise ValueError(
                 "no target address was given (expected: at least one host:port, an enrolled directory, or"
-                " ROLLCALL_JOIN_TOKEN with ROLLCALL_CREDENTIALS)"
+                " ROLLCALL_JOIN_TOKEN)"
             )
         self._connections = Connections(addresses, credentials, server_name)
         self._renewal = None if enrolled is None else Renewal(enrolled, self._connections, has_explicit_targets)

@@ -258,8 +258,11 @@ class GatewayClient(_Closing):
         *,
         server_name: Optional[str] = None,
         timeout: float = _client._DEFAULT_CALL_TIMEOUT,
+        has_disk: bool = False,
     ) -> None:
-        self._client = _client.GatewayClient(targets, credentials, server_name=server_name, timeout=timeout)
+        self._client = _client.GatewayClient(
+            targets, credentials, server_name=server_name, timeout=timeout, has_disk=has_disk
+        )
 
     @property
     def namespace(self) -> str:

@@ -2,7 +2,7 @@
 
 To migrate an existing node, change its import, and name a credentials directory with the argument ``credentials=DIR``
 or the environment variable ``ROLLCALL_CREDENTIALS``. If ``ROLLCALL_JOIN_TOKEN`` is set, the node enrolls under its id
-when it first registers, and stores its credentials in the directory that ``ROLLCALL_CREDENTIALS`` names.
+when it first registers. It then needs no directory, because each id has a default one under ``~/.rollcall``.
 
 Method names, arguments and return values follow the legacy client. A failed request returns None or False instead of
 raising, except in :meth:`GRPCGatewayClient.discover_cluster`.

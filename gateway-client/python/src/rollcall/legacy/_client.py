@@ -15,9 +15,7 @@ from rollcall._internal.connection.hosts import join_address
 from rollcall._internal.credentials.credentials import NodeCredentials
 from rollcall._internal.enrollment import environment
 from rollcall._internal.enrollment.enrollment import require_gateway
-from rollcall._internal.enrollment.enrollment_state import is_enrolled
-from rollcall._internal.enrollment.join_token import JoinToken
-from rollcall._internal.session.session_events import SessionListener
+from rollcall._internal.session.session_events import REPLACED_CAUSE, SessionListener
 from rollcall._model import Node, NodeStatus, Registration
 from rollcall._peer_tls import PeerTls
 from rollcall._session import EligibleSession
@@ -134,7 +132,8 @@ class GRPCGatewayClient:
                 "this node cannot enroll before its id is known; register it first, or set the attribute node_id"
             )
         try:
-            return environment.credentials(self.timeout, node_id)
+            requested = None if node_id is None else _arguments.node_id("node_id", node_id)
+            return environment.credentials(_arguments.seconds("timeout", self.timeout), node_id=requested)
         except EnrollmentError as e:
             if e.is_transient:  # Legacy nodes wait for a gateway by catching GatewayError.
                 raise GatewayError(str(e), "UNAVAILABLE", reason=e.reason) from e
@@ -143,7 +142,7 @@ class GRPCGatewayClient:
     def _must_enroll(self) -> bool:
         if self._client or self._credentials or _credentials_at(self._target, self.node_id):
             return False
-        return bool(environment.join_token()) and not is_enrolled(environment.directory())
+        return environment.must_enroll()
 
     def _get_node_client(self, node_id: int) -> GatewayClient:
         client = self._get_client(node_id)
@@ -153,7 +152,7 @@ class GRPCGatewayClient:
         if client.node_id != node_id:
             raise ValueError(
                 f"node_id: {node_id} (expected: {client.node_id}, the node id in the certificate); give each node its"
-                " own credentials directory, such as an empty ROLLCALL_CREDENTIALS with ROLLCALL_JOIN_TOKEN"
+                " own credentials directory, or set only ROLLCALL_JOIN_TOKEN"
             )
         return client
 
@@ -197,8 +196,8 @@ class GRPCGatewayClient:
         return self._call_or_none("The health check", self._health)
 
     def _health(self) -> Dict[str, Any]:
-        if self._must_enroll():
-            require_gateway(JoinToken.parse(environment.join_token()), self.timeout)
+        if self._must_enroll() and (token := environment.join_token()):
+            require_gateway(token, self.timeout)
             return {"status": "healthy", "timestamp": time.time(), "version": ""}
         health = self._get_client().health()
         return {"status": health.status, "timestamp": health.time.timestamp(), "version": health.version}
@@ -516,7 +515,7 @@ class _LegacyListener(SessionListener):
             _notify(self._owner.on_connection_lost, cause)
 
     def replaced(self) -> None:
-        self._on_session_end("another process registered as this node")
+        self._on_session_end(REPLACED_CAUSE)
 
     def evicted(self) -> None:
         self._on_session_end("this node was removed from the gateway's registry")

@@ -4,8 +4,6 @@ import atexit
 import contextlib
 import functools
 import logging
-import os
-import socket
 import sys
 import threading
 from concurrent import futures
@@ -27,9 +25,7 @@ from torch.distributed.elastic.rendezvous import (
 
 from rollcall._client import GatewayClient
 from rollcall._errors import CredentialsError, GatewayError
-from rollcall._internal.enrollment.enrollment import enroll_with_any_id
-from rollcall._internal.enrollment.environment import join_token
-from rollcall._internal.enrollment.join_token import JoinToken
+from rollcall._internal.enrollment import environment
 
 from ._rendezvous import ClosedError, Job, Rendezvous, await_local_address
 from ._rounds import Round
@@ -158,17 +154,8 @@ def _job_of(parameters: RendezvousParameters) -> Job:
 
 
 def _client_of(parameters: RendezvousParameters, timeout: float) -> GatewayClient:
-    credentials = parameters.get("credentials") or os.environ.get("ROLLCALL_CREDENTIALS")
-    if token := join_token():
-        # Give each host its own subdirectory. Hosts often share a home directory, and with a shared key, they would be
-        # the same node and would end each other's sessions.
-        parent = Path(credentials or Path.home() / ".rollcall" / JoinToken.parse(token).namespace)
-        credentials = enroll_with_any_id(token, parent / socket.gethostname(), timeout)
-    if not credentials:
-        raise ValueError(
-            "no credentials were given; set ROLLCALL_JOIN_TOKEN, pass --rdzv-conf credentials=DIR or set"
-            " ROLLCALL_CREDENTIALS"
-        )
+    directory = parameters.get("credentials")
+    credentials = environment.credentials(timeout, directory=Path(directory) if directory else None)
     targets = [target.strip() for target in parameters.endpoint.split(",")] if parameters.endpoint else None
     return GatewayClient(targets, credentials, server_name=parameters.get("server_name"))
 

@@ -17,7 +17,7 @@ from rollcall._client import GatewayClient
 from rollcall._errors import CredentialsError, GatewayError
 from rollcall._internal.connection.calls import GET_LEADER
 from rollcall._internal.session.failure import failure_of
-from rollcall._internal.session.session_events import SessionState
+from rollcall._internal.session.session_events import SessionState, describe_end
 from rollcall._internal.watch.view import ClusterView
 from rollcall._model import Node
 from rollcall._session import EligibleSession
@@ -46,15 +46,9 @@ _log = logging.getLogger("rollcall")
 _POLL_INTERVAL = 0.2
 _RETRY_DELAY = 1.0  # By default, a gateway accepts one write per second from a node.
 _FIRST_LOG_DELAY = 10.0
-_ADVICE = {
-    SessionState.REPLACED: (
-        "another process has registered with the same credentials. Give each agent its own directory with"
-        " --rdzv-conf credentials=DIR, also if the agents share a host"
-    ),
-    SessionState.EVICTED: (
-        "an operator has evicted or revoked the node. Start the agent again, with new credentials if it was revoked"
-    ),
-}
+_IF_EVICTED = (
+    "; an operator has evicted or revoked the node. Start the agent again, with new credentials if it was revoked"
+)
 
 T = TypeVar("T")
 
@@ -437,5 +431,5 @@ class Rendezvous:
     def _require_session(self) -> None:
         state = self._session.state
         if state.is_terminal:
-            problem = f"the session of node {self.node_id} has ended with state {state.value}"
-            raise ClosedError(f"{problem}; {_ADVICE[state]}" if state in _ADVICE else problem)
+            advice = _IF_EVICTED if state is SessionState.EVICTED else ""
+            raise ClosedError(f"the session of node {self.node_id} {describe_end(state)}{advice}")

@@ -43,6 +43,24 @@ _ADDRESS_FAULTS = ("unreachable", "wrong_port", "untrusted_server", "wrong_host_
 _REFUSED_IDS = {"key_in_use": "the join token does not permit that ID", "identity_in_use": "another key has that ID"}
 
 
+@dataclasses.dataclass(frozen=True)
+class EnrollmentOptions:
+    """The options of an enrollment. See :func:`enroll` for the first three."""
+
+    pod_token: Optional[str] = None
+    name: Optional[str] = None
+    replace: bool = False
+    node_id: Optional[int] = None
+    """The ID to request if the directory is not enrolled yet (E1), or None to accept any."""
+    ephemeral: Optional[bool] = None
+    """True for a temporary directory, False for a member with a disk (E6), and None if the join token decides."""
+
+    @property
+    def accepts_any_id(self) -> bool:
+        """Whether the program works with any node ID, even with another than in its previous run."""
+        return self.node_id is None and self.ephemeral is not False
+
+
 def enroll(
     join_token: str,
     directory: Union[str, Path],
@@ -58,7 +76,7 @@ def enroll(
     if the gateway no longer knows the node's key, or the key has expired. The node keeps its key and its identity in
     that case. The gateway refuses this second enrollment if the key or the identity was revoked, or if the key was
     replaced. If another machine has enrolled with the same identity in the meantime, the node regains it only with a
-    token that was created for exactly that identity.
+    token that was created for exactly that identity. An ephemeral node gets another ID instead.
 
     If the directory is enrolled and no gateway is reachable, this function logs a warning and returns the existing
     credentials. If the token is for a gateway with a different CA, as after a reinstallation, the existing credentials
@@ -88,37 +106,44 @@ def enroll(
         )
     if token.secret is not None and kubernetes_token_file is not None:
         raise CredentialsError("kubernetes_token_file needs the namespace's join token for pods, which has no secret")
-    files = EnrolledDirectory(directory.absolute())
     pod_token = None if kubernetes_token_file is None else os.path.abspath(kubernetes_token_file)
-    issued = files.current()
-    if issued is None or _needs_token(files, issued, token, pod_token, replace, timeout):
-        identity = "" if issued is None else EnrollmentState.read(issued).identity
-        state = EnrollmentState(token.namespace, identity, (), token.addresses, 0, token.id, pod_token)
-        _use_token(files, state, token, machine_name or socket.gethostname(), timeout)
-    return NodeCredentials.from_directory(files.path)
+    return enroll_directory(directory, token, EnrollmentOptions(pod_token, machine_name, replace), timeout)
 
 
-def enroll_as(node_id: int, join_token: str, directory: Path, timeout: float) -> NodeCredentials:
-    """Like :func:`enroll`, but requests a specific node id, which the join token must permit (E1).
+def enroll_directory(path: Path, token: JoinToken, options: EnrollmentOptions, timeout: float) -> NodeCredentials:
+    """Implements :func:`enroll`, with arguments that have been checked."""
+    directory = EnrolledDirectory(path.absolute())
+    issued = directory.current()
+    if issued is None:
+        _enroll_new(directory, token, options, timeout)
+    else:
+        # Nothing depends on the ID of an ephemeral node. It may therefore start over by itself if it was away for so
+        # long that another machine has its ID, or that the gateway has another CA.
+        may_start_over = options.accepts_any_id and _is_ephemeral(issued)
+        if _needs_token(directory, issued, token, options, may_start_over, timeout):
+            _use_token(directory, token, options, EnrollmentState.read(issued).identity, may_start_over, timeout)
+    return NodeCredentials.from_directory(directory.path)
 
-    If the directory is already enrolled, it keeps its identity, and ``node_id`` is ignored.
-    """
-    files, token = EnrolledDirectory(directory.absolute()), JoinToken.parse(join_token)
-    if files.current() is not None or token.secret is None:
-        return enroll(join_token, directory, timeout=timeout)
-    identity = f"node/{_arguments.node_id('node_id', node_id)}"
-    state = EnrollmentState(token.namespace, identity, (), token.addresses, 0, token.id, None)
+
+def _enroll_new(directory: EnrolledDirectory, token: JoinToken, options: EnrollmentOptions, timeout: float) -> None:
+    node_id = options.node_id
     try:
-        _use_token(files, state, token, socket.gethostname(), _arguments.seconds("timeout", timeout))
+        _use_token(directory, token, options, "" if node_id is None else f"node/{node_id}", False, timeout)
     except EnrollmentError as e:
-        if e.reason not in _REFUSED_IDS:
+        if node_id is None or e.reason not in _REFUSED_IDS:
             raise
         raise EnrollmentError(
             f"cannot enroll as node {node_id}, because {_REFUSED_IDS[e.reason]}; use another node ID, or a token from"
             f" 'rollcall join-token create {token.namespace} --node-id {node_id}', which locks out any previous holder",
             e.reason,
         ) from e
-    return NodeCredentials.from_directory(files.path)
+
+
+def _is_ephemeral(issued: Path) -> bool:
+    try:
+        return read_certificates(issued / "cert.pem")[0].is_ephemeral
+    except CredentialsError:
+        return False  # The certificate is damaged, so the node may have to keep its ID.
 
 
 def require_gateway(token: JoinToken, timeout: float) -> None:
@@ -136,32 +161,12 @@ def require_gateway(token: JoinToken, timeout: float) -> None:
     raise _combine(failures)
 
 
-def enroll_with_any_id(join_token: str, directory: Path, timeout: float) -> NodeCredentials:
-    """Like :func:`enroll`, but an ephemeral node that has lost its id enrolls again with a new key and id.
-
-    An ephemeral node loses its id if the gateway has given that id to another machine. A node that is not ephemeral
-    gets an error in that situation, because an administrator may have locked it out on purpose by enrolling another key
-    for its id. Enrolling again would bypass the lockout. An ephemeral node cannot be locked out in that way, so it may
-    safely start over.
-    """
-    files = EnrolledDirectory(directory)
-    try:
-        return enroll(join_token, directory, timeout=timeout)
-    except EnrollmentError as e:
-        issued = files.current() if e.reason == "identity_in_use" else None
-        if issued is None or not read_certificates(issued / "cert.pem")[0].is_ephemeral:
-            raise
-    _log.info("Enrolling %s with a new key, because another machine now has its ephemeral id", directory)
-    files.discard()
-    return enroll(join_token, directory, timeout=timeout)
-
-
 def _needs_token(
     directory: EnrolledDirectory,
     issued: Path,
     token: JoinToken,
-    pod_token: Optional[str],
-    replace: bool,
+    options: EnrollmentOptions,
+    may_start_over: bool,
     timeout: float,
 ) -> bool:
     """Returns whether a directory that is already enrolled must enroll again with the join token.
@@ -177,16 +182,16 @@ def _needs_token(
         raise EnrollmentError(
             f"{enrolled}, but the join token is for {token.namespace}; choose an empty directory", "directory_in_use"
         )
-    if _is_for_another_gateway(token, directory, state, replace, timeout):
-        if replace:
+    if _is_for_another_gateway(token, directory, state, options.replace, timeout):
+        if options.replace or may_start_over:
             return True
         raise EnrollmentError(
             f"{enrolled}, but the join token is for a gateway with another CA, as after a reinstallation; to replace"
             " the credentials, pass replace=True or run 'rollcall enroll --replace' with this token",
             "directory_in_use",
         )
-    if pod_token and state.kubernetes_token_file:  # The pod may now mount its token elsewhere.
-        state = dataclasses.replace(state, kubernetes_token_file=pod_token)
+    if options.pod_token and state.kubernetes_token_file:  # The pod may now mount its token elsewhere.
+        state = dataclasses.replace(state, kubernetes_token_file=options.pod_token)
     try:
         renewed = _verify(directory, state, token.addresses, timeout)
     except EnrollmentError as e:
@@ -248,22 +253,37 @@ def _share(timeout: float, addresses: Collection[str]) -> float:
 
 
 def _use_token(
-    directory: EnrolledDirectory, state: EnrollmentState, token: JoinToken, name: str, timeout: float
+    directory: EnrolledDirectory,
+    token: JoinToken,
+    options: EnrollmentOptions,
+    identity: str,
+    accepts_any_id: bool,
+    timeout: float,
 ) -> None:
     """Enrolls with the join token, and retries until the timeout.
+
+    ``identity`` is the identity that the gateway must assign, or empty to accept any. With ``accepts_any_id``, the
+    gateway assigns another ID if the node has lost that identity.
 
     If the directory already has a key, the request uses that key instead of a new one. A request that is repeated after
     a crash thus enrolls the same key. And because the key file does not change, a single rename can switch the
     directory from old credentials to the new ones.
     """
     directory.prepare(node_key.generate_key)
+    required = "" if accepts_any_id else identity
+    state = EnrollmentState(token.namespace, required, (), token.addresses, 0, token.id, options.pod_token)
+    name = options.name or socket.gethostname()
+    wishes = {"identity": identity or None, "any_id": accepts_any_id or None, "ephemeral": options.ephemeral}
+    claim = {key: value for key, value in wishes.items() if value is not None}
     give_up_at = time.monotonic() + timeout
     failures = 0
     pinned_cas: Dict[str, str] = {}
     while True:
         try:
             share = _share(give_up_at - time.monotonic(), token.addresses)
-            issued = _request(directory, state, token, share, threading.Event(), name=name, pinned_cas=pinned_cas)
+            issued = _request(
+                directory, state, token, share, threading.Event(), name=name, claim=claim, pinned_cas=pinned_cas
+            )
             break
         except EnrollmentError as e:
             delay = retry_delay(e, failures, _MAX_BACKOFF)
@@ -272,7 +292,7 @@ def _use_token(
             _log.log(logging.INFO if failures else logging.WARNING, "Cannot enroll; retrying in %.1f s: %s", delay, e)
             time.sleep(delay)
             failures += 1
-        if not state.identity and (current := directory.current()):
+        if not identity and (current := directory.current()):
             if EnrollmentState.read(current).join_token_id == token.id:
                 return  # Another process has enrolled the directory in the meantime.
     directory.install(issued.files, issued.state)
@@ -322,11 +342,14 @@ def _request(
     *,
     fallbacks: Sequence[str] = (),
     name: str = "",
+    claim: Optional[Dict[str, Any]] = None,
     pinned_cas: Optional[Dict[str, str]] = None,
 ) -> Issued:
     """Requests credentials from one address after another, and returns the first that are issued.
 
-    ``token`` is None for a renewal. The addresses in ``state`` are tried in random order, which spreads the load. The
+    ``token`` is None for a renewal. Otherwise, ``claim`` has the fields that describe the identity that the node needs.
+
+    The addresses in ``state`` are tried in random order, which spreads the load. The
     ``fallbacks`` are tried last.
 
     An enrollment with a token first downloads the gateway's CA, and ``pinned_cas`` caches that CA between attempts.
@@ -339,7 +362,7 @@ def _request(
     """
     pinned_cas = {} if pinned_cas is None else pinned_cas
     key = directory.signing_key()
-    proof, secret = _proof(state, token)
+    proof, secret = _proof(state, token, claim or {})
     if token is None:
         # Tell the gateway which version of its addresses and CAs this directory holds. The gateway cannot infer that
         # from its earlier replies, because the client may not have written them to the directory.
@@ -404,7 +427,9 @@ def _combine(failures: List[EnrollmentError]) -> EnrollmentError:
     return EnrollmentError("; ".join(sorted(set(map(str, failures)))), best.reason, is_transient=best.is_transient)
 
 
-def _proof(state: EnrollmentState, token: Optional[JoinToken]) -> Tuple[Dict[str, Any], Optional[str]]:
+def _proof(
+    state: EnrollmentState, token: Optional[JoinToken], claim: Dict[str, Any]
+) -> Tuple[Dict[str, Any], Optional[str]]:
     """Returns the JWT claim that proves a request's right to credentials, and the secret in that claim.
 
     For a Kubernetes pod, the claim always holds the pod's service account token. For any other node, it holds the join
@@ -415,6 +440,5 @@ def _proof(state: EnrollmentState, token: Optional[JoinToken]) -> Tuple[Dict[str
         pod_token = read_file(Path(state.kubernetes_token_file)).decode("ascii", "replace").strip()
         return {"kubernetes_token": pod_token}, pod_token
     if token is not None:
-        kept = {"identity": state.identity} if state.identity else {}
-        return {"join_token": {"id": token.id, "secret": token.secret, **kept}}, token.secret
+        return {"join_token": {"id": token.id, "secret": token.secret, **claim}}, token.secret
     return {"identity": state.identity}, None

@@ -1,39 +1,110 @@
-"""Obtains credentials through environment variables, for a client that was created without any."""
+"""Obtains credentials through environment variables, for a client that was created without any.
 
+A node that has a join token need not name a directory. The Java client follows the same rule:
+
+- A node that requests an ID uses ``~/.rollcall/CA/NAMESPACE/node-ID``, so that it can run again.
+- Any other node uses a temporary directory of this process, and enrolls as an ephemeral node. Processes with the same
+  environment are therefore different nodes.
+"""
+
+import atexit
+import base64
 import os
+import shutil
+import tempfile
 from pathlib import Path
-from typing import Optional
+from typing import Dict, Optional, Tuple
 
 from rollcall import _arguments
 from rollcall._errors import CredentialsError
 from rollcall._internal.credentials.credentials import NodeCredentials
 
-from .enrollment import enroll, enroll_as
+from .enrollment import EnrollmentOptions, enroll_directory
+from .enrollment_state import is_enrolled
+from .join_token import JoinToken
+
+_CA_BYTES = 8  # This much of the CA's fingerprint tells the directories of different gateways apart.
+
+# The temporary directories by process and join token. All clients of one process that have one token are the same node,
+# and a forked child is another.
+_temporary: Dict[Tuple[int, JoinToken], Path] = {}
 
 
-def join_token() -> str:
-    """Returns the value of ROLLCALL_JOIN_TOKEN, or an empty string."""
-    return os.environ.get("ROLLCALL_JOIN_TOKEN", "").strip()
-
-
-def directory() -> Path:
-    """Returns the directory in ROLLCALL_CREDENTIALS. Raises CredentialsError if the variable is not set."""
-    value = os.environ.get("ROLLCALL_CREDENTIALS", "").strip()
-    if not value:
+def join_token() -> Optional[JoinToken]:
+    """Returns the token in ROLLCALL_JOIN_TOKEN, or None if it is not set. Raises CredentialsError."""
+    text = os.environ.get("ROLLCALL_JOIN_TOKEN", "").strip()
+    token = JoinToken.parse(text) if text else None
+    if token is not None and token.secret is None:
         raise CredentialsError(
-            "no credentials were given; pass credentials=DIR, or set ROLLCALL_CREDENTIALS to this node's own directory,"
-            " which the client enrolls if ROLLCALL_JOIN_TOKEN is set"
+            "the join token has no secret: either it is incomplete, or it is for Kubernetes pods and needs"
+            " rollcall.enroll with the argument kubernetes_token_file"
         )
-    return _arguments.path("ROLLCALL_CREDENTIALS", value)
+    return token
 
 
-def credentials(timeout: float, node_id: Optional[int] = None) -> NodeCredentials:
-    """Returns the credentials in the directory that ROLLCALL_CREDENTIALS names.
+def _named_directory() -> Optional[Path]:
+    value = os.environ.get("ROLLCALL_CREDENTIALS", "").strip()
+    return _arguments.path("ROLLCALL_CREDENTIALS", value) if value else None
 
-    If ROLLCALL_JOIN_TOKEN is set, the directory is enrolled first. If ``node_id`` is given and the directory has not
-    been enrolled before, the enrollment requests that id.
+
+def must_enroll() -> bool:
+    """Returns whether there is a join token, but no named directory that is enrolled. Raises CredentialsError."""
+    directory = _named_directory()
+    return join_token() is not None and not (directory and is_enrolled(directory))
+
+
+def credentials(
+    timeout: float, *, directory: Optional[Path] = None, node_id: Optional[int] = None, has_disk: bool = False
+) -> NodeCredentials:
+    """Returns the node's credentials, after enrolling with ROLLCALL_JOIN_TOKEN if that is set.
+
+    ``directory`` defaults to ROLLCALL_CREDENTIALS. If ``node_id`` is given and the directory has not been enrolled
+    before, the enrollment requests that ID. Raises CredentialsError.
     """
-    path, token = directory(), join_token()
-    if not token:
-        return NodeCredentials.from_directory(path)
-    return enroll(token, path, timeout=timeout) if node_id is None else enroll_as(node_id, token, path, timeout)
+    directory, token = directory or _named_directory(), join_token()
+    if token is None:
+        if directory is None:
+            raise CredentialsError(
+                "no credentials were given; set ROLLCALL_JOIN_TOKEN, or set ROLLCALL_CREDENTIALS to this node's own"
+                " directory"
+            )
+        return NodeCredentials.from_directory(directory)
+    ephemeral = False if has_disk else None
+    if directory is None:
+        if has_disk:
+            raise CredentialsError(
+                "a member with a disk must keep its credentials; set ROLLCALL_CREDENTIALS to a directory for them."
+                " The join token has not been used"
+            )
+        if node_id is None:
+            directory, ephemeral = _temporary_directory(token), True
+        else:
+            directory = _fixed_directory(token, node_id)
+    return enroll_directory(directory, token, EnrollmentOptions(node_id=node_id, ephemeral=ephemeral), timeout)
+
+
+def _fixed_directory(token: JoinToken, node_id: int) -> Path:
+    ca = base64.urlsafe_b64decode(token.pin + "=")[:_CA_BYTES].hex()
+    return Path(os.path.expanduser("~"), ".rollcall", ca, token.namespace, f"node-{node_id}")
+
+
+def _temporary_directory(token: JoinToken) -> Path:
+    try:
+        created = Path(tempfile.mkdtemp(prefix="rollcall-node-"))  # Mode 0700.
+    except OSError as e:
+        raise CredentialsError(
+            f"cannot create a temporary directory for the credentials: {e.strerror}; set ROLLCALL_CREDENTIALS to a"
+            " writable directory"
+        ) from e
+    # setdefault is atomic. Unlike a lock, it cannot leave a forked child waiting for a thread that it does not have.
+    directory = _temporary.setdefault((os.getpid(), token), created)
+    if directory != created:
+        created.rmdir()
+    return directory
+
+
+@atexit.register  # Exit handlers run in reverse order, so those that close a client can still read the files.
+def delete_temporary() -> None:
+    """Deletes the temporary directories of this process."""
+    for key in [key for key in list(_temporary) if key[0] == os.getpid()]:
+        shutil.rmtree(_temporary.pop(key), ignore_errors=True)

@@ -18,6 +18,11 @@ from rollcall._model import Registration
 
 _log = logging.getLogger("rollcall")
 
+REPLACED_CAUSE = (
+    "another process has registered as this node. Two processes may share one credentials directory; give each its own,"
+    " or only a join token"
+)
+
 
 class SessionState(enum.Enum):
     """The state of a session. REPLACED, EVICTED, EPOCH_ENDED and CLOSED are terminal.
@@ -37,6 +42,11 @@ class SessionState(enum.Enum):
     @property
     def is_terminal(self) -> bool:
         return self not in (SessionState.REGISTERED, SessionState.DISCONNECTED, SessionState.REJOINING)
+
+
+def describe_end(state: SessionState) -> str:
+    """Completes the sentence "The session ..." for a terminal state."""
+    return f"has ended with state {state.value}" + (f": {REPLACED_CAUSE}" if state is SessionState.REPLACED else "")
 
 
 class SessionListener:
@@ -151,7 +161,7 @@ class SessionNotifier:
         self._notify(lambda: self._listener.update_refused(cause))
 
     def session_ended(self, state: SessionState) -> None:
-        _log.warning("The session of node %s has ended with state %s", self._node_id, state.value)
+        _log.warning("The session of node %s %s", self._node_id, describe_end(state))
         callbacks = {
             SessionState.REPLACED: self._listener.replaced,
             SessionState.EVICTED: self._listener.evicted,

@@ -19,7 +19,7 @@ from rollcall.v1 import gateway_pb2 as pb
 
 from .details import Details, refuses_details
 from .heartbeats import HeartbeatSender
-from .session_events import SessionListener, SessionNotifier, SessionState
+from .session_events import SessionListener, SessionNotifier, SessionState, describe_end
 
 _log = logging.getLogger("rollcall")
 
@@ -300,7 +300,7 @@ class SessionLoop:
 
     def require_open(self) -> None:
         if self._state.is_terminal:
-            raise ValueError(f"the session of node {self.node_id} has ended with state {self._state.value}")
+            raise ValueError(f"the session of node {self.node_id} {describe_end(self._state)}")
 
     def stop_soon(self) -> None:
         """Ends the loop without deregistering the node. Unlike :meth:`close`, this does not wait for its threads."""

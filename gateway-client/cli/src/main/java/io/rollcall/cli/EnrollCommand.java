@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
                     + " clients and the other commands renew an enrolled directory automatically. For any other"
                     + " program, run this command with --keep. Without a join token, the command renews the directory.",
             "An enrolled directory uses the token only if its node was removed, or its key has expired. It"
-                    + " keeps its id. While the gateways are down, unexpired credentials are reported as unverified."
+                    + " keeps its id, unless it is ephemeral and that id is taken. While the gateways are down, unexpired credentials are reported as unverified."
         },
         footer = {
             "  rollcall enroll JOIN-TOKEN --credentials /var/lib/node/rollcall",
@@ -160,7 +160,11 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
 
     private EnrollmentResult enroll(Enrollment enrollment, String token) throws InterruptedException {
         EnrollmentOptions options = new EnrollmentOptions(
-                Optional.ofNullable(kubernetesToken), Optional.ofNullable(name), shouldReplace, OptionalInt.empty());
+                Optional.ofNullable(kubernetesToken),
+                Optional.ofNullable(name),
+                shouldReplace,
+                OptionalInt.empty(),
+                false);
         while (true) {
             try {
                 return enrollment.enroll(token, options);

@@ -1,5 +1,8 @@
 package io.rollcall.cli;
 
+import io.rollcall.client.internal.enrollment.DefaultDirectories;
+import io.rollcall.process.StopSignal;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 
@@ -10,4 +13,19 @@ abstract class GatewayCommand implements Callable<Integer> {
 
     @Mixin
     Output output = new Output();
+
+    /**
+     * Runs a node until it ends or the process is signaled, and then deletes its temporary credentials. No shutdown
+     * hook can do that, because {@link StopSignal} halts the JVM.
+     */
+    static int runNode(Callable<Integer> node, Duration stopTime) throws Exception {
+        Callable<Integer> withCleanup = () -> {
+            try {
+                return node.call();
+            } finally {
+                DefaultDirectories.deleteTemporary();
+            }
+        };
+        return StopSignal.run(withCleanup, stopTime);
+    }
 }

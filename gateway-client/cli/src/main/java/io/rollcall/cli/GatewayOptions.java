@@ -3,13 +3,17 @@ package io.rollcall.cli;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayClientBuilder;
 import io.rollcall.client.NodeCredentials;
+import io.rollcall.client.internal.enrollment.DefaultDirectories;
 import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.client.internal.enrollment.EnrollmentDirectory;
+import io.rollcall.client.internal.enrollment.EnrollmentOptions;
 import io.rollcall.client.internal.enrollment.EnrollmentState;
 import io.rollcall.file.RootGuard;
+import io.rollcall.protocol.JoinToken;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.logging.Level;
@@ -106,10 +110,24 @@ final class GatewayOptions {
         return directory;
     }
 
+    /**
+     * Returns the join token in {@code ROLLCALL_JOIN_TOKEN}, for a command that runs a node. If no option names the
+     * node's credentials, this method also chooses its {@linkplain DefaultDirectories default directory}. Returns empty
+     * if the variable is not set, or if {@code --cert} provides the credentials.
+     */
+    Optional<JoinToken> useJoinToken(EnrollmentOptions options) {
+        Optional<JoinToken> token = Optional.ofNullable(System.getenv("ROLLCALL_JOIN_TOKEN"))
+                .filter(text -> !text.isBlank() && certificate == null)
+                .map(text -> Enrollment.parse(text, Optional.empty()));
+        if (token.isPresent() && credentials == null) {
+            credentials = DefaultDirectories.choose(token.get(), options, System::getenv);
+        }
+        return token;
+    }
+
+    /** Returns the credentials directory, which must have been named or {@linkplain #useJoinToken chosen}. */
     Path directory() {
-        return Optional.ofNullable(credentials)
-                .map(GatewayOptions::checkOwner)
-                .orElseThrow(() -> new IllegalArgumentException("a join token requires --credentials DIR"));
+        return checkOwner(Objects.requireNonNull(credentials));
     }
 
     boolean hasCredentials() {

@@ -9,11 +9,13 @@ import io.rollcall.client.SessionListener;
 import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.client.internal.enrollment.EnrollmentOptions;
 import io.rollcall.client.internal.session.AdvertisedAddress;
-import io.rollcall.process.StopSignal;
+import io.rollcall.client.internal.session.SessionEnds;
+import io.rollcall.protocol.JoinToken;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -22,10 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "register",
@@ -33,7 +32,7 @@ import picocli.CommandLine.Spec;
             "Lists a node until interrupted.",
             "The node never bootstraps or leads a cluster. To form a cluster, use an adapter or a client library.",
             "The certificate determines the node ID. The node deregisters when the command exits.",
-            "Without options for credentials, enrolls ROLLCALL_CREDENTIALS with ROLLCALL_JOIN_TOKEN if that is set.",
+            "Enrolls with ROLLCALL_JOIN_TOKEN if that is set, and then needs no directory for credentials.",
             "Waits for an unavailable gateway, and for a wrong clock to be corrected."
         },
         footer = "  rollcall register --credentials alpha/node-1 --address :5000")
@@ -49,16 +48,13 @@ final class RegisterCommand extends GatewayCommand implements SessionListener {
             description = "Node ID to enroll with. The command fails if the certificate is for a different node.")
     private @Nullable Integer nodeId;
 
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     private final CountDownLatch shutdown = new CountDownLatch(1);
     private volatile boolean isTerminated;
 
     @Override
     public Integer call() throws Exception {
         node.validate();
-        return StopSignal.run(this::run);
+        return runNode(this::run, Duration.ZERO);
     }
 
     private int run() throws InterruptedException {
@@ -80,19 +76,11 @@ final class RegisterCommand extends GatewayCommand implements SessionListener {
     }
 
     private void enroll() throws InterruptedException {
-        String token = System.getenv().getOrDefault("ROLLCALL_JOIN_TOKEN", "");
-        ParseResult given = spec.commandLine().getParseResult();
-        if (token.isBlank() || given.hasMatchedOption("--credentials") || given.hasMatchedOption("--cert")) {
-            return;
-        }
-        if (!gateway.hasCredentials()) {
-            throw new IllegalArgumentException("ROLLCALL_JOIN_TOKEN requires a directory in ROLLCALL_CREDENTIALS");
-        }
-        OptionalInt requested = nodeId == null ? OptionalInt.empty() : OptionalInt.of(nodeId);
-        var options = new EnrollmentOptions(Optional.empty(), Optional.empty(), false, requested);
-        while (true) {
+        var options = EnrollmentOptions.of(nodeId == null ? OptionalInt.empty() : OptionalInt.of(nodeId), false);
+        Optional<JoinToken> token = gateway.useJoinToken(options);
+        while (token.isPresent()) {
             try {
-                Enrollment.in(gateway.directory(), gateway.timeout()).enroll(token, options);
+                Enrollment.in(gateway.directory(), gateway.timeout()).enroll(token.get(), options, List.of());
                 return;
             } catch (EnrollmentException e) {
                 if (!e.isTransient()) {
@@ -169,7 +157,7 @@ final class RegisterCommand extends GatewayCommand implements SessionListener {
 
     @Override
     public void replaced() {
-        terminate("replaced", "another process registered as this node");
+        terminate("replaced", SessionEnds.REPLACED);
     }
 
     @Override

@@ -14,9 +14,10 @@ import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.client.internal.enrollment.EnrollmentFailures;
+import io.rollcall.client.internal.enrollment.EnrollmentOptions;
 import io.rollcall.client.internal.enrollment.EnrollmentState;
 import io.rollcall.net.HostPort;
-import io.rollcall.process.StopSignal;
+import io.rollcall.protocol.JoinToken;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -139,8 +141,7 @@ final class RunCommand extends GatewayCommand {
                 Duration.ofSeconds(checkTimeout),
                 Duration.ofSeconds(stopTimeout));
         manager.ignoreRoutineSignals();
-        return VolumeCommand.reportingFailure(
-                output, () -> StopSignal.run(() -> supervise(recipe), recipe.stopTimeout()));
+        return VolumeCommand.reportingFailure(output, () -> runNode(() -> supervise(recipe), recipe.stopTimeout()));
     }
 
     private int supervise(Recipe recipe) throws IOException, InterruptedException {
@@ -199,16 +200,17 @@ final class RunCommand extends GatewayCommand {
      * backup.
      */
     private void enroll(Duration retryDelay) throws InterruptedException {
-        String token = System.getenv().getOrDefault("ROLLCALL_JOIN_TOKEN", "");
+        EnrollmentOptions needs = EnrollmentOptions.of(OptionalInt.empty(), volume != null);
+        Optional<JoinToken> token = gateway.useJoinToken(needs);
         boolean isEnrolled = gateway.enrollment().isPresent();
-        while (!token.isBlank() || (isEnrolled && volume != null)) {
+        while (token.isPresent() || (isEnrolled && volume != null)) {
             try {
                 Enrollment enrollment =
                         Enrollment.in(gateway.directory(), isEnrolled ? VERIFY_TIMEOUT : gateway.timeout());
-                if (token.isBlank()) {
+                if (token.isEmpty()) {
                     enrollment.verify();
                 } else {
-                    enrollment.enroll(token);
+                    enrollment.enroll(token.get(), needs, List.of());
                 }
                 return;
             } catch (EnrollmentException e) {

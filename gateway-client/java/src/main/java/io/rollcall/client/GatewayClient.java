@@ -194,7 +194,8 @@ public final class GatewayClient implements AutoCloseable {
 
     /**
      * Starts to register this node as a joining member of a cluster that keeps its state on disk. Returns immediately.
-     * The namespace must have {@code bootstrap-policy: once}.
+     * The namespace must have {@code bootstrap-policy: once}. Build the client with
+     * {@link GatewayClientBuilder#hasDisk}.
      *
      * @throws IllegalArgumentException if the description names a run
      * @throws UncheckedIOException if the epoch file is unreadable or damaged

@@ -11,6 +11,7 @@ import io.rollcall.client.internal.connection.TargetOrder;
 import io.rollcall.client.internal.connection.TlsDialer;
 import io.rollcall.client.internal.credentials.ReloadingSupplier;
 import io.rollcall.client.internal.credentials.SpiffeId;
+import io.rollcall.client.internal.enrollment.DefaultDirectories;
 import io.rollcall.client.internal.enrollment.EnrolledDialer;
 import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.client.internal.enrollment.EnrollmentDirectory;
@@ -36,9 +37,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds a {@link GatewayClient}. Not thread-safe.
  *
- * <p>Unless credentials are set, the client uses the directory in the environment variable {@code
- * ROLLCALL_CREDENTIALS}. If {@code ROLLCALL_JOIN_TOKEN} is set too, it {@linkplain #enroll(String, Path) enrolls} that
- * directory, and needs no other setting.
+ * <p>Unless credentials are set, the client uses two environment variables, and needs no other setting. It
+ * {@linkplain #enroll(String, Path) enrolls} with the join token in {@code ROLLCALL_JOIN_TOKEN}, and keeps its
+ * credentials in the directory that {@code ROLLCALL_CREDENTIALS} names.
+ *
+ * <p>A join token alone is enough. The process then enrolls as an ephemeral node, which uses the token once, and keeps
+ * the credentials in a temporary directory until the JVM exits. A client with a {@link #nodeId} uses a fixed directory
+ * under {@code ~/.rollcall} instead, so that it can run again.
  */
 public final class GatewayClientBuilder {
     private static final String CREDENTIALS_VARIABLE = "ROLLCALL_CREDENTIALS";
@@ -51,12 +56,13 @@ public final class GatewayClientBuilder {
     private @Nullable JoinRequest joinRequest;
     private Optional<String> machineName = Optional.empty();
     private boolean replacesCredentials;
+    private boolean hasDisk;
     private @Nullable String serverName;
     private OptionalInt plaintextNodeId = OptionalInt.empty();
     private CallLimits limits = CallLimits.DEFAULT;
     private final List<ClientInterceptor> interceptors = new ArrayList<>();
 
-    private record JoinRequest(JoinToken token, Path directory, Optional<Path> kubernetesToken) {}
+    private record JoinRequest(JoinToken token, Optional<Path> directory, Optional<Path> kubernetesToken) {}
 
     GatewayClientBuilder(Function<String, @Nullable String> environment) {
         this.environment = environment;
@@ -94,7 +100,7 @@ public final class GatewayClientBuilder {
      * @throws IllegalArgumentException if the text is not a join token with a secret
      */
     public GatewayClientBuilder enroll(String joinToken, Path directory) {
-        return enroll(joinToken, directory, Optional.empty());
+        return enroll(joinToken, Optional.of(directory), Optional.empty());
     }
 
     /**
@@ -104,12 +110,12 @@ public final class GatewayClientBuilder {
      * @param kubernetesToken the file with the pod's service account token
      */
     public GatewayClientBuilder enroll(String joinToken, Path directory, Path kubernetesToken) {
-        return enroll(joinToken, directory, Optional.of(kubernetesToken));
+        return enroll(joinToken, Optional.of(directory), Optional.of(kubernetesToken));
     }
 
-    private GatewayClientBuilder enroll(String joinToken, Path directory, Optional<Path> kubernetesToken) {
+    private GatewayClientBuilder enroll(String joinToken, Optional<Path> directory, Optional<Path> kubernetesToken) {
         this.joinRequest = new JoinRequest(Enrollment.parse(joinToken, kubernetesToken), directory, kubernetesToken);
-        this.credentials = NodeCredentials.fromDirectory(directory, directory.resolve(EnrollmentDirectory.GATEWAY_CA));
+        this.credentials = null;
         return this;
     }
 
@@ -135,6 +141,16 @@ public final class GatewayClientBuilder {
         return this;
     }
 
+    /**
+     * Declares whether the node will join with an {@link EpochFile}. Such a member must keep its ID (E6). {@link #build}
+     * then refuses to enroll without a named directory, or with a join token for ephemeral nodes, and leaves the token
+     * unused. Without this declaration, the mistake is detected only when the node joins. The default is false.
+     */
+    public GatewayClientBuilder hasDisk(boolean hasDisk) {
+        this.hasDisk = hasDisk;
+        return this;
+    }
+
     private static OptionalInt checked(int nodeId) {
         if (nodeId < 0) {
             throw new IllegalArgumentException("nodeId: " + nodeId + " (expected: 0 to 2147483647)");
@@ -155,8 +171,8 @@ public final class GatewayClientBuilder {
      * Applies settings from a framework's configuration. A blank value counts as absent.
      *
      * <ul>
-     *   <li>{@code credentials}: the credentials directory. If it is absent, {@code ROLLCALL_CREDENTIALS} is required,
-     *       and {@code ROLLCALL_JOIN_TOKEN} is the default for {@code join-token}.
+     *   <li>{@code credentials}: the credentials directory. If it is absent, {@code ROLLCALL_CREDENTIALS} and
+     *       {@code ROLLCALL_JOIN_TOKEN} are the defaults for it and for {@code join-token}.
      *   <li>{@code targets}: the gateway addresses, separated by commas. Optional for an enrolled directory.
      *   <li>{@code server-name}: see {@link #serverName}.
      *   <li>{@code join-token} and {@code kubernetes-token-file}: see {@link #enroll(String, Path, Path)}.
@@ -168,10 +184,8 @@ public final class GatewayClientBuilder {
     public GatewayClientBuilder settings(Function<String, @Nullable String> settings) {
         Function<String, Optional<String>> find = name -> nonBlank(settings.apply(name));
         Optional<String> explicit = find.apply("credentials");
-        Path directory = explicit.or(() -> variable(CREDENTIALS_VARIABLE))
-                .map(Path::of)
-                .orElseThrow(() -> new IllegalArgumentException("credentials: missing (expected: the directory with"
-                        + " the node's Rollcall credentials, here or in " + CREDENTIALS_VARIABLE + ")"));
+        Optional<Path> directory =
+                explicit.or(() -> variable(CREDENTIALS_VARIABLE)).map(Path::of);
         find.apply("targets").ifPresent(list -> targets(List.of(list.split("\\s*,\\s*", -1))));
         find.apply("server-name").ifPresent(this::serverName);
         Optional<Path> kubernetesToken = find.apply("kubernetes-token-file").map(Path::of);
@@ -183,9 +197,12 @@ public final class GatewayClientBuilder {
         if (kubernetesToken.isPresent() && !Files.exists(kubernetesToken.get())) {
             throw new IllegalArgumentException("kubernetes-token-file: " + PastedSecrets.NO_SUCH_FILE);
         }
-        return joinToken.isPresent()
-                ? enroll(joinToken.get(), directory, kubernetesToken)
-                : credentials(NodeCredentials.fromDirectory(directory));
+        if (joinToken.isPresent()) {
+            return enroll(joinToken.get(), directory, kubernetesToken);
+        }
+        return credentials(NodeCredentials.fromDirectory(directory.orElseThrow(() -> new IllegalArgumentException(
+                "credentials: missing (expected: the directory with the node's Rollcall credentials, here or in "
+                        + CREDENTIALS_VARIABLE + ", or a join token in " + TOKEN_VARIABLE + ")"))));
     }
 
     private Optional<String> variable(String name) {
@@ -258,16 +275,18 @@ public final class GatewayClientBuilder {
      * renew expired credentials or repair the directory. If no gateway responds but the credentials are readable, the
      * client is still built, and its calls fail as in any other outage.
      *
-     * @throws CredentialsException if a file cannot be used
+     * @throws CredentialsException if a file cannot be used, or the node needs a named directory
      * @throws EnrollmentException if the enrollment fails, or a renewal fails permanently
      * @throws IllegalArgumentException if {@code ROLLCALL_JOIN_TOKEN} is used, but is not a join token with a secret
      * @throws IllegalStateException if no credentials are set, or if no target is set and the credentials are not in an
      *     enrolled directory
      */
     public GatewayClient build() {
-        if (credentials == null
-                && plaintextNodeId.isEmpty()
-                && variable(CREDENTIALS_VARIABLE).isPresent()) {
+        boolean isConfigured = credentials != null || joinRequest != null || plaintextNodeId.isPresent();
+        if (!isConfigured
+                && variable(CREDENTIALS_VARIABLE)
+                        .or(() -> variable(TOKEN_VARIABLE))
+                        .isPresent()) {
             settings(name -> ""); // Absent settings come from the environment.
         }
         GatewayClient client = create();
@@ -280,23 +299,18 @@ public final class GatewayClientBuilder {
     }
 
     private GatewayClient create() {
-        if (joinRequest != null) {
-            var options = new EnrollmentOptions(
-                    joinRequest.kubernetesToken(), machineName, replacesCredentials, requiredNodeId);
-            Enrollment.in(joinRequest.directory(), limits.deadline()).enroll(joinRequest.token(), options, targets);
-        }
-        NodeCredentials files = credentials;
+        NodeCredentials files = joinRequest == null ? credentials : obtainCredentials(joinRequest);
         Optional<EnrollmentDirectory> enrolled = Optional.ofNullable(files).flatMap(EnrollmentDirectory::containing);
         if (targets.isEmpty() && (enrolled.isEmpty() || plaintextNodeId.isPresent())) {
             throw new IllegalStateException("no target is set (expected: at least one host:port, an enrolled"
-                    + " directory, or " + TOKEN_VARIABLE + " with " + CREDENTIALS_VARIABLE + ")");
+                    + " directory, or " + TOKEN_VARIABLE + ")");
         }
         if (plaintextNodeId.isPresent()) {
             return plaintext(plaintextNodeId.getAsInt());
         }
         if (files == null) {
-            throw new IllegalStateException("no credentials are set; set them in the builder, or set "
-                    + CREDENTIALS_VARIABLE + " to this node's own directory");
+            throw new IllegalStateException("no credentials are set; set them in the builder, or set " + TOKEN_VARIABLE
+                    + " or " + CREDENTIALS_VARIABLE);
         }
         String server = serverName;
         CallLimits callLimits = limits;
@@ -312,6 +326,15 @@ public final class GatewayClientBuilder {
         Supplier<TlsDialer> dialers = () -> active.updateAndGet(current -> preferValid(latest.get(), current));
         Supplier<PeerTls> peerTls = () -> PeerTls.read(files.certificate(), dialers);
         return new GatewayClient(identity, pool(targets, identity, files, dialers::get), limits, () -> {}, peerTls);
+    }
+
+    private NodeCredentials obtainCredentials(JoinRequest request) {
+        var options = new EnrollmentOptions(
+                request.kubernetesToken(), machineName, replacesCredentials, requiredNodeId, hasDisk);
+        Path directory =
+                request.directory().orElseGet(() -> DefaultDirectories.choose(request.token(), options, environment));
+        Enrollment.in(directory, limits.deadline()).enroll(request.token(), options, targets);
+        return NodeCredentials.fromDirectory(directory, directory.resolve(EnrollmentDirectory.GATEWAY_CA));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.rollcall.client;
 
+import io.rollcall.client.internal.session.SessionEnds;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.function.Consumer;
@@ -89,8 +90,7 @@ public interface SessionListener {
 
             @Override
             public void replaced() {
-                leave.accept(
-                        "another process has registered with the same node ID; give each node its own credentials");
+                leave.accept(SessionEnds.REPLACED);
             }
 
             @Override

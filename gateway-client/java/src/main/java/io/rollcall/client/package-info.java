@@ -14,7 +14,7 @@
  * <p>With a join token, the client obtains its credentials and the gateways' addresses, and renews the credentials:
  *
  * <pre>{@code
- * GatewayClient client = GatewayClient.builder().build(); // uses ROLLCALL_JOIN_TOKEN and ROLLCALL_CREDENTIALS
+ * GatewayClient client = GatewayClient.builder().build(); // uses ROLLCALL_JOIN_TOKEN
  * }</pre>
  *
  * <p><b>2. Join.</b> The gateway chooses one node to create the cluster, and the other nodes join the members that are

@@ -149,7 +149,7 @@ class CredentialsTest {
         assertThatThrownBy(() -> new GatewayClientBuilder(unusable::get).settings(name -> null))
                 .hasMessageContaining("join token");
         assertThatThrownBy(new GatewayClientBuilder(Map.of("ROLLCALL_JOIN_TOKEN", "a")::get)::build)
-                .hasMessageContaining("ROLLCALL_CREDENTIALS");
+                .hasMessageContaining("join token");
     }
 
     @Test

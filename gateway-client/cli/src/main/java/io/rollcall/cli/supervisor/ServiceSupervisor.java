@@ -4,6 +4,7 @@ import io.rollcall.client.GatewayException;
 import io.rollcall.client.NodeSession;
 import io.rollcall.client.SessionState;
 import io.rollcall.client.internal.session.HealthCalls;
+import io.rollcall.client.internal.session.SessionEnds;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +46,7 @@ public final class ServiceSupervisor {
                 if (session != null && session.state().isTerminal()) {
                     throw SupervisorException.refused(
                             session.state() == SessionState.REPLACED
-                                    ? "another process has registered as this node; give each its own credentials"
+                                    ? SessionEnds.REPLACED
                                     : "this node was evicted or revoked");
                 }
                 if (!check.health().failure().isEmpty()) {

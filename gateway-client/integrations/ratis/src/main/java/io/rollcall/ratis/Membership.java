@@ -10,6 +10,7 @@ import io.rollcall.client.NodeDescription;
 import io.rollcall.client.NodeStatus;
 import io.rollcall.client.SessionListener;
 import io.rollcall.client.SessionState;
+import io.rollcall.client.internal.session.SessionEnds;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -165,7 +166,7 @@ final class Membership implements Closeable {
         switch (member.state()) {
             case EPOCH_ENDED ->
                 throw new IOException("epoch " + start.epoch() + " has ended, because the namespace was reset");
-            case REPLACED -> throw new IOException("another process has registered as node " + member.nodeId());
+            case REPLACED -> throw new IOException(SessionEnds.REPLACED);
             case EVICTED -> throw new IOException("node " + member.nodeId() + " was evicted or revoked");
             default -> requireConfigured();
         }

@@ -84,6 +84,7 @@ public final class RatisMember implements Closeable {
         boolean hasPeerTls = PeerTlsSetting.parse(properties.get("rollcall.peer-tls"));
         GatewayClient gateway = GatewayClient.builder()
                 .settings(name -> properties.get("rollcall." + name))
+                .hasDisk(true)
                 .build();
         Closeable storageLock = null;
         Membership membership = null;

@@ -4,13 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.client.GatewayClient;
-import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayExtension;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,23 +39,6 @@ class RequestedIdIT {
         assertThatThrownBy(() -> enroll("other", 0)).hasMessageContainingAll("does not permit", "--node-id 0");
         assertThatThrownBy(() -> enroll("other", 7)).hasMessageContainingAll("another key", "--node-id 7");
         assertThat(enroll("other", 5)).isEqualTo(5);
-    }
-
-    @Test
-    @Tag("long")
-    void register_enrollsFromTheEnvironment_unlessItHasExplicitCredentials() throws Exception {
-        try (ChildProcess explicit = register("--credentials=" + dir.resolve("explicit"))) {
-            assertThat(explicit.exitCode()).isNotZero();
-            assertThat(dir).isEmptyDirectory();
-        }
-        try (ChildProcess node = register("--node-id=7")) {
-            node.awaitText("node 7 registered");
-        }
-    }
-
-    private ChildProcess register(String option) {
-        Map<String, String> environment = Map.of("ROLLCALL_JOIN_TOKEN", token, "ROLLCALL_CREDENTIALS", dir + "/node");
-        return ChildProcess.rollcall(List.of(), List.of(), environment, "register", "--address=:5000", option);
     }
 
     private int enroll(String directory, int nodeId) {

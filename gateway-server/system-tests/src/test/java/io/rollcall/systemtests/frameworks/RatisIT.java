@@ -491,7 +491,7 @@ class RatisIT extends FrameworkScenarios {
         Running successor =
                 result(inBackground(() -> closedAfterTest(new RatisFramework().start(3, settings(3), storage(4)))));
 
-        assertStops(3, "another process has registered as node 3");
+        assertStops(3, "another process has registered as this node");
         running.put(3, successor);
         assertAllReplicate();
         assertThat(peerIds(3)).hasSize(3).doesNotContain(oldPeer);

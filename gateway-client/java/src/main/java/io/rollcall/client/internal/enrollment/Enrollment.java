@@ -8,6 +8,8 @@ import io.rollcall.client.internal.concurrent.Backoff;
 import io.rollcall.client.internal.concurrent.SystemScheduler;
 import io.rollcall.client.internal.connection.CallLimits;
 import io.rollcall.client.internal.connection.Target;
+import io.rollcall.client.internal.credentials.CredentialFile;
+import io.rollcall.client.internal.credentials.SpiffeId;
 import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import io.rollcall.protocol.JoinToken;
@@ -112,7 +114,8 @@ public final class Enrollment {
      * <p>If the gateway responds that the key is unknown or has expired, the directory enrolls again with the token,
      * and keeps its key and its identity. The gateway refuses this second enrollment if the key or the identity was
      * revoked, or if the key was replaced. If the gateway has given the identity to another key in the meantime, it
-     * accepts only a token that was created for exactly this identity.
+     * accepts only a token that was created for exactly this identity. An ephemeral node gets another ID instead,
+     * unless it has requested an ID or has a disk.
      *
      * <p>An enrollment request that fails transiently is retried until the timeout. A failure changes no existing file,
      * and the call can be repeated.
@@ -148,7 +151,7 @@ public final class Enrollment {
         if (state == null) {
             return options.nodeId().isPresent() && token.secret().isPresent()
                     ? enrollAs(options.nodeId().getAsInt(), token, options)
-                    : useToken(token, options, Optional.empty());
+                    : useToken(token, options, Optional.empty(), false);
         }
         String enrolled = "is enrolled as " + state.identity() + " of namespace " + state.namespace();
         // An enrolled directory must not move to another namespace, because it would keep its key. The new namespace
@@ -156,6 +159,9 @@ public final class Enrollment {
         if (!state.namespace().equals(token.namespace())) {
             throw inUse(enrolled + ", but the join token is for " + token.namespace() + "; choose an empty directory");
         }
+        // Nothing depends on the ID of an ephemeral node. It may therefore start over by itself if it was away for so
+        // long that another machine has its ID, or that the gateway has another CA.
+        boolean mayStartOver = options.acceptsAnyId() && isEphemeral(state);
         if (!isForAnotherGateway(token, state, options)) {
             try {
                 return verify(state, options, addresses(state, List.of(), explicit), token.addresses());
@@ -165,22 +171,30 @@ public final class Enrollment {
                 }
                 log.info("Enrolling {} again, because its renewal was refused ({})", directory.path(), e.reason());
             }
-        } else if (!options.replace()) {
+        } else if (!options.replace() && !mayStartOver) {
             throw inUse(enrolled + ", but the join token is for a gateway with another CA, as after a"
                     + " reinstallation; to replace the credentials, run 'rollcall enroll --replace' with this token");
         }
-        return useToken(token, options, Optional.of(state.identity()));
+        return useToken(token, options, Optional.of(state.identity()), mayStartOver);
+    }
+
+    private static boolean isEphemeral(EnrollmentState state) {
+        Path file = state.files().certificate();
+        return state.isUsable()
+                && SpiffeId.of(CredentialFile.certificates(file).get(0), file).isEphemeral();
     }
 
     private EnrollmentResult enrollAs(int nodeId, JoinToken token, EnrollmentOptions options) {
         try {
-            return useToken(token, options, Optional.of("node/" + nodeId));
+            return useToken(token, options, Optional.of("node/" + nodeId), false);
         } catch (EnrollmentException e) {
             // The gateway's messages for these two refusals assume a directory that has been enrolled before. This
             // directory is new, so explain instead why the requested node ID is not available.
             String cause =
                     switch (e.reason()) {
-                        case "key_in_use" -> "the join token does not permit that ID";
+                        case "key_in_use" ->
+                            "the join token does not permit that ID"
+                                    + (options.hasDisk() ? " for a member with a disk" : "");
                         case "identity_in_use" -> "another key has that ID";
                         default -> throw e;
                     };
@@ -256,16 +270,27 @@ public final class Enrollment {
      * Enrolls with the join token. If the directory already has a key, this method reuses it. Because the key never
      * changes, one atomic rename can replace the old credentials, and the same request can be repeated after a crash.
      */
-    private EnrollmentResult useToken(JoinToken token, EnrollmentOptions options, Optional<String> identity) {
+    private EnrollmentResult useToken(
+            JoinToken token, EnrollmentOptions options, Optional<String> identity, boolean acceptsAnyId) {
         directory.foreignFile().ifPresent(file -> {
             throw inUse("contains " + file.getFileName() + " from other credentials; choose an empty directory"
                     + " (if the old credentials are no longer needed, delete all of them, including key.pem)");
         });
         writer.createKey();
-        EnrollmentReply reply = requestUntilTimeout(token, options, identity);
-        identity.ifPresent(reply::requireIdentity);
+        EnrollmentReply reply = requestUntilTimeout(
+                token, options, new IdentityClaim(identity, acceptsAnyId, mustBeEphemeral(options)));
+        if (!acceptsAnyId) {
+            identity.ifPresent(reply::requireIdentity);
+        }
         writer.publish(reply.files(tokenId(token), options.kubernetesToken()));
         return new EnrollmentResult(directory.state(), true, Optional.empty());
+    }
+
+    private Optional<Boolean> mustBeEphemeral(EnrollmentOptions options) {
+        if (DefaultDirectories.isTemporary(directory.path())) {
+            return Optional.of(true);
+        }
+        return options.hasDisk() ? Optional.of(false) : Optional.empty();
     }
 
     private EnrollmentException inUse(String problem) {
@@ -282,12 +307,11 @@ public final class Enrollment {
      * <p>A certificate from one address is not used for another. The token's fingerprint covers only the CA's key, so a
      * server could have altered the rest of the certificate.
      */
-    private EnrollmentReply requestUntilTimeout(JoinToken token, EnrollmentOptions options, Optional<String> identity) {
+    private EnrollmentReply requestUntilTimeout(JoinToken token, EnrollmentOptions options, IdentityClaim claim) {
         Map<HostPort, X509Certificate> cas = new HashMap<>();
         try {
             return withRetries(Integer.MAX_VALUE, remaining -> {
-                EnrollmentRequest request =
-                        EnrollmentRequest.enrollment(directory.signingKey(), token, options, identity);
+                EnrollmentRequest request = EnrollmentRequest.enrollment(directory.signingKey(), token, options, claim);
                 return ports.send(token.addresses(), List.of(), remaining, (port, share) -> {
                     X509Certificate ca =
                             cas.computeIfAbsent(port.address(), unused -> port.fetchCa(token.pin(), share));

@@ -15,11 +15,12 @@ import java.util.OptionalInt;
  * @param replace whether to overwrite existing credentials that were issued by a gateway with another CA, as is needed
  *     after the gateway was reinstalled
  * @param nodeId the node ID to request if the credentials directory is not enrolled yet (E1), or empty to accept any
+ * @param hasDisk whether the node is a member with a disk, which must never be ephemeral (E6)
  */
 public record EnrollmentOptions(
-        Optional<Path> kubernetesToken, Optional<String> name, boolean replace, OptionalInt nodeId) {
+        Optional<Path> kubernetesToken, Optional<String> name, boolean replace, OptionalInt nodeId, boolean hasDisk) {
     public static final EnrollmentOptions DEFAULT =
-            new EnrollmentOptions(Optional.empty(), Optional.empty(), false, OptionalInt.empty());
+            new EnrollmentOptions(Optional.empty(), Optional.empty(), false, OptionalInt.empty(), false);
 
     /** @throws IllegalArgumentException if the name does not have the form of a host name */
     public EnrollmentOptions {
@@ -27,5 +28,15 @@ public record EnrollmentOptions(
             throw new IllegalArgumentException("invalid name (expected: " + MachineName.EXPECTED + ")");
         }
         kubernetesToken = kubernetesToken.map(EnrollmentDirectory::absolute);
+    }
+
+    /** Returns the default options for a node with the given needs. */
+    public static EnrollmentOptions of(OptionalInt nodeId, boolean hasDisk) {
+        return new EnrollmentOptions(Optional.empty(), Optional.empty(), false, nodeId, hasDisk);
+    }
+
+    /** Returns whether the program works with any node ID, even with another than in its previous run. */
+    boolean acceptsAnyId() {
+        return nodeId.isEmpty() && !hasDisk;
     }
 }

@@ -42,17 +42,16 @@ final class EnrollmentRequest {
         kubernetesToken.ifPresent(file -> claims.put("kubernetes_token", CredentialFile.token(file)));
     }
 
-    /**
-     * Builds a request that enrolls the key with a join token.
-     *
-     * @param identity the identity that the gateway must assign, such as {@code node/3}, or empty to accept any
-     */
-    static EnrollmentRequest enrollment(
-            KeyPair key, JoinToken token, EnrollmentOptions options, Optional<String> identity) {
+    /** Builds a request that enrolls the key with a join token. */
+    static EnrollmentRequest enrollment(KeyPair key, JoinToken token, EnrollmentOptions options, IdentityClaim claim) {
         EnrollmentRequest request = new EnrollmentRequest(key, token.namespace(), options.kubernetesToken());
         token.secret().ifPresent(secret -> {
-            Map<String, String> proof = new HashMap<>(Map.of("id", secret.id(), "secret", secret.value()));
-            identity.ifPresent(kept -> proof.put("identity", kept));
+            Map<String, Object> proof = new HashMap<>(Map.of("id", secret.id(), "secret", secret.value()));
+            claim.identity().ifPresent(identity -> proof.put("identity", identity));
+            claim.ephemeral().ifPresent(isEphemeral -> proof.put("ephemeral", isEphemeral));
+            if (claim.acceptsAnyId()) {
+                proof.put("any_id", true);
+            }
             request.claims.put("join_token", proof);
         });
         options.name().or(EnrollmentRequest::hostName).ifPresent(name -> request.claims.put("name", name));

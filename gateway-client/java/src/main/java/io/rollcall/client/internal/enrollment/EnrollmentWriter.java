@@ -211,13 +211,14 @@ record EnrollmentWriter(Path path) {
         }
     }
 
-    private static void delete(Path issued) {
-        try (Stream<Path> files = Files.walk(issued)) {
+    /** Deletes a directory with its contents, and only logs a failure. */
+    static void delete(Path directory) {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(file);
             }
         } catch (IOException | UncheckedIOException e) {
-            log.info("Cannot delete {}; the next renewal tries again: {}", issued, e.toString());
+            log.info("Cannot delete {}: {}", directory, e.toString());
         }
     }
 

@@ -316,7 +316,7 @@ public final class SessionLoop {
     /** Replaces the node's description in the background. */
     public void update(NodeDescription description) {
         if (state.isTerminal()) {
-            throw new IllegalStateException("the session of node " + nodeId + " has ended with state " + state);
+            throw new IllegalStateException(SessionEnds.describe(nodeId, state));
         }
         if (description.run().isPresent() && !description.run().equals(run)) {
             throw new IllegalArgumentException("an update cannot change the run; close the member, and join again");

@@ -132,7 +132,8 @@ final class SessionNotifier {
      * Notifies the listener that the session has ended. Not called when the application closes the session.
      */
     void sessionEnded(SessionState finalState) {
-        log.warn("The session of node {} has ended with state {}", nodeId, finalState);
+        String cause = finalState == SessionState.REPLACED ? ": " + SessionEnds.REPLACED : "";
+        log.warn("The session of node {} has ended with state {}{}", nodeId, finalState, cause);
         onChange.run();
         invokeListener(
                 switch (finalState) {

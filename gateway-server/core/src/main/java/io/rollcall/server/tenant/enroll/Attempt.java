@@ -69,7 +69,8 @@ final class Attempt {
      * The reply to this request contains the current version, so the new identity is stored with that version. This
      * saves a second write after the enrollment.
      */
-    EnrolledIdentity newIdentity(IdentityName name, @Nullable JoinTokenRecord token, @Nullable Pod pod, Instant now) {
+    EnrolledIdentity newIdentity(
+            IdentityName name, @Nullable JoinTokenRecord token, @Nullable Pod pod, boolean isEphemeral, Instant now) {
         ManagedNamespace proven = Objects.requireNonNull(namespace);
         return new EnrolledIdentity(
                 proven.ref(),
@@ -79,7 +80,7 @@ final class Attempt {
                 token == null ? null : token.createdBy(),
                 pod,
                 pod == null ? machineName : pod.name(),
-                token != null && token.options().ephemeral(),
+                isEphemeral,
                 null,
                 now,
                 now,

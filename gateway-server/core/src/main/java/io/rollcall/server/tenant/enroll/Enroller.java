@@ -229,7 +229,7 @@ public record Enroller(
         JoinTokenRecord token = state.tokens().find(namespace.ref(), secret).orElseThrow(TokenEnrollment::unknownToken);
         attempt.presents(token);
         accept(namespace, attempt);
-        return new Proven(namespace, tokenEnrollment.enroll(namespace, token, proof.identity(), attempt));
+        return new Proven(namespace, tokenEnrollment.enroll(namespace, token, proof, attempt));
     }
 
     /**

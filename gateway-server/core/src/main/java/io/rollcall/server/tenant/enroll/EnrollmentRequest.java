@@ -59,9 +59,14 @@ public record EnrollmentRequest(
     /**
      * @param identity the identity that the sender already has and needs to keep, such as {@code node/3}, or null if
      *     the join token may assign one
+     * @param acceptsAnyId whether the sender takes another ID, as an ephemeral node, if it cannot keep its identity
+     * @param ephemeral whether the identity must be ephemeral or must not be, or null if the join token decides
      */
     public record JoinProof(
-            JoinToken.Secret secret, @Nullable IdentityName identity) implements Proof {}
+            JoinToken.Secret secret,
+            @Nullable IdentityName identity,
+            boolean acceptsAnyId,
+            @Nullable Boolean ephemeral) implements Proof {}
 
     /** @param token a pod's service account token, which {@code toString} omits */
     public record PodProof(String token) implements Proof {
@@ -153,7 +158,11 @@ public record EnrollmentRequest(
                 && TOKEN_ID.matcher(id).matches()
                 && token.get("secret") instanceof String secret) {
             Object kept = token.get("identity");
-            return new JoinProof(new JoinToken.Secret(id, secret), kept == null ? null : identity(kept));
+            return new JoinProof(
+                    new JoinToken.Secret(id, secret),
+                    kept == null ? null : identity(kept),
+                    Boolean.TRUE.equals(flag(token, "any_id")),
+                    flag(token, "ephemeral"));
         }
         if (claims.get("kubernetes_token") instanceof String token) {
             return new PodProof(token);
@@ -163,6 +172,14 @@ public record EnrollmentRequest(
         }
         throw malformed("the proof has the wrong form (expected: join_token as an object with id and secret, or"
                 + " kubernetes_token or identity as a string)");
+    }
+
+    private static @Nullable Boolean flag(Map<?, ?> token, String name) throws EnrollmentRefusedException {
+        Object value = token.get(name);
+        if (value == null || value instanceof Boolean) {
+            return (Boolean) value;
+        }
+        throw malformed("join_token." + name + " is neither true nor false");
     }
 
     private static IdentityName identity(Object claim) throws EnrollmentRefusedException {

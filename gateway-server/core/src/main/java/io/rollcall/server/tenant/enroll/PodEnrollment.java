@@ -144,7 +144,7 @@ record PodEnrollment(
             attempt.detail("replaced_key", previous.key());
         }
         limits.countPodKey(namespace.ref(), name);
-        EnrolledIdentity identity = attempt.newIdentity(name, null, pod, clock.instant());
+        EnrolledIdentity identity = attempt.newIdentity(name, null, pod, false, clock.instant());
         audit.enroll(attempt, () -> identities.put(previous, identity));
         return identity;
     }

@@ -3,6 +3,7 @@ package io.rollcall.server.tenant.enroll;
 import com.google.common.util.concurrent.Striped;
 import io.rollcall.server.access.https.limits.FairPool;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
+import io.rollcall.server.tenant.enroll.EnrollmentRequest.JoinProof;
 import io.rollcall.server.tenant.state.Conflicts;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.EnrolledKey;
@@ -46,28 +47,21 @@ record TokenEnrollment(
                 + " one with 'rollcall join-token create NAMESPACE'");
     }
 
-    /**
-     * Enrolls the request's key, and returns the key's identity. Blocks while it reads and writes the store.
-     *
-     * @param claimed the identity that the client requests, such as the one that it had before, or null if the token
-     *     determines the identity
-     */
-    EnrolledIdentity enroll(
-            ManagedNamespace namespace, JoinTokenRecord token, @Nullable IdentityName claimed, Attempt attempt)
+    /** Enrolls the request's key, and returns the key's identity. Blocks while it reads and writes the store. */
+    EnrolledIdentity enroll(ManagedNamespace namespace, JoinTokenRecord token, JoinProof proof, Attempt attempt)
             throws IOException, EnrollmentRefusedException {
         limits.countTokenRequest(token);
         Lock lock = locks.get(namespace.name());
         FairPool.Permit permit = limits.startWrite(namespace.ref());
         lock.lock();
         try (permit) {
-            return Conflicts.retry(() -> decide(namespace, token.id(), claimed, attempt));
+            return Conflicts.retry(() -> decide(namespace, token.id(), proof, attempt));
         } finally {
             lock.unlock();
         }
     }
 
-    private EnrolledIdentity decide(
-            ManagedNamespace namespace, String tokenId, @Nullable IdentityName claimed, Attempt attempt)
+    private EnrolledIdentity decide(ManagedNamespace namespace, String tokenId, JoinProof proof, Attempt attempt)
             throws IOException, EnrollmentRefusedException {
         // Read the join token before the key's record. A client may repeat a request that another gateway is just
         // completing, and that gateway writes both records in one transaction. If this read finds the token used up by
@@ -80,7 +74,10 @@ record TokenEnrollment(
             return repeated.get();
         }
         requireUsable(token, attempt);
-        IdentityName kept = known == null ? claimed : known.identity();
+        requireKind(token, proof);
+        IdentityName claimed = known == null ? proof.identity() : known.identity();
+        boolean startsOver = claimed != null && proof.acceptsAnyId() && isLost(namespace, claimed, token, attempt);
+        IdentityName kept = startsOver ? null : claimed;
         if (kept != null) {
             requirePermits(token, kept);
         }
@@ -112,9 +109,40 @@ record TokenEnrollment(
                 attempt.detail("replaced_key", previous.key());
             }
         }
-        EnrolledIdentity identity = attempt.newIdentity(name, token, null, clock.instant());
+        // A node whose ID changes stays ephemeral, so that it can never use another node's disk under the new ID.
+        boolean isEphemeral = token.options().ephemeral() || Boolean.TRUE.equals(proof.ephemeral()) || startsOver;
+        EnrolledIdentity identity = attempt.newIdentity(name, token, null, isEphemeral, clock.instant());
         audit.enroll(attempt, () -> identities.enroll(token, known, previous, identity));
         return identity;
+    }
+
+    /** Refuses a join token that cannot issue the kind of identity that the client needs. */
+    private static void requireKind(JoinTokenRecord token, JoinProof proof) throws EnrollmentRefusedException {
+        IdentityName named = token.options().identity();
+        if (Boolean.TRUE.equals(proof.ephemeral()) && named != null) {
+            throw Reason.KEY_IN_USE.because("the join token is for " + named + " alone, whose key must outlast this"
+                    + " process; set ROLLCALL_CREDENTIALS to a directory for it. The token has not been used");
+        }
+        if (Boolean.FALSE.equals(proof.ephemeral()) && token.options().ephemeral()) {
+            throw Reason.KEY_IN_USE.because("the join token enrolls ephemeral nodes, but a member with a disk must keep"
+                    + " its ID; use a join token that is not ephemeral");
+        }
+    }
+
+    /**
+     * Returns whether a key cannot regain its former ID with a join token for a range of IDs, because another key has
+     * that ID, or because the ID is outside the range or reserved for pods.
+     */
+    private boolean isLost(ManagedNamespace namespace, IdentityName former, JoinTokenRecord token, Attempt attempt)
+            throws IOException {
+        NodeIdRange range = token.options().nodeIds();
+        if (range == null) {
+            return false;
+        }
+        return identities
+                .findLatest(namespace.ref(), former)
+                .map(holder -> !holder.key().equals(attempt.key()))
+                .orElseGet(() -> !range.contains(former, namespace.settings().podIds()));
     }
 
     /**
@@ -151,8 +179,8 @@ record TokenEnrollment(
                 .filter(found -> found.key().equals(key.key()));
         if (identity.isPresent()) {
             IdentityRules.requireNotRevoked(identity.get());
+            requirePermits(token, key.identity());
         }
-        requirePermits(token, key.identity());
         return identity.filter(found -> found.state(clock.instant()) == EnrolledIdentity.State.ENROLLED);
     }
 
