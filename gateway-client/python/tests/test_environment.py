@@ -150,7 +150,7 @@ class CredentialsRuleTest(GatewayCase):
                     self.reuse(client.node_id)
                 if client := self.assert_starts(create, reused):
                     client.close()
-                self.gateway.administer(f"/{self.name}", "DELETE")
+                self.gateway.administer(f"/{self.name}", "DELETE", confirm=self.name)
                 eventually(self.is_created_again, "the deletion is complete")
                 self.use_token(token)
                 with self.assert_starts(create, recreated) as client:

@@ -12,20 +12,27 @@ from rollcall._internal.connection.calls import GET_STATS
 from rollcall.v1 import gateway_pb2 as pb
 
 PRELUDE = """
-import atexit, os, signal, socket, subprocess, sys, threading, time
+import atexit, os, select, signal, socket, subprocess, sys, threading, time
 PORT = int(sys.argv[3])
 
 def pause():
     print("paused", flush=True)
-    sys.stdin.readline()
+    # Python would not notice a signal that arrives just before a blocking read, so return to the interpreter often.
+    while not select.select([0], [], [], 0.05)[0]:
+        pass
+    os.read(0, 1)
 
 {before_import}
+import rollcall.legacy._exit
 from rollcall.legacy import GRPCGatewayClient
 
 def register():
     global client
     client = GRPCGatewayClient("localhost", int(sys.argv[1]), timeout=90, credentials=sys.argv[2])
     client.discover_cluster(1, "127.0.0.1", PORT, [])
+
+def pause_after_leaving(real=rollcall.legacy._exit._deregister):
+    rollcall.legacy._exit._deregister = lambda *arguments: real(*arguments) or pause()
 
 def on_thread(function, daemon=True):
     thread = threading.Thread(target=function, daemon=daemon)
@@ -112,6 +119,7 @@ class ExitTest(GatewayCase):
             ("try: 1 / 0\nfinally: client.shutdown()", "ZeroDivisionError"),
             ("try: 1 / 0\nexcept Exception: client.shutdown()", LEFT),
             ("atexit.register(client.unregister_node); 1 / 0", "ZeroDivisionError"),
+            ("import multiprocessing; multiprocessing.get_context('spawn').Lock()", LEFT),
             (child, LISTED),
             (child + "; 1 / 0", LISTED),
             (child + "; signal.raise_signal(signal.SIGTERM)", LISTED),
@@ -139,11 +147,38 @@ class ExitTest(GatewayCase):
             process.terminate()
             self.assertEqual((-signal.SIGTERM, LEFT), (process.wait(TIMEOUT), self.outcome()))
 
+    def test_b4_a_node_leaves_only_after_all_exit_handlers_and_despite_further_signals(self):
+        signals = "rollcall.legacy._exit.stop_serving = lambda *_: not (os.kill(0, signal.SIGINT) or os.kill(0, 15))"
+        with self.running(f"register(); {signals}", before_import="atexit.register(pause)") as process:
+            self.await_pause(process)
+            self.assertEqual(LISTED, self.outcome())
+            process.communicate("\n", TIMEOUT)
+            self.assertEqual((0, LEFT), (process.returncode, self.outcome()))
+
+    def test_b4_after_sigterm_a_connection_that_the_server_has_opened_is_cut_too(self):
+        with socket.create_server(("127.0.0.1", 0)) as listener:
+            program = f"link = socket.create_connection({listener.getsockname()}); register()\n"
+            program += "rollcall.legacy._exit._deregister = lambda *_: link.send(b'vote'); pause()"
+            with self.running(program) as process, listener.accept()[0] as peer:
+                self.await_pause(process)
+                process.terminate()
+                self.assertEqual(b"", peer.recv(4))
+
+    def test_h2_a_worker_of_multiprocessing_leaves_too(self):
+        start = "import multiprocessing; multiprocessing.get_context('fork').Process(target=lambda: %s).start()"
+        for body, outcome in (
+            ("register()", LEFT),
+            ("register() or 1 / 0", "ZeroDivisionError"),
+            ("register() or on_thread(threading.main_thread().join, False)", LISTED),
+        ):
+            with self.subTest(body), self.running(start % body) as process:
+                process.wait(TIMEOUT)
+                self.assertEqual(outcome, self.outcome())
+
     def test_b4_no_server_thread_serves_after_the_deregistration(self):
         self.use_when_empty()
         for name, server in SERVERS.items():
-            # The exit handler that was registered first runs last, so the process is alive after the node has left.
-            with self.subTest(name), self.running(server + "register(); pause()", "atexit.register(pause)") as process:
+            with self.subTest(name), self.running(server + "register(); pause_after_leaving(); pause()") as process:
                 self.await_pause(process)
                 with socket.create_connection(("127.0.0.1", self.port), TIMEOUT) as peer:
                     peer.send(b"a")

@@ -4,7 +4,7 @@
 # shellcheck disable=SC2154
 
 min_java=17
-runtime='' archive='' cache_option=''
+runtime='' archive='' cache_option='' bin_option=''
 
 fail() {
   printf '%s: %s\n' "${0##*/}" "$*" >&2
@@ -98,7 +98,7 @@ launch() {
   set -f # JAVA_OPTS is split into words, but an option such as -Xlog:gc* must not be expanded as a file name pattern.
   # shellcheck disable=SC2086
   exec "$java" "@$options" $collector ${archive:+"-XX:SharedArchiveFile=$archive" -Xlog:cds=off} $counters \
-    ${cache_option:+"$cache_option"} "-Drollcall.bin=$home/bin" ${JAVA_OPTS:-} -jar "$home/lib/$jar" "$@"
+    ${cache_option:+"$cache_option"} ${bin_option:+"$bin_option"} ${JAVA_OPTS:-} -jar "$home/lib/$jar" "$@"
 }
 
 # run_server JAR ARGUMENT...: runs a program with the gateway's JVM options, and with the archive that
@@ -106,6 +106,7 @@ launch() {
 run_server() {
   prepare_java
   collector=
+  bin_option=-Drollcall.bin=$home/bin # A development gateway prints commands that use this directory.
   for file in "$home"/lib/classes-*.jsa; do
     if [ -r "$file" ] && [ "$file" = "$(class_archive)" ]; then archive=$file; fi
   done

@@ -6,8 +6,8 @@ cannot deregister either, because a legacy program may call it while its server 
 Once a member has deregistered, a waiting node may start a new cluster without checking whether that member is still
 reachable (B4). A node therefore deregisters only when its server can no longer serve:
 
-- This module acts in an exit handler, which runs after all threads that keep the process alive have terminated, or on
-  SIGTERM, just before the signal ends the process. It first disconnects the server, whose threads may still be running.
+- This module acts at the very end: after all threads that keep the process alive and all exit handlers, or on SIGTERM,
+  just before the signal ends the process. It first disconnects the server, whose threads may still be running.
 - If the server may outlive the program, the node stays registered until its lease expires. That is the case if the
   program has a child process, or if another process accepts connections at the node's address.
 """
@@ -15,13 +15,14 @@ reachable (B4). A node therefore deregisters only when its server can no longer 
 import atexit
 import contextlib
 import logging
-import os
+import multiprocessing
+import multiprocessing.util
 import signal
 import sys
 import threading
 import time
 import traceback
-from typing import Dict, Mapping, NamedTuple
+from typing import Dict, List, Mapping, NamedTuple
 
 import grpc
 
@@ -33,7 +34,7 @@ from rollcall._session import EligibleSession
 from rollcall.v1 import gateway_pb2 as pb
 
 from . import _sigterm
-from ._own_server import stop_serving
+from ._own_server import disconnect_all, has_child_process, stop_serving
 
 _log = logging.getLogger("rollcall.legacy")
 _TIMEOUT = 3.0  # For all nodes together, so that an unreachable gateway delays the exit only once.
@@ -56,11 +57,15 @@ def deregister_at_exit(
     target: str, session: EligibleSession, host: str, port: int, metadata: Mapping[str, str]
 ) -> None:
     """Remembers the node's session and address, in place of earlier ones."""
+    is_first = not _own_nodes()
     probe_port = metadata.get("port.probe", "")
     _nodes[_key(target, session)] = _Node(
         session, target, host, port, int(probe_port) if probe_port.isdecimal() else port
     )
     handle_sigterm()
+    # A forked worker of multiprocessing runs no exit handlers, but only these finalizers. The lowest priority is last.
+    if multiprocessing.parent_process() is not None and multiprocessing.get_start_method() != "spawn" and is_first:
+        multiprocessing.util.Finalize(None, _on_worker_exit, exitpriority=-sys.maxsize)
 
 
 def forget(target: str, session: EligibleSession) -> None:
@@ -74,7 +79,7 @@ def _key(target: str, session: EligibleSession) -> str:
 
 def handle_sigterm() -> None:
     """Makes SIGTERM deregister the nodes, if this is the main thread and the program has no handler."""
-    _sigterm.run_before_termination(lambda: _deregister_all(""), _TIMEOUT)
+    _sigterm.run_before_termination(_on_sigterm, _TIMEOUT)
 
 
 def current_failure() -> str:
@@ -96,17 +101,54 @@ def removal_request(session: EligibleSession, failure: str) -> pb.RemoveNodeRequ
     return pb.RemoveNodeRequest(node_id=session.node_id, incarnation=session.registration.incarnation, failure=failure)
 
 
-@atexit.register
+class _AfterExitHandlers:
+    """Deregisters the nodes when it is deleted.
+
+    Exit handlers that were registered before this module's run after it, and the server would go on during them.
+    CPython releases the handlers' arguments only after it has run them all.
+    """
+
+    def __del__(self) -> None:
+        _on_exit()
+
+
+atexit.register(lambda _: None, _AfterExitHandlers())
+
+
 def _on_exit() -> None:
-    _deregister_all(current_failure())
+    if not _own_nodes():
+        return
+    failure = current_failure()
+    # A launcher often sends its signal twice, and the second would interrupt the deregistration.
+    for number in signal.SIGINT, signal.SIGTERM:
+        signal.signal(number, signal.SIG_IGN)
+    try:
+        _deregister_all(failure)
+    finally:
+        for number in signal.SIGINT, signal.SIGTERM:
+            signal.signal(number, signal.SIG_DFL)
+
+
+def _on_worker_exit() -> None:
+    # The worker waits for its remaining threads only after the finalizers, and those threads may be its server.
+    if all(thread.daemon or thread is threading.current_thread() for thread in threading.enumerate()):
+        _on_exit()
+
+
+def _on_sigterm() -> None:
+    # No code of the program needs the network any more, so also cut the connections that the server has opened itself.
+    disconnect_all()
+    _deregister_all("")
+
+
+def _own_nodes() -> List[_Node]:
+    return [node for node in list(_nodes.values()) if not node.session._calls.connections.is_inherited]
 
 
 def _deregister_all(failure: str) -> None:
-    nodes = [node for node in list(_nodes.values()) if not node.session._calls.connections.is_inherited]
-    if not nodes:
-        return
-    if _has_child_process():
-        _log.info("This program has a child process, so its nodes stay registered until their leases expire")
+    nodes = _own_nodes()
+    if nodes and has_child_process():
+        _log.warning("This program has a child process, so its nodes stay registered until their leases expire")
         return
     deadline = time.monotonic() + _TIMEOUT
     for node in nodes:
@@ -127,12 +169,3 @@ def _deregister(node: _Node, failure: str, deadline: float) -> None:
         node.session._loop.stop_soon()
         calls = Calls(connections, max(0.001, deadline - time.monotonic()))
         calls.call_without_threads(REMOVE_NODE, removal_request(node.session, failure))
-
-
-def _has_child_process() -> bool:
-    try:
-        while os.waitpid(-1, os.WNOHANG)[0]:
-            pass  # That child has exited.
-    except ChildProcessError:
-        return False
-    return True

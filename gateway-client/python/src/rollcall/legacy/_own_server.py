@@ -3,15 +3,35 @@
 import contextlib
 import os
 import socket
-from typing import AbstractSet, List
+import threading
+from pathlib import Path
+from typing import AbstractSet, Callable, List, Set
 
 from rollcall._internal.session.epoch_requester import is_running
 from rollcall.v1 import gateway_pb2 as pb
 
 # A thread that is blocked in accept() keeps its socket open until a connection wakes it. Each probe wakes one thread.
 _MAX_PROBES = 64
+_STANDARD_STREAMS = (0, 1, 2)
 
 _replacements: List[socket.socket] = []  # Keeps these sockets open until the process ends.
+_disconnected_ports: Set[int] = set()
+
+
+def has_child_process() -> bool:
+    """Returns whether a child process is running that could be a server."""
+    try:
+        while os.waitpid(-1, os.WNOHANG)[0]:
+            pass  # That child has exited.
+    except ChildProcessError:
+        return False
+    try:
+        children = [pid for file in Path("/proc/self/task").glob("*/children") for pid in file.read_text().split()]
+        commands = [Path("/proc", pid, "cmdline").read_bytes() for pid in children]
+    except OSError:
+        return True
+    # Once a program has used multiprocessing, this helper runs until the program has exited.
+    return not commands or any(b"from multiprocessing.resource_tracker import main" not in each for each in commands)
 
 
 def stop_serving(ports: AbstractSet[int], address: pb.ProbeTarget) -> bool:
@@ -19,37 +39,41 @@ def stop_serving(ports: AbstractSet[int], address: pb.ProbeTarget) -> bool:
 
     The result is False if another process accepts connections there, even on a socket that it shares with this one.
     """
-    had_socket = _disconnect(ports)
-    for _ in range(_MAX_PROBES if had_socket else 1):
+    _disconnect(ports.__contains__)
+    for _ in range(_MAX_PROBES if _disconnected_ports & ports else 1):
         is_open = is_running(address)
-        _disconnect(ports)  # A thread that has woken up may have accepted a peer's connection.
+        _disconnect(ports.__contains__)  # A thread that has woken up may have accepted a peer's connection.
         if not is_open:
             return True
     return False
 
 
-def _disconnect(ports: AbstractSet[int]) -> bool:
-    """Replaces each socket that is bound to one of the ports with an idle one, and returns whether there was any.
+def disconnect_all() -> None:
+    """Takes all of this process's network sockets from their threads."""
+    _disconnect(lambda _port: True)
 
-    The server's threads then wait for data that never arrives. Closing the sockets instead would make the threads print
-    errors, or use a descriptor that now belongs to another file. Shutting them down would also affect other processes.
+
+def _disconnect(has_port: Callable[[int], bool]) -> None:
+    """Replaces each socket whose local port matches with an idle one.
+
+    The server's threads then wait for data that never arrives. Closing the sockets instead would make the threads use a
+    descriptor that now belongs to another file. Shutting them down would also affect other processes.
     """
-    found = False
-    for descriptor in map(int, os.listdir("/dev/fd")):
+    threading.excepthook = lambda _: None  # A thread that sends a datagram now fails, which is no news to the user.
+    for descriptor in set(map(int, os.listdir("/dev/fd"))).difference(_STANDARD_STREAMS):
         try:
             candidate = socket.socket(fileno=descriptor)
         except OSError:
             continue  # Most descriptors are not sockets, and the one that os.listdir used is already closed.
         try:
             with contextlib.suppress(OSError):  # The server may close the socket at any time.
-                if candidate.family in (socket.AF_INET, socket.AF_INET6) and candidate.getsockname()[1] in ports:
-                    found = True
+                if candidate.family in (socket.AF_INET, socket.AF_INET6) and has_port(candidate.getsockname()[1]):
+                    _disconnected_ports.add(candidate.getsockname()[1])
                     idle = _idle_socket_like(candidate)
                     idle.setblocking(os.get_blocking(descriptor))
                     os.dup2(idle.fileno(), descriptor, inheritable=False)
         finally:
             candidate.detach()
-    return found
 
 
 def _idle_socket_like(original: socket.socket) -> socket.socket:

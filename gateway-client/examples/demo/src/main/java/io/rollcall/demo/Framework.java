@@ -4,7 +4,7 @@ package io.rollcall.demo;
 enum Framework {
     /** Keeps its state on disk, so its namespace needs {@code bootstrap-policy: once}. */
     RATIS("alpha"),
-    /** Keeps its state in memory, so its namespace needs {@code bootstrap-policy: when-empty}. */
+    /** Keeps its state in memory. */
     JGROUPS("beta");
 
     private final String namespace;

@@ -149,7 +149,8 @@ public final class DataDirectory implements AutoCloseable {
         } catch (NoSuchFileException e) {
             throw new IOException(
                     "data-dir: no gateway has run in " + path.toAbsolutePath().normalize()
-                            + "; pass the gateway's --config or --data-dir",
+                            + "; pass the gateway's --config or --data-dir, which is dev-certs/gateway/data for a"
+                            + " development gateway",
                     e);
         } catch (AccessDeniedException e) {
             throw new IOException("data-dir: " + path + " is not writable; run this command as the gateway's user", e);

@@ -114,7 +114,7 @@ class DebianPackageIT {
                         "admin.json root:rollcall 600", "ca-key.pem root:rollcall 640", "master.key root:rollcall 640");
         sh("""
                 sed -i 's/^host: .*/host: 127.0.0.1/' /etc/rollcall/gateway.yaml
-                printf 'port: 0\\nconsole-port: 0\\nenroll-port: 0\\n' >>/etc/rollcall/gateway.yaml
+                sed -i '/^[a-z-]*port: /s/[0-9]*$/0/' /etc/rollcall/gateway.yaml
                 """);
         try (GatewayProcess gateway = startUnit(DevCerts.in(dir))) {
             sh("sed -i 's|https://localhost:8443|" + gateway.consoleUrl() + "|' /etc/rollcall/admin.json");

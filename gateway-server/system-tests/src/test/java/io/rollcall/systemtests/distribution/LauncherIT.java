@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("e2e")
 class LauncherIT {
     private static final Path TREE = Distribution.tree();
+    private static final String BIN_OPTION = "-Drollcall.bin=" + TREE.resolve("bin");
     private static final String SERVER_OPTIONS = "@" + TREE.resolve("conf/jvm.options");
     private static final String TOOL_OPTIONS = "@" + TREE.resolve("lib/tool.options");
     private static final String GATEWAY_JAR =
@@ -74,7 +75,7 @@ class LauncherIT {
     @ValueSource(strings = {"serve", "check-config"})
     void commandsThatDependOnTheHeapSize_useTheGatewaysOptions(String command) throws Exception {
         assertThat(jvmArguments("\"$1/rollcall-gateway\" " + command + " --config 'a b' ''  '*'"))
-                .containsExactly(SERVER_OPTIONS, "-jar", GATEWAY_JAR, command, "--config", "a b", "", "*");
+                .containsExactly(SERVER_OPTIONS, BIN_OPTION, "-jar", GATEWAY_JAR, command, "--config", "a b", "", "*");
     }
 
     @Test
@@ -90,7 +91,7 @@ class LauncherIT {
         Files.createFile(dir.resolve("-Xlog:gc.log"));
 
         assertThat(jvmArguments("JAVA_OPTS=' -Xmx1g  -Xlog:gc*' \"$1/rollcall-gateway\" serve"))
-                .containsExactly(SERVER_OPTIONS, "-Xmx1g", "-Xlog:gc*", "-jar", GATEWAY_JAR, "serve");
+                .containsExactly(SERVER_OPTIONS, BIN_OPTION, "-Xmx1g", "-Xlog:gc*", "-jar", GATEWAY_JAR, "serve");
     }
 
     @Test

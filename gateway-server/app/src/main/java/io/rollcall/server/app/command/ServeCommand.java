@@ -66,6 +66,9 @@ final class ServeCommand extends Subcommand {
      */
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(20);
 
+    private static final String IF_PORTS_ARE_TAKEN = ". If another user's gateway has these ports, change port,"
+            + " enroll-port and console-port in your configuration, and run 'rollcall-gateway reset-admin-token'";
+
     @Option(
             names = "--dev",
             paramLabel = "DIR",
@@ -112,6 +115,8 @@ final class ServeCommand extends Subcommand {
             start(options.source(), (gateway, config) -> announce(gateway));
         } else if (options.hasFile()) {
             throw usageError("--dev generates its own configuration; omit either --dev or --config");
+        } else if (devDirectory.toString().isEmpty()) {
+            throw usageError("--dev: the directory's name is empty");
         } else {
             DevGateway dev = new DevGateway(devDirectory, Clock.systemUTC(), new SecureRandom());
             start(dev.prepare(options.values()), (gateway, config) -> announce(dev, gateway, config));
@@ -121,8 +126,9 @@ final class ServeCommand extends Subcommand {
 
     @Override
     String failureMessage(String reason) {
-        return "The gateway cannot start:"
-                + (LogFormat.isJson() ? " " + reason : "\n" + reason.indent(2).stripTrailing());
+        boolean isPortTaken = devDirectory == null && reason.contains("cannot listen on");
+        String text = reason + (isPortTaken ? IF_PORTS_ARE_TAKEN : "");
+        return "The gateway cannot start:" + (LogFormat.isJson() ? " " + text : "\n" + text.indent(2).stripTrailing());
     }
 
     private void start(ConfigSource source, Announcer announcer) throws IOException {

@@ -1,5 +1,6 @@
 package io.rollcall.server.app.dev;
 
+import io.rollcall.devcerts.DevCertsException;
 import io.rollcall.devcerts.DevDirectory;
 import io.rollcall.file.RootGuard;
 import io.rollcall.net.BadAddressException;
@@ -55,14 +56,17 @@ public final class DevGateway {
      * Creates or renews the certificates, creates the missing secrets, and returns the gateway's configuration.
      *
      * @param options the settings on the command line, by name. They override those of a development gateway.
-     * @throws io.rollcall.devcerts.DevCertsException if a file cannot be used, or the directory has other credentials
+     * @throws IOException if a file cannot be used, or the directory has other credentials
      */
-    public ConfigSource prepare(Map<String, String> options) {
+    public ConfigSource prepare(Map<String, String> options) throws IOException {
         RootGuard.check(directory.dir());
-        directory.issue(DevDirectory.DEFAULT_NODES);
-
         Map<String, String> all = new HashMap<>();
-        defaults(options).forEach((setting, value) -> all.put(setting.name(), value.toString()));
+        try {
+            directory.issue(DevDirectory.DEFAULT_NODES);
+            defaults(options).forEach((setting, value) -> all.put(setting.name(), value.toString()));
+        } catch (DevCertsException e) {
+            throw new IOException(e.getMessage(), e);
+        }
         all.putAll(options);
         return new ConfigSource(directory.configuration(), all, true);
     }

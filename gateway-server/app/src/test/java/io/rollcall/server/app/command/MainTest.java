@@ -46,6 +46,7 @@ class MainTest {
         assertThat(both.exit()).isEqualTo(2);
         assertThat(both.err()).contains("omit either --dev or --config");
         assertThat(dir).isEmptyDirectory();
+        assertThat(run("serve", "--dev", "").err()).contains("is empty");
         assertThat(run("check-config", "--dev").err()).contains("--dev: unknown option");
     }
 

@@ -26,7 +26,7 @@ class DevGatewayTest {
     @TempDir
     private static Path dir;
 
-    private static ConfigSource prepare(Path directory, Map<String, String> options) {
+    private static ConfigSource prepare(Path directory, Map<String, String> options) throws IOException {
         return new DevGateway(directory, Clock.systemUTC(), new SecureRandom()).prepare(options);
     }
 
@@ -44,13 +44,13 @@ class DevGatewayTest {
         "node-timeout,       90s,  when-empty 5 90",
         "bootstrap-policy,   once, once 5 30"
     })
-    void theNamespaces_startAgainWhenEmpty_andHaveShortTimeouts(String option, String value, String expected) {
+    void theNamespaces_startAgainWhenEmpty_andHaveShortTimeouts(String option, String value, String expected) throws IOException {
         assertThat(policyAndTimeoutsOfAlpha(prepare(dir, Map.of(option, value)).read()))
                 .isEqualTo(expected);
     }
 
     @Test
-    void t1_legacyStubs_andTheGeneratedFileAlone_keepTheLongTimeouts() {
+    void t1_legacyStubs_andTheGeneratedFileAlone_keepTheLongTimeouts() throws IOException {
         ConfigSource source = prepare(dir, Map.of());
 
         assertThat(source.read().get(Setting.NODE_TIMEOUT)).hasSeconds(300);
@@ -59,7 +59,7 @@ class DevGatewayTest {
     }
 
     @Test
-    void allFiles_areInTheDirectory_andTheGatewayListensOnLoopback() {
+    void allFiles_areInTheDirectory_andTheGatewayListensOnLoopback() throws IOException {
         GatewayConfig config = prepare(dir, Map.of()).read();
 
         assertThat(config.get(Setting.HOST)).isEqualTo("localhost");
@@ -69,7 +69,7 @@ class DevGatewayTest {
 
     @ParameterizedTest
     @CsvSource({"0.0.0.0, localhost", "::, localhost", "[::], localhost", "10.0.0.7, 10.0.0.7", "fd00::7, fd00::7"})
-    void nodes_receiveAnAddressAtWhichTheGatewayListens(String host, String expected) {
+    void nodes_receiveAnAddressAtWhichTheGatewayListens(String host, String expected) throws IOException {
         assertThat(prepare(dir, Map.of("host", host)).read().get(Setting.PUBLIC_ADDRESSES))
                 .extracting(PublicAddress::host)
                 .containsExactly(expected);
@@ -80,7 +80,7 @@ class DevGatewayTest {
     void aDirectoryWithOtherCredentials_isRefused_andUnchanged(String name, @TempDir Path other) throws IOException {
         Path file = Files.writeString(other.resolve(name), "production");
 
-        assertThatThrownBy(() -> prepare(other, Map.of())).hasMessageContaining("not development credentials (" + name);
+        assertThatThrownBy(() -> prepare(other, Map.of())).isInstanceOf(IOException.class).hasMessageContaining("not development credentials (" + name);
         assertThat(other.toFile().list()).containsExactly(name);
         assertThat(file).hasContent("production");
     }
