@@ -6,8 +6,9 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.http.ConflictResponse;
 import io.javalin.http.Context;
 import io.javalin.http.ForbiddenResponse;
+import io.javalin.http.HttpStatus;
 import io.javalin.http.ServiceUnavailableResponse;
-import io.javalin.http.TooManyRequestsResponse;
+import io.rollcall.server.access.https.limits.LimitExceededException;
 import io.rollcall.server.admin.CallerNames;
 import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
@@ -182,7 +183,7 @@ public final class AuditedActions {
      *
      * @throws ServiceUnavailableResponse if the audit log could not be written, in which case nothing has changed, or
      *     if the store did not confirm the change
-     * @throws TooManyRequestsResponse if the user has performed this type of action too often
+     * @throws LimitExceededException if the user has performed this type of action too often
      * @throws ConflictResponse if another request changed the same records first
      * @throws E if the action is refused; the refusal is recorded as well
      */
@@ -231,11 +232,17 @@ public final class AuditedActions {
      * @param party the user or team whose actions are counted
      */
     private void limitRate(Context ctx, String user, UserAction action, String party, String subject) {
-        if (!Viewer.isGlobalAdministrator(ctx)
-                && counts.get(action.name() + " " + party).incrementAndGet() > MAX_ACTIONS) {
+        String key = action.name() + " " + party;
+        if (!Viewer.isGlobalAdministrator(ctx) && counts.get(key).incrementAndGet() > MAX_ACTIONS) {
             audit.actionRefused(user, ctx.req().getRemoteAddr(), action, RefusalReason.TOO_MANY_ACTIONS);
-            throw new TooManyRequestsResponse("Nothing was changed: " + subject + " performed this action "
-                    + MAX_ACTIONS + " times within " + WINDOW.toMinutes() + " minutes. Try again later.");
+            // The window began with its first action. Refused actions do not prolong it.
+            Duration age =
+                    counts.policy().expireAfterWrite().orElseThrow().ageOf(key).orElse(WINDOW);
+            throw new LimitExceededException(
+                    HttpStatus.TOO_MANY_REQUESTS,
+                    "Nothing was changed: " + subject + " performed this action " + MAX_ACTIONS + " times within "
+                            + WINDOW.toMinutes() + " minutes. Try again later.",
+                    WINDOW.minus(age));
         }
     }
 

@@ -20,8 +20,8 @@ public record ErrorPages(Pages pages) {
 
     public void register(RoutesConfig routes) {
         routes.exception(HttpResponseException.class, (exception, ctx) -> {
-            if (exception instanceof LimitExceededException) {
-                ctx.header(Header.RETRY_AFTER, LimitExceededException.RETRY_AFTER_SECONDS);
+            if (exception instanceof LimitExceededException limit) {
+                ctx.header(Header.RETRY_AFTER, limit.retryAfterHeader());
             }
             respond(ctx, HttpStatus.forStatus(exception.getStatus()), userMessage(ctx, exception));
         });

@@ -847,8 +847,13 @@ components:
         - 403: The token lacks the required role.
         - 404: The object does not exist, or the token has no role in its namespace.
         - 409: The current state does not allow the change, or another request changed the object first.
-        - 429: The token has reached a rate limit.
+        - 429: A rate limit was reached, and nothing was changed. Repeat the request after the time in Retry-After. If the
+          response has the header WWW-Authenticate, the API token is also invalid, as with 401.
         - 503: The gateway cannot serve the request now. The message states whether the change may have been applied.
+      headers:
+        Retry-After:
+          description: The seconds to wait before the next attempt. Every response with status 429 has this header.
+          schema: {type: integer, minimum: 1}
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
 
   schemas:

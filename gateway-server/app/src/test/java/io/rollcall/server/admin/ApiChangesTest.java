@@ -92,7 +92,9 @@ class ApiChangesTest extends GatewayConsoleTest {
         for (int i = 0; i < 100; i++) {
             assertRefused(post(operator, "/namespaces/alpha/reset", reset), 409, "still running");
         }
-        assertRefused(post(operator, "/namespaces/alpha/reset", reset), 429, "100 times");
+        HttpResponse<String> limited = post(operator, "/namespaces/alpha/reset", reset);
+        assertRefused(limited, 429, "100 times");
+        assertThat(limited.headers().firstValueAsLong("Retry-After").orElse(0)).isBetween(1L, 600L);
         for (int i = 0; i <= 100; i++) {
             assertRefused(post(admin, "/namespaces/alpha/reset", reset), 409, "still running");
         }

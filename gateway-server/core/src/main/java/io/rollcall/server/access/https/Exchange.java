@@ -52,7 +52,7 @@ record Exchange(Requester caller, Request request, Response response, Callback c
         response.setStatus(refusal.getStatus());
         SecurityHeaders.forEach(Request.getServerName(request), response.getHeaders()::put);
         response.getHeaders()
-                .put(HttpHeader.RETRY_AFTER, LimitExceededException.RETRY_AFTER_SECONDS)
+                .put(HttpHeader.RETRY_AFTER, refusal.retryAfterHeader())
                 .put(HttpHeader.CONTENT_TYPE, isJson ? "application/json" : "text/plain; charset=utf-8");
         response.write(true, StandardCharsets.UTF_8.encode(body), callback);
     }

@@ -2,16 +2,28 @@ package io.rollcall.server.access.https.limits;
 
 import io.javalin.http.HttpResponseException;
 import io.javalin.http.HttpStatus;
+import java.time.Duration;
 
 /**
- * Thrown when a caller may not use more of a {@link FairPool}. The status is 429 if the user or the tenant has
- * reached its own limit, and 503 if the pool as a whole is too full.
+ * Thrown when a caller has reached a limit, such as its share of a {@link FairPool}. The status is 429 if the user or
+ * the tenant has reached its own limit, and 503 if a pool as a whole is too full. The request must have changed
+ * nothing, because clients repeat it.
  */
 public class LimitExceededException extends HttpResponseException {
-    /** The value of the response's {@code Retry-After} header. */
-    public static final String RETRY_AFTER_SECONDS = "10";
+    private final Duration retryAfter;
 
+    /** Creates an exception for a limit whose end cannot be predicted. */
     protected LimitExceededException(HttpStatus status, String message) {
+        this(status, message, Duration.ofSeconds(10));
+    }
+
+    public LimitExceededException(HttpStatus status, String message, Duration retryAfter) {
         super(status.getCode(), message);
+        this.retryAfter = retryAfter;
+    }
+
+    /** Returns the value of the response's {@code Retry-After} header: whole seconds, rounded up, and at least 1. */
+    public String retryAfterHeader() {
+        return Long.toString(Math.max(1, retryAfter.plusNanos(999_999_999).toSeconds()));
     }
 }
