@@ -16,7 +16,7 @@ from pathlib import Path
 from unittest import mock
 
 from fake_enrollment import SECRET, FakeEnrollment, pin_of, with_addresses
-from harness import TIMEOUT, shared_files, untrusted_files
+from harness import TIMEOUT, long_form, shared_files, untrusted_files
 from rollcall import CredentialsError, EnrollmentError, enroll
 from rollcall._internal.connection.https import Deadline
 from rollcall._internal.enrollment.join_token import JoinToken
@@ -196,6 +196,20 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
                 with self.subTest(failures), mock.patch("socket.getaddrinfo", return_value=entries):
                     with mock.patch("rollcall._internal.connection.https._connect_to_ip", side_effect=failures):
                         self.assert_fails(f"is unreachable: {reported}", timeout=0)
+
+    @long_form
+    def test_the_second_address_is_tried_if_the_first_fails(self):
+        # The kernel ignores attempts to connect once the backlog is full, and TCP has no route to a multicast address.
+        with socket.create_server(("127.0.0.1", 0), backlog=0) as full, socket.create_connection(full.getsockname()):
+            for fault, first in (
+                ("refuses", ("127.0.0.1", 1)),
+                ("silent", full.getsockname()),
+                ("no-route", ("224.0.0.1", 1)),
+            ):
+                addresses = (first, ("127.0.0.1", self.server.port))
+                entries = [socket.getaddrinfo(*address, type=socket.SOCK_STREAM)[0] for address in addresses]
+                with self.subTest(fault), mock.patch("socket.getaddrinfo", return_value=entries):
+                    enroll(self.server.token, self.directory.with_name(fault), timeout=TIMEOUT)
 
     def test_a_name_lookup_that_hangs_is_abandoned(self):
         released, finished = threading.Event(), threading.Event()

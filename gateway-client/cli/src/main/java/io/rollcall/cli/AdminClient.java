@@ -2,20 +2,17 @@ package io.rollcall.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.rollcall.client.internal.https.HttpsCall;
+import io.rollcall.client.internal.https.HttpsCall.Request;
+import io.rollcall.client.internal.https.HttpsCall.Response;
 import io.rollcall.net.HostPort;
 import io.rollcall.net.Route;
 import io.rollcall.tls.ServerTrust;
 import java.io.IOException;
-import java.net.ConnectException;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.channels.UnresolvedAddressException;
-import java.nio.charset.StandardCharsets;
+import java.net.UnknownHostException;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
@@ -23,37 +20,30 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.time.Duration;
-import java.util.Base64;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
 
 /** Calls the administration API. Every failure is an {@link AdminException}. */
 final class AdminClient {
 
-    /**
-     * How long to retry a gateway that cannot be reached. If a script has just started the gateway, it needs a few
-     * seconds before it listens.
-     */
-    static final Duration RETRY_TIMEOUT = Duration.ofSeconds(15);
-
-    static final Duration RETRY_DELAY = Duration.ofMillis(250);
-
+    private static final Duration RETRY_DELAY = Duration.ofMillis(250);
+    private static final int ATTEMPTS_BEFORE_NOTICE = 4;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /**
-     * The start of the JDK's error message when an HTTP proxy does not open the requested tunnel. The rest of the
-     * message is the proxy's HTTP status code.
-     */
-    private static final String TUNNEL_FAILED = "Tunnel failed, got: ";
+    /** The time that an attempt gets even if the timeout ends sooner, so that the last one can still succeed. */
+    private static final Duration MIN_ATTEMPT_TIME = Duration.ofSeconds(1);
+
+    private static final int MAX_RESPONSE_BYTES = 64 << 20;
 
     /** The start of the JDK's messages for a connection that was closed before its TLS handshake had completed. */
     private static final String HANDSHAKE_CLOSED = "Remote host ";
@@ -61,33 +51,30 @@ final class AdminClient {
     private static final String REPLACE_TOKEN =
             "download a new file under Tokens in the console, or run 'rollcall-gateway reset-admin-token' at the gateway";
 
-    /** Waits before the next attempt to connect. */
+    /** Waits before the next attempt. */
     interface Pause {
-        /** @param failures the number of attempts so far */
-        void await(int failures) throws InterruptedException;
+        void await(Duration delay) throws InterruptedException;
     }
 
     private final AdminFile file;
+    private final Duration timeout;
     private final Pause pause;
     private final LongSupplier nanoTime;
-    private final HttpClient http;
+    private final SSLContext tls;
     private final Route route;
     private final Output warnings;
     private boolean hasWarned;
     private Duration age = Duration.ZERO;
 
-    AdminClient(AdminFile file, Pause pause, LongSupplier nanoTime, Output warnings) {
+    /** @param timeout the limit for each call, including its retries */
+    AdminClient(AdminFile file, Duration timeout, Pause pause, LongSupplier nanoTime, Output warnings) {
+        this.file = file;
+        this.timeout = timeout;
+        this.pause = pause;
         this.nanoTime = nanoTime;
         this.warnings = warnings;
-        this.file = file;
-        this.pause = pause;
-        URI url = URI.create(file.url() + "/");
-        this.route = Route.to(HostPort.parse(url.getRawAuthority(), 443));
-        this.http = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(CONNECT_TIMEOUT)
-                .sslContext(new Http1SslContext(tls(file)))
-                .build();
+        this.route = Route.to(HostPort.parse(URI.create(file.url()).getRawAuthority(), 443));
+        this.tls = tls(file);
     }
 
     private static SSLContext tls(AdminFile file) {
@@ -120,7 +107,7 @@ final class AdminClient {
 
     /** @param path the path below {@code /api/v1} */
     JsonNode get(String path) {
-        return call(request(path).GET().build(), false);
+        return call(request("GET", path, null), false);
     }
 
     /** Requests a change, and returns the response's body, or Jackson's {@code MissingNode} if the body is empty. */
@@ -136,86 +123,115 @@ final class AdminClient {
         return call(request("POST", path, body), false);
     }
 
-    private HttpRequest request(String method, String path, Map<String, ?> body) {
-        return request(path)
-                .header("Content-Type", "application/json")
-                .method(method, BodyPublishers.ofString(Json.line(body)))
-                .build();
-    }
-
-    private HttpRequest.Builder request(String path) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(file.url() + "/api/v1" + path));
-        // Pass the proxy's credentials in a header, which the JDK sends only to the proxy. The usual way is an
-        // Authenticator, but if the HTTP client has one, Java 17 drops the Authorization header that carries the API
-        // token.
-        route.proxyCredentials()
-                .map(it -> (it.getUserName() + ":" + new String(it.getPassword())).getBytes(StandardCharsets.UTF_8))
-                .map(Base64.getEncoder()::encodeToString)
-                .ifPresent(encoded -> request.header("Proxy-Authorization", "Basic " + encoded));
-        return request.header("Authorization", "Bearer " + file.token());
+    private Request request(String method, String path, @Nullable Map<String, ?> body) {
+        Map<String, String> headers = new HashMap<>(Map.of("Authorization", "Bearer " + file.token()));
+        if (body != null) {
+            headers.put("Content-Type", "application/json");
+        }
+        return new Request(method, "/api/v1" + path, headers, body == null ? null : Json.line(body));
     }
 
     /**
-     * Sends a request, and repeats it only if no connection was established, so that a change is never applied twice.
-     * The retries are limited by time instead of by count, because each attempt can take seconds to fail.
+     * Sends a request. So that a change is never applied twice, the request is repeated only if no connection was
+     * established, or if a rate limit refused it. The retries are limited by time instead of by count, because each
+     * attempt can take seconds to fail.
      */
-    private JsonNode call(HttpRequest request, boolean isChange) {
-        long start = nanoTime.getAsLong();
-        try {
-            for (int attempt = 1; ; attempt++) {
-                try {
-                    return body(
-                            http.sendAsync(request, BodyHandlers.ofByteArray())
-                                    .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS),
-                            isChange);
-                } catch (ExecutionException e) {
-                    if (!isUnavailable(e) || nanoTime.getAsLong() - start >= RETRY_TIMEOUT.toNanos()) {
-                        throw explain(request, isChange, e);
-                    }
-                    pause.await(attempt);
+    private JsonNode call(Request request, boolean isChange) {
+        long deadline = nanoTime.getAsLong() + timeout.toNanos();
+        int failedConnections = 0;
+        while (true) {
+            Response response;
+            boolean isConnected = false;
+            try (HttpsCall call = new HttpsCall(route)) {
+                call.connect(
+                        tls, List.of("http/1.1"), Collections.min(List.of(CONNECT_TIMEOUT, attemptTime(deadline))));
+                isConnected = true;
+                response = call.send(request, MAX_RESPONSE_BYTES, attemptTime(deadline));
+            } catch (IOException e) {
+                if (isConnected) {
+                    throw noResponse(isChange, e instanceof SocketTimeoutException ? timedOut() : innermostMessage(e));
+                } else if (!isUnavailable(e) || nanoTime.getAsLong() - deadline >= 0) {
+                    throw explain(e);
+                } else if (++failedConnections == ATTEMPTS_BEFORE_NOTICE) {
+                    warnings.note("Waiting for the gateway at " + file.url() + " to start...");
                 }
+                await(RETRY_DELAY);
+                continue;
             }
-        } catch (TimeoutException e) {
-            throw noResponse(isChange, "timed out after " + TIMEOUT.toSeconds() + " s");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw noResponse(isChange, "interrupted");
+            Optional<Duration> delay = retryAfter(response);
+            if (delay.isEmpty() || delay.get().compareTo(Duration.ofNanos(deadline - nanoTime.getAsLong())) > 0) {
+                return body(response, isChange);
+            }
+            warnings.note("A rate limit of the gateway has been reached. Trying again in "
+                    + delay.get().toSeconds() + " s...");
+            await(delay.get());
         }
     }
 
-    /** Returns whether no connection was established, and another attempt may reach a gateway. */
-    private static boolean isUnavailable(ExecutionException failure) {
-        // A frozen gateway never completes the TLS handshake. That case also shows up as a connect timeout, because the
-        // timeout includes the handshake.
-        boolean isSilentOrRefused = causedBy(failure, HttpConnectTimeoutException.class)
-                || (causedBy(failure, ConnectException.class) && !causedBy(failure, UnresolvedAddressException.class));
-        // If the gateway behind a load balancer is down, the load balancer accepts the connection and then closes it
-        // during the TLS handshake.
-        boolean isClosed = causes(failure)
-                .anyMatch(cause -> cause instanceof SSLHandshakeException
-                        && String.valueOf(cause.getMessage()).startsWith(HANDSHAKE_CLOSED));
-        // If an HTTP proxy cannot connect to the gateway, it responds to the tunnel request with a 5xx status.
-        return isSilentOrRefused
-                || isClosed
-                || String.valueOf(failure.getMessage()).contains(TUNNEL_FAILED + "5");
+    private Duration attemptTime(long deadline) {
+        return Duration.ofNanos(Math.max(MIN_ATTEMPT_TIME.toNanos(), deadline - nanoTime.getAsLong()));
     }
 
-    private JsonNode body(HttpResponse<byte[]> response, boolean isChange) {
-        Optional<String> expiry = response.headers().firstValue("Rollcall-Token-Expires");
+    private String timedOut() {
+        return "the --timeout of " + timeout.toSeconds() + " s has expired";
+    }
+
+    private void await(Duration delay) {
+        try {
+            pause.await(delay);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw noResponse(false, "interrupted");
+        }
+    }
+
+    /** Returns when a request that a rate limit has refused may be repeated (RFC 6585 §4), or else empty. */
+    private static Optional<Duration> retryAfter(Response response) {
+        return status(response) == 429
+                ? seconds(response, "Retry-After").map(delay -> delay.isZero() ? Duration.ofSeconds(1) : delay)
+                : Optional.empty();
+    }
+
+    /** Returns 401 also if the gateway limits the rate of invalid tokens, because waiting cannot make a token valid. */
+    private static int status(Response response) {
+        return response.status() == 429 && response.header("WWW-Authenticate").isPresent() ? 401 : response.status();
+    }
+
+    private static Optional<Duration> seconds(Response response, String header) {
+        return response.header(header)
+                .filter(value -> value.matches("[0-9]{1,9}"))
+                .map(value -> Duration.ofSeconds(Long.parseLong(value)));
+    }
+
+    /** Returns whether another attempt to connect may reach a gateway. */
+    private static boolean isUnavailable(IOException failure) {
+        // If the gateway behind a load balancer is down, the load balancer accepts the connection and then closes it
+        // during the TLS handshake.
+        boolean isClosed = failure instanceof SSLHandshakeException
+                && String.valueOf(failure.getMessage()).startsWith(HANDSHAKE_CLOSED);
+        return isSilentOrRefused(failure)
+                || isClosed
+                || (failure instanceof Route.TunnelException tunnel && tunnel.status() >= 500);
+    }
+
+    /** A frozen gateway counts as silent, because it never completes the TLS handshake. */
+    private static boolean isSilentOrRefused(IOException failure) {
+        return failure instanceof SocketTimeoutException || failure instanceof SocketException;
+    }
+
+    private JsonNode body(Response response, boolean isChange) {
+        Optional<String> expiry = response.header("Rollcall-Token-Expires");
         if (expiry.isPresent() && !hasWarned) {
             hasWarned = true;
             warnings.warn(
                     "the API token in " + file.path() + " expires at " + expiry.get() + "; " + REPLACE_TOKEN, Map.of());
         }
         boolean wasCurrent = age.isZero();
-        age = Duration.ofSeconds(response.headers().firstValueAsLong("Age").orElse(0));
+        age = seconds(response, "Age").orElse(Duration.ZERO);
         if (wasCurrent) {
             warnings.warnIfStale(age);
         }
-        int status = response.statusCode();
-        if (status == 407) {
-            throw cannotConnect("the proxy requires a valid user and password (HTTP status 407)");
-        }
+        int status = status(response);
         if (status == 204) {
             return MissingNode.getInstance();
         }
@@ -244,6 +260,15 @@ final class AdminClient {
                 new AdminException(
                         ExitCode.REFUSED, reason, message + " The API token in " + file.path() + " lacks that role.");
             case 404 -> new AdminException(ExitCode.NOT_FOUND, reason, message);
+            case 429 ->
+                new AdminException(
+                        ExitCode.REFUSED,
+                        reason,
+                        message
+                                + retryAfter(response)
+                                        .map(delay -> " To wait for the remaining " + delay.toSeconds()
+                                                + " s, pass a longer --timeout.")
+                                        .orElse(""));
             case 503 -> new AdminException(ExitCode.UNREACHABLE, reason, message);
             default -> new AdminException(ExitCode.REFUSED, reason, message);
         };
@@ -258,20 +283,17 @@ final class AdminClient {
                 + (status < 404 ? ", and that no sign-in proxy intercepts the requests for /api/" : ""));
     }
 
-    private AdminException explain(HttpRequest request, boolean isChange, ExecutionException failure) {
-        if (causedBy(failure, UnresolvedAddressException.class)) {
+    /** Explains why no connection was established. The request has not been sent. */
+    private AdminException explain(IOException failure) {
+        if (failure instanceof UnknownHostException) {
             String remedy =
                     route.proxy().isPresent() ? "correct the proxy's URL, or add the gateway to no_proxy" : checkUrl();
             return unreachable("cannot resolve " + route.firstHop().host() + "; " + remedy);
         }
-        if (causedBy(failure, ConnectException.class) || causedBy(failure, HttpConnectTimeoutException.class)) {
+        if (isSilentOrRefused(failure)) {
             return cannotConnect("start the gateway, or " + checkUrl());
         }
-        String cause = causes(failure)
-                .map(Throwable::getMessage)
-                .filter(Objects::nonNull)
-                .reduce((outer, inner) -> inner)
-                .orElse("");
+        String cause = innermostMessage(failure);
         if (causedBy(failure, CertificateExpiredException.class)
                 || causedBy(failure, CertificateNotYetValidException.class)) {
             return invalidCertificate(
@@ -284,13 +306,20 @@ final class AdminClient {
                     + (file.authorities().isEmpty() ? "" : ". For a certificate from a public CA, remove ca"));
         }
         if (causedBy(failure, CertificateException.class)) {
-            return invalidCertificate(
-                    "is not valid for " + request.uri().getHost() + " (" + cause + "); " + checkUrl());
+            return invalidCertificate("is not valid for " + route.server().host() + " (" + cause + "); " + checkUrl());
         }
-        if (causedBy(failure, SSLHandshakeException.class)) {
+        if (failure instanceof SSLException) {
             return unreachable("the TLS handshake with " + file.url() + " failed (" + cause + "); " + checkUrl());
         }
-        return cause.startsWith(TUNNEL_FAILED) ? cannotConnect(cause) : noResponse(isChange, cause);
+        return cannotConnect(cause);
+    }
+
+    private static String innermostMessage(IOException failure) {
+        return causes(failure)
+                .map(Throwable::getMessage)
+                .filter(Objects::nonNull)
+                .reduce((outer, inner) -> inner)
+                .orElse("");
     }
 
     private AdminException invalidCertificate(String problem) {

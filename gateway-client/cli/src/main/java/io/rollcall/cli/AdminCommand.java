@@ -14,8 +14,6 @@ import picocli.CommandLine.Option;
 /** A command that calls the administration API. With {@code --json}, these commands print the API's objects. */
 abstract class AdminCommand implements Callable<Integer> {
 
-    private static final int ATTEMPTS_BEFORE_NOTICE = 4;
-
     @Option(
             names = "--admin",
             paramLabel = "FILE",
@@ -23,6 +21,9 @@ abstract class AdminCommand implements Callable<Integer> {
             description = "File with the console's URL and CA, and an API token. Default: admin.json in"
                     + " ~/.config/rollcall, or else in /etc/rollcall.")
     private @Nullable Path admin;
+
+    @Mixin
+    TimeoutOption timeout = new TimeoutOption();
 
     @Mixin
     Output output = new Output();
@@ -58,15 +59,7 @@ abstract class AdminCommand implements Callable<Integer> {
 
     final AdminClient connect(AdminFile file) {
         return new AdminClient(
-                file,
-                failures -> {
-                    if (failures == ATTEMPTS_BEFORE_NOTICE) {
-                        output.note("Waiting for the gateway at " + file.url() + " to start...");
-                    }
-                    Thread.sleep(AdminClient.RETRY_DELAY.toMillis());
-                },
-                System::nanoTime,
-                output);
+                file, timeout.forAdminApi(), delay -> Thread.sleep(delay.toMillis()), System::nanoTime, output);
     }
 
     /**

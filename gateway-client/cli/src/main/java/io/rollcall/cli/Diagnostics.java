@@ -18,9 +18,6 @@ import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Proxy;
-import java.net.Socket;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,7 +39,7 @@ import java.util.stream.Stream;
  * call: loading the credentials, resolving the host, connecting, and authenticating.
  */
 final class Diagnostics implements AutoCloseable {
-    private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
     /** The clock skew that the gateway tolerates when it validates a token. */
     private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(30);
 
@@ -181,8 +178,8 @@ final class Diagnostics implements AutoCloseable {
     private Finding connection() {
         HostPort target = route.firstHop();
         String name = (route.proxy().isPresent() ? "the proxy " : "") + target;
-        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-            socket.connect(new InetSocketAddress(target.host(), target.port()), CONNECT_TIMEOUT_MILLIS);
+        try {
+            route.connectToFirstHop(CONNECT_TIMEOUT).close();
             return Finding.ok("connection", name + " accepts connections");
         } catch (IOException e) {
             return Finding.failure(

@@ -40,7 +40,7 @@ abstract class EitherPortCommand extends AdminCommand {
     }
 
     @Mixin
-    GatewayOptions gateway = new GatewayOptions();
+    GatewayOptions gateway = new GatewayOptions(timeout);
 
     @Spec
     private CommandSpec spec = CommandSpec.create();

@@ -9,7 +9,10 @@ import picocli.CommandLine.Mixin;
 /** A command that calls the gateway's node port with the credentials of a node, an operator or a reader. */
 abstract class GatewayCommand implements Callable<Integer> {
     @Mixin
-    GatewayOptions gateway = new GatewayOptions();
+    private TimeoutOption timeout = new TimeoutOption();
+
+    @Mixin
+    GatewayOptions gateway = new GatewayOptions(timeout);
 
     @Mixin
     Output output = new Output();

@@ -74,11 +74,11 @@ final class GatewayOptions {
             description = "Name to expect in the gateway's certificate. Default: the target's host.")
     private @Nullable String serverName;
 
-    @Option(
-            names = "--timeout",
-            paramLabel = "DURATION",
-            description = "Timeout for each call, 1s to 5m. Default: 10s.")
-    private Duration timeout = Duration.ofSeconds(10);
+    private final TimeoutOption timeout;
+
+    GatewayOptions(TimeoutOption timeout) {
+        this.timeout = timeout;
+    }
 
     List<String> targets() {
         return targets != null
@@ -143,7 +143,7 @@ final class GatewayOptions {
     }
 
     Duration timeout() {
-        return timeout;
+        return timeout.forNodePort();
     }
 
     /** @throws IllegalArgumentException if the options do not specify all four credential files */

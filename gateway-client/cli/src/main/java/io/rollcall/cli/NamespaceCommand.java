@@ -43,6 +43,8 @@ final class NamespaceCommand {
                 "  rollcall namespace create alpha --kubernetes namespace=db,service-account=raft,stateful-set=raft,node-ids=1-5"
             })
     static final class Create extends NamespacedCommand {
+        private static final int MAX_CREATIONS = 6;
+
         @Mixin
         private NamespaceOptions options = new NamespaceOptions();
 
@@ -86,7 +88,7 @@ final class NamespaceCommand {
                     "namespace " + namespace + (created.path("changed").asBoolean() ? " created" : " unchanged");
             if (printsToken) {
                 output.note(result);
-                printToken(api, created);
+                printToken(createToken(api, body), created);
                 return;
             }
             output.print(Json.fields(created), result);
@@ -99,9 +101,25 @@ final class NamespaceCommand {
                                     + adminOption());
         }
 
-        private void printToken(AdminClient api, JsonNode created) {
-            JsonNode token = api.send(
-                    "POST", path("join-tokens"), Map.of("max_uses", uses == null ? 1 : uses, "ephemeral", ephemeral));
+        /**
+         * Creates the join token. While the request waits for a rate limit, the namespace is idle, and the gateway may
+         * delete it. In that case, this method creates the namespace again.
+         */
+        private JsonNode createToken(AdminClient api, Map<String, ?> namespaceRequest) {
+            Map<String, ?> request = Map.of("max_uses", uses == null ? 1 : uses, "ephemeral", ephemeral);
+            for (int creations = 1; ; creations++) {
+                try {
+                    return api.send("POST", path("join-tokens"), request);
+                } catch (AdminException e) {
+                    if (idleTime == null || e.exitCode() != ExitCode.NOT_FOUND || creations == MAX_CREATIONS) {
+                        throw e;
+                    }
+                    api.send("POST", "/namespaces", namespaceRequest);
+                }
+            }
+        }
+
+        private void printToken(JsonNode token, JsonNode created) {
             Map<String, @Nullable Object> fields = new LinkedHashMap<>(Json.fields(created));
             fields.put("join_token", Json.fields(token));
             output.print(fields, text(token, "token"));

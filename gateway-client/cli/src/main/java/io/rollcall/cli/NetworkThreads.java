@@ -11,11 +11,6 @@ final class NetworkThreads {
 
     /** Stops the network threads of the whole JVM. Call this method only just before the JVM exits. */
     static void stop() {
-
-        // Java 17's HttpClient cannot be closed, so interrupt its selector thread instead.
-        Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName().endsWith("-SelectorManager"))
-                .forEach(Thread::interrupt);
         NettyChannels.stop();
     }
 }

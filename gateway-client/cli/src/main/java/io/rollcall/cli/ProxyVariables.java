@@ -44,9 +44,6 @@ final class ProxyVariables extends ProxySelector {
     }
 
     private static void authenticate(PasswordAuthentication credentials) {
-        // Allow Basic authentication to the proxy. By default, the JDK refuses to use it in the CONNECT request that
-        // opens a tunnel.
-        System.setProperty("jdk.http.auth.tunneling.disabledSchemes", "");
         Authenticator.setDefault(new Authenticator() {
             @Override
             protected @Nullable PasswordAuthentication getPasswordAuthentication() {

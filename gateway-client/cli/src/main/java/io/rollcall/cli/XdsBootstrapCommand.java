@@ -27,7 +27,10 @@ import picocli.CommandLine.Spec;
         footer = "  rollcall xds bootstrap --socket xds.sock > xds.json")
 final class XdsBootstrapCommand implements Callable<Integer> {
     @Mixin
-    private GatewayOptions gateway = new GatewayOptions();
+    private TimeoutOption timeout = new TimeoutOption();
+
+    @Mixin
+    private GatewayOptions gateway = new GatewayOptions(timeout);
 
     @ArgGroup
     private @Nullable RelayAddress relay;

@@ -9,6 +9,8 @@ import io.rollcall.issuer.Credential;
 import io.rollcall.testing.TestPorts;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,6 +26,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -35,11 +38,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
 /** Tests the failures that need no gateway. {@code AdminApiIT} tests the others. */
 class AdminClientTest {
 
     private static final String VALID = "{\"url\": \"https://example.org:8443\", \"token\": \"rollcall_secret\"}";
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     @TempDir
     private Path dir;
@@ -93,9 +98,10 @@ class AdminClientTest {
         for (int secondsPerAttempt : List.of(1, 5)) {
             pauses.set(0);
             LongSupplier clock = () -> Duration.ofSeconds(secondsPerAttempt).toNanos() * pauses.get();
-            assertThatThrownBy(() -> new AdminClient(file, pauses::set, clock, new Output()).get("/namespaces"))
+            assertThatThrownBy(() -> new AdminClient(file, TIMEOUT, delay -> pauses.incrementAndGet(), clock, output())
+                            .get("/namespaces"))
                     .hasMessageContaining("start the gateway");
-            assertThat(Duration.ofNanos(clock.getAsLong())).isEqualTo(AdminClient.RETRY_TIMEOUT);
+            assertThat(Duration.ofNanos(clock.getAsLong())).isEqualTo(TIMEOUT);
         }
 
         // Each server reads one byte: the plain one from the TLS handshake, and the TLS one from the request.
@@ -103,16 +109,17 @@ class AdminClientTest {
                         ServerSocketFactory.getDefault(),
                         tlsServer(ca.certificate(CertificateSpec.server("CN=gateway"))))
                 .iterator();
+        pauses.set(0);
         AdminClient client = new AdminClient(
                 file,
-                failures -> {
-                    pauses.set(failures);
-                    if (failures >= 2) {
+                TIMEOUT,
+                delay -> {
+                    if (pauses.incrementAndGet() >= 2) {
                         closeOneConnection(servers.next(), loopback, port);
                     }
                 },
                 () -> 0,
-                new Output());
+                output());
         assertThatThrownBy(() -> client.send("POST", "/namespaces", Map.of()))
                 .isInstanceOf(AdminException.class)
                 .hasMessageContaining("may have been applied");
@@ -133,12 +140,79 @@ class AdminClientTest {
             String url = "https://127.0.0.1:" + server.getLocalPort();
             AdminFile file = new AdminFile(Path.of("admin.json"), url, List.of(), null, "token");
             AtomicLong nanos = new AtomicLong();
-            LongSupplier noTimeToRetry = () -> nanos.addAndGet(AdminClient.RETRY_TIMEOUT.toNanos());
-            AdminClient client = new AdminClient(file, failures -> {}, noTimeToRetry, new Output());
+            LongSupplier noTimeToRetry = () -> nanos.addAndGet(TIMEOUT.toNanos());
+            AdminClient client = new AdminClient(file, TIMEOUT, delay -> {}, noTimeToRetry, output());
 
             assertThatThrownBy(() -> client.send("POST", "/namespaces", Map.of()))
                     .isInstanceOf(AdminException.class);
             assertThat(clientHello.get()).asString(StandardCharsets.ISO_8859_1).contains("http/1.1");
+        }
+    }
+
+    /** Each row lists the server's responses to one change. A response is a status with an optional header. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+                    429 Retry-After: 7, 429 Retry-After: 8, 201     | 7 8 |
+                    429 Retry-After: 0, 201                         | 1   |
+                    429 Retry-After: 7, 429 Retry-After: 9          | 7   | remaining 9 s, pass a longer --timeout
+                    429 Retry-After: soon                           |     | No.
+                    429                                             |     | No.
+                    429 Retry-After: 1~WWW-Authenticate: Bearer     |     | is unknown or has expired
+                    503 Retry-After: 1                              |     | No.
+                    201 Content-Length: 99                          |     | may have been applied
+                    """)
+    void onlyARateLimit_repeatsASentChange_andOnlyWithinTheTimeout(String script, String waits, String error)
+            throws Exception {
+        CertificateAuthority ca =
+                CertificateAuthority.selfSigned(CertificateSpec.authority("CN=CA"), Clock.systemUTC());
+        try (ServerSocket server = tlsServer(ca.certificate(CertificateSpec.server("CN=gateway")))
+                .createServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            FutureTask<Void> responses = new FutureTask<>(() -> {
+                for (String response : script.split(", ", -1)) {
+                    String headers =
+                            response.length() > 3 ? response.substring(4).replace("~", "\r\n") + "\r\n" : "";
+                    respond(server, response.substring(0, 3) + " X\r\n" + headers + "\r\n{\"message\": \"No.\"}");
+                }
+                return null;
+            });
+            new Thread(responses).start();
+            String url = "https://127.0.0.1:" + server.getLocalPort();
+            AdminFile file = new AdminFile(
+                    Path.of("admin.json"), url, List.of(ca.credential().certificate()), null, "token");
+            StringJoiner waited = new StringJoiner(" ");
+            AtomicLong nanos = new AtomicLong();
+            AdminClient.Pause pause = delay -> {
+                waited.add(Long.toString(delay.toSeconds()));
+                nanos.addAndGet(delay.toNanos());
+            };
+            AdminClient client = new AdminClient(file, TIMEOUT, pause, nanos::get, output());
+
+            if (error == null) {
+                client.send("POST", "/namespaces", Map.of());
+            } else {
+                assertThatThrownBy(() -> client.send("POST", "/namespaces", Map.of()))
+                        .hasMessageContaining(error);
+            }
+            assertThat(waited).hasToString(waits == null ? "" : waits);
+            responses.get();
+        }
+    }
+
+    private static Output output() {
+        CommandLine status = Main.commandLine().getSubcommands().get("status");
+        status.setErr(new PrintWriter(new StringWriter()));
+        AdminCommand command = status.getCommand();
+        return command.output;
+    }
+
+    private static void respond(ServerSocket server, String response) throws IOException {
+        try (Socket connection = server.accept()) {
+            connection.setTcpNoDelay(true);
+            int next;
+            do {
+                next = connection.getInputStream().read();
+            } while (next >= 0 && next != '}');
+            connection.getOutputStream().write(("HTTP/1.1 " + response).getBytes(StandardCharsets.US_ASCII));
         }
     }
 

@@ -26,6 +26,7 @@ class ArchitectureTest {
                     "javax..",
                     "io.rollcall.client",
                     "io.rollcall.client.internal.enrollment", // for `rollcall enroll`
+                    "io.rollcall.client.internal.https", // for the administration API
                     "io.rollcall.client.internal.session", // for a leader report in another process's session
                     "io.rollcall.file",
                     "io.rollcall.issuer", // for the CA of a supervised cluster

@@ -2,6 +2,7 @@ package io.rollcall.server.app;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.access.transport.DirectMemory;
+import io.rollcall.server.admin.AdminConsole;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.Role;
@@ -51,7 +52,12 @@ public final class EmbeddedGateway {
     }
 
     /** Starts a gateway from command-line arguments. Startup errors are thrown instead of printed. */
-    public EmbeddedGateway(List<String> arguments, Clock clock, Ticker ticker, UnaryOperator<RegistryStore> store)
+    public EmbeddedGateway(
+            List<String> arguments,
+            Clock clock,
+            Ticker ticker,
+            Ticker consoleTicker,
+            UnaryOperator<RegistryStore> store)
             throws IOException {
         ConfigSource source = Serve.parse(arguments);
         config = source.read();
@@ -59,6 +65,8 @@ public final class EmbeddedGateway {
         Dependencies dependencies = new Dependencies();
         dependencies.clock = clock;
         dependencies.ticker = ticker;
+        AdminConsole.Timing timing = dependencies.consoleTiming;
+        dependencies.consoleTiming = new AdminConsole.Timing(timing.live(), consoleTicker, timing.clock());
         dependencies.storeDecorator = store;
         dependencies.watchdogLimit = WATCHDOG_SECONDS;
         gateway = Gateway.start(config, dependencies);

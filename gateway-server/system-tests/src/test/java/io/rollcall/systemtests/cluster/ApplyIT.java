@@ -177,7 +177,7 @@ class ApplyIT {
             cli.ok(apply);
             cli.ok("namespace delete beta --yes");
             TenantFiles.write(files.yaml, files.withAlphaSetting("bootstrap-policy: when-empty"));
-            String[] command = (apply + " --watch --admin " + cli.adminFile()).split(" ");
+            String[] command = (apply + " --watch --timeout=15s --admin " + cli.adminFile()).split(" ");
             try (ChildProcess watch = ChildProcess.rollcall(List.of(), List.of(), Map.of(), command)) {
                 watch.awaitLine("namespace alpha unchanged");
                 watch.awaitLine("rollcall: namespace beta: ");

@@ -37,7 +37,10 @@ class CommandReferenceIT {
                 .forEach((code, meaning) -> exitCodes.append(row(code, meaning)));
 
         GeneratedDocs.check(
-                PAGE, "common options", table(List.of(status.findOption("--admin"), status.findOption("--json"))));
+                PAGE,
+                "common options",
+                table(List.of(
+                        status.findOption("--admin"), status.findOption("--json"), status.findOption("--timeout"))));
         GeneratedDocs.check(
                 PAGE,
                 "node port options",
@@ -82,7 +85,10 @@ class CommandReferenceIT {
         if (command.mixins().getOrDefault(NODE_PORT_MIXIN, CommandSpec.create()).findOption(name) != null) {
             return Optional.of("those of the [node port](#shared-options)");
         }
-        return List.of("--admin", "--json").contains(name) ? Optional.of("`" + name + "`") : Optional.empty();
+        boolean isSharedTimeout = name.equals("--timeout") && command.mixins().containsKey("timeout");
+        return isSharedTimeout || List.of("--admin", "--json").contains(name)
+                ? Optional.of("`" + name + "`")
+                : Optional.empty();
     }
 
     private static String table(List<ArgSpec> arguments) {

@@ -17,13 +17,20 @@ import java.util.function.UnaryOperator;
 public final class InProcessGateway extends RunningGateway {
     private final EmbeddedGateway gateway;
     private final GatewayClock clock;
+    private final GatewayClock consoleClock;
     private final LogCapture log;
 
     private InProcessGateway(
-            EmbeddedGateway gateway, GatewayClock clock, LogCapture log, DevCerts certs, Path dataDir) {
+            EmbeddedGateway gateway,
+            GatewayClock clock,
+            GatewayClock consoleClock,
+            LogCapture log,
+            DevCerts certs,
+            Path dataDir) {
         super(gateway.readyLine(), certs, dataDir);
         this.gateway = gateway;
         this.clock = clock;
+        this.consoleClock = consoleClock;
         this.log = log;
     }
 
@@ -40,9 +47,11 @@ public final class InProcessGateway extends RunningGateway {
             Path dataDir)
             throws IOException {
         LogCapture log = new LogCapture();
+        GatewayClock consoleClock = new GatewayClock();
         try {
-            EmbeddedGateway gateway = log.asOwner(() -> new EmbeddedGateway(arguments, clock, clock, store));
-            return new InProcessGateway(gateway, clock, log, certs, dataDir);
+            EmbeddedGateway gateway =
+                    log.asOwner(() -> new EmbeddedGateway(arguments, clock, clock, consoleClock, store));
+            return new InProcessGateway(gateway, clock, consoleClock, log, certs, dataDir);
         } catch (IOException | RuntimeException | Error e) {
             log.close();
             throw e;
@@ -51,6 +60,11 @@ public final class InProcessGateway extends RunningGateway {
 
     public GatewayClock clock() {
         return clock;
+    }
+
+    /** Returns the clock of the rate limits of the console and the administration API. */
+    public GatewayClock consoleClock() {
+        return consoleClock;
     }
 
     /**

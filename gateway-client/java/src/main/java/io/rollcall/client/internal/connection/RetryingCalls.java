@@ -24,7 +24,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -215,10 +214,7 @@ public final class RetryingCalls {
         // A pending TLS handshake already shows that a port is open, so do not probe then. The gateway is probably
         // overloaded, and probes from all of its nodes would add to its backlog.
         return pool.preferred().isAwaitingHandshake()
-                || pool.targets().stream()
-                        .flatMap(target -> Stream.concat(
-                                Stream.of(target), target.resolve().stream().skip(1)))
-                        .anyMatch(target -> target.acceptsConnections(limits.connectTimeoutMillis()));
+                || pool.targets().stream().anyMatch(target -> target.acceptsConnections(limits.connectTimeoutMillis()));
     }
 
     /** Returns the channel that the next call will use. */

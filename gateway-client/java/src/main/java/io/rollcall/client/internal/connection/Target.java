@@ -5,11 +5,11 @@ import io.rollcall.net.HostPort;
 import io.rollcall.net.Route;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The address of a gateway: {@code gateway.example:8090}, {@code 10.0.0.1:8090} or {@code [::1]:8090}.
@@ -82,7 +82,7 @@ public record Target(HostPort address, HostPort endpoint) {
 
     public void requireLoopback() {
         try {
-            if (!InetAddress.getByName(host()).isLoopbackAddress()) {
+            if (!Stream.of(InetAddress.getAllByName(host())).allMatch(InetAddress::isLoopbackAddress)) {
                 throw new IllegalStateException(
                         "cannot connect to " + this + " without TLS: only loopback addresses are allowed");
             }
@@ -91,10 +91,19 @@ public record Target(HostPort address, HostPort endpoint) {
         }
     }
 
-    /** Returns whether a TCP connection succeeds within the timeout. */
+    /**
+     * Returns whether a TCP connection to any IP address of the host succeeds. Each address gets the whole timeout,
+     * except that the addresses of a proxy share it.
+     */
     boolean acceptsConnections(int timeoutMillis) {
-        try (Socket socket = new Socket(route().toProxy())) {
-            socket.connect(new InetSocketAddress(host(), port()), timeoutMillis);
+        List<Target> resolved = resolve();
+        return (resolved.isEmpty() ? List.of(this) : resolved)
+                .stream().anyMatch(target -> accepts(target.route(), timeoutMillis));
+    }
+
+    private static boolean accepts(Route route, int timeoutMillis) {
+        try {
+            route.connect(Duration.ofMillis(timeoutMillis)).close();
             return true;
         } catch (IOException e) {
             return false;

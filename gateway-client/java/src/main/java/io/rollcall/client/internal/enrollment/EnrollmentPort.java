@@ -6,6 +6,7 @@ import io.rollcall.client.EnrollmentException;
 import io.rollcall.client.internal.connection.ConnectionFault;
 import io.rollcall.client.internal.credentials.GatewayTrustManager;
 import io.rollcall.client.internal.credentials.JsonFields;
+import io.rollcall.client.internal.https.HttpsCall;
 import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import io.rollcall.net.Route;
@@ -17,15 +18,20 @@ import java.io.IOException;
 import java.net.ProtocolException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
 
 /**
  * Calls the enrollment port of one gateway. On failure, each method throws an {@link EnrollmentException} whose message
@@ -38,18 +44,23 @@ record EnrollmentPort(HostPort address, Clock clock) {
     static final String IF_MOVED =
             "; if an enrolled node has missed a move, run 'rollcall enroll --credentials DIR --enroll-address HOST'";
 
+    private static final int MAX_RESPONSE_BYTES = 256 << 10;
     private static final Pattern ERROR_CODE = Pattern.compile("[a-z_]{1,64}");
     /** Matches the JDK's messages for a port that uses no TLS, requires a client certificate or requires HTTP/2. */
-    private static final Pattern OTHER_PROTOCOL = Pattern.compile(
-            "unrecognized SSL message|certificate_required|bad_certificate|no_application_protocol|Invalid Http");
+    private static final Pattern OTHER_PROTOCOL =
+            Pattern.compile("unrecognized SSL message|certificate_required|bad_certificate|no_application_protocol");
 
     /**
      * Downloads the gateway's CA certificates over an unauthenticated connection, and returns only the one whose key
      * has the fingerprint {@code pin} from the join token (E3).
      */
     X509Certificate fetchCa(String pin, Duration timeout) {
-        try {
-            return Pem.certificates(bodyOf(HttpsCall.getUnverified(address, "/v1/ca", timeout), false)).stream()
+        long start = System.nanoTime();
+        try (HttpsCall call = new HttpsCall(Route.to(address))) {
+            call.connectToAnyName(tls(new TrustAnyServer()), timeout);
+            HttpsCall.Request get = new HttpsCall.Request("GET", "/v1/ca", Map.of(), null);
+            HttpsCall.Response response = call.send(get, MAX_RESPONSE_BYTES, remaining(timeout, start));
+            return Pem.certificates(bodyOf(response, false)).stream()
                     .filter(ca -> KeyFingerprint.of(ca.getPublicKey()).equals(pin))
                     .findFirst()
                     .orElseThrow(() -> permanent(
@@ -69,12 +80,29 @@ record EnrollmentPort(HostPort address, Clock clock) {
      * @param source the origin of the CAs, for error messages
      */
     EnrollmentReply send(EnrollmentRequest request, List<X509Certificate> cas, String source, Duration timeout) {
-        try {
-            HttpsCall.Response response = HttpsCall.post(
-                    address, "/v1/enroll", GatewayTrustManager.of(cas), request.sign(clock.instant()), timeout);
+        long start = System.nanoTime();
+        try (HttpsCall call = new HttpsCall(Route.to(address))) {
+            call.connect(tls(GatewayTrustManager.of(cas)), List.of(), timeout);
+            HttpsCall.Request post = new HttpsCall.Request(
+                    "POST", "/v1/enroll", Map.of("Content-Type", "application/jose"), request.sign(clock.instant()));
+            HttpsCall.Response response = call.send(post, MAX_RESPONSE_BYTES, remaining(timeout, start));
             return EnrollmentReply.parse(bodyOf(response, true), address, request, clock.instant());
         } catch (IOException e) {
             throw describe(e, source);
+        }
+    }
+
+    private static Duration remaining(Duration timeout, long startNanos) {
+        return timeout.minusNanos(System.nanoTime() - startNanos);
+    }
+
+    private static SSLContext tls(X509TrustManager trust) {
+        try {
+            SSLContext tls = SSLContext.getInstance("TLS");
+            tls.init(null, new TrustManager[] {trust}, null);
+            return tls;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this JDK does not support TLS", e);
         }
     }
 
@@ -162,5 +190,20 @@ record EnrollmentPort(HostPort address, Clock clock) {
                 EnrollmentFailures.WRONG_PORT,
                 address + " is not an enrollment port (" + cause + "); the gateway's enroll-addresses setting must"
                         + " lead to its enroll-port, which is 8091 by default");
+    }
+
+    private static final class TrustAnyServer implements X509TrustManager {
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String authType) {}
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+            throw new CertificateException("this trust manager is only for servers");
+        }
+
+        @Override
+        public X509Certificate[] getAcceptedIssuers() {
+            return new X509Certificate[0];
+        }
     }
 }

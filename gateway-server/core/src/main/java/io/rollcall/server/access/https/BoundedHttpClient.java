@@ -26,6 +26,7 @@ import org.eclipse.jetty.client.WWWAuthenticationProtocolHandler;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpMethod;
 import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.util.Promise;
 import org.eclipse.jetty.util.SocketAddressResolver;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
@@ -127,7 +128,21 @@ public record BoundedHttpClient(ServerTrust trust, String trustSetting, Duration
         tls.setSslContext(trust.sslContext());
         client.setSslContextFactory(tls);
         client.setExecutor(new QueuedThreadPool(MAX_THREADS, 1));
-        client.setSocketAddressResolver(new SocketAddressResolver.Sync());
+        client.setSocketAddressResolver((host, port, context, promise) -> new SocketAddressResolver.Sync()
+                .resolve(
+                        host,
+                        port,
+                        context,
+                        Promise.from(
+                                addresses -> {
+                                    // Jetty tries the addresses in turn. One that drops packets must leave time for the
+                                    // others.
+                                    if (addresses.size() > 1) {
+                                        client.setConnectTimeout(timeout.toMillis() / addresses.size());
+                                    }
+                                    promise.succeeded(addresses);
+                                },
+                                promise::failed)));
         client.setMaxResponseHeadersSize(MAX_HEADER_BYTES);
         client.setFollowRedirects(false);
         client.start();
