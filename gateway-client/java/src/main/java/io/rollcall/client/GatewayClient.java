@@ -63,7 +63,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is thread-safe. Methods that call the gateway block for at most the configured deadline, and throw
  * {@link GatewayException} if the gateway refuses the call or is unreachable. Interrupting the calling thread cancels
  * the call. All clients in a JVM share the same background threads, including gRPC's. These are daemon threads that
- * terminate soon after the last client is closed.
+ * terminate when the last client is {@linkplain #close closed}.
  */
 public final class GatewayClient implements AutoCloseable {
 
@@ -336,6 +336,8 @@ public final class GatewayClient implements AutoCloseable {
 
     /**
      * Closes the members, watches and sessions, and then the connections. Calls in flight are canceled. Never throws.
+     * Closing the last open client also waits up to three seconds until the shared threads have terminated, unless the
+     * caller is one of those threads, as in a listener.
      */
     @Override
     public void close() {

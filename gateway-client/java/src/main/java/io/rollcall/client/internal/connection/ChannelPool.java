@@ -97,6 +97,7 @@ public final class ChannelPool implements AutoCloseable {
         this.handshakeTimeout = new HandshakeTimeout(nanoClock);
         this.newHost = target -> new HostAddresses(() -> resolver.apply(target), lookups);
         this.search = new GatewaySearch(this, random, nanoClock);
+        OpenClients.add();
     }
 
     public List<Target> targets() {
@@ -415,14 +416,19 @@ public final class ChannelPool implements AutoCloseable {
         });
     }
 
+    /** Cancels the calls in flight. Closing the last pool also waits for the shared threads; see {@link OpenClients}. */
     @Override
     public void close() {
         List<ServerChannel> open;
         synchronized (this) {
+            if (closed) {
+                return;
+            }
             closed = true;
             open = new ArrayList<>(channels.values());
             channels.clear();
         }
         open.forEach(ServerChannel::shutdownNow);
+        OpenClients.remove();
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.client.internal.connection;
 
+import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.Channel;
@@ -12,7 +13,9 @@ import io.netty.channel.ReflectiveChannelFactory;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.FastThreadLocalThread;
+import io.rollcall.client.internal.concurrent.SharedThreads;
+import io.rollcall.client.internal.concurrent.ThreadTracker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +45,7 @@ public final class NettyChannels {
     private static final ChannelFactory<Channel> SOCKETS = new ReflectiveChannelFactory<>(
             HAS_EPOLL ? epollClass("EpollSocketChannel").asSubclass(Channel.class) : NioSocketChannel.class);
 
+    private static final ThreadTracker threads = new ThreadTracker("rollcall-network", FastThreadLocalThread::new);
     private static final List<ManagedChannel> channels = new ArrayList<>();
     private static @Nullable EventLoopGroup eventLoops;
 
@@ -53,7 +57,10 @@ public final class NettyChannels {
             long interval = IDLE_CHECK_INTERVAL.toMillis();
             eventLoops.scheduleWithFixedDelay(NettyChannels::stopIfUnused, interval, interval, TimeUnit.MILLISECONDS);
         }
-        ManagedChannel channel = builder.eventLoopGroup(eventLoops)
+        // gRPC's default executor would keep its threads for a second after the last channel has terminated.
+        ManagedChannel channel = builder.executor(SharedThreads.INSTANCE)
+                .offloadExecutor(SharedThreads.INSTANCE)
+                .eventLoopGroup(eventLoops)
                 .channelFactory(() -> newSocket(handshakeTimeout.get()))
                 .build();
         channels.add(channel);
@@ -78,7 +85,6 @@ public final class NettyChannels {
 
     @SuppressWarnings("deprecation") // The successor of NioEventLoopGroup is missing if an application uses Netty 4.1.
     private static EventLoopGroup newEventLoops() {
-        ThreadFactory threads = new DefaultThreadFactory("rollcall-network", true);
         try {
             return HAS_EPOLL
                     ? (EventLoopGroup) epollClass("EpollEventLoopGroup")
@@ -111,6 +117,25 @@ public final class NettyChannels {
         return socket;
     }
 
+    /** Waits until the channels that have been shut down have terminated, or the deadline has passed. */
+    static void awaitClosedChannels(Deadline deadline) throws InterruptedException {
+        List<ManagedChannel> all;
+        synchronized (NettyChannels.class) {
+            all = List.copyOf(channels);
+        }
+        for (ManagedChannel channel : all) {
+            if (channel.isShutdown()) {
+                channel.awaitTermination(deadline.timeRemaining(TimeUnit.NANOSECONDS), TimeUnit.NANOSECONDS);
+            }
+        }
+    }
+
+    /** Stops the event loops if all channels have terminated, and returns the threads that will terminate. */
+    static synchronized List<Thread> retire() {
+        stopIfUnused();
+        return eventLoops == null ? threads.drain() : List.of();
+    }
+
     private static synchronized void stopIfUnused() {
         channels.removeIf(ManagedChannel::isTerminated);
         if (channels.isEmpty()) {
@@ -121,6 +146,11 @@ public final class NettyChannels {
     /** Closes the connections of all clients in this JVM, without waiting. */
     public static synchronized void stop() {
         if (eventLoops != null) {
+            // Netty reports the termination on its global executor, whose thread is not a daemon, and would keep the
+            // JVM
+            // alive for another second. An interrupt makes that thread terminate unless it has other work.
+            eventLoops.terminationFuture().addListener(done -> Thread.currentThread()
+                    .interrupt());
             eventLoops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
             eventLoops = null;
         }

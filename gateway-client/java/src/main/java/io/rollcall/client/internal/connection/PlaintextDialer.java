@@ -2,6 +2,7 @@ package io.rollcall.client.internal.connection;
 
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -12,11 +13,11 @@ public record PlaintextDialer(CallLimits limits, List<ClientInterceptor> interce
     @Override
     public ManagedChannel dial(Target target, Supplier<Duration> handshakeTimeout) {
         target.requireLoopback();
-        return LenientResolver.channelBuilder(target)
+        NettyChannelBuilder channel = LenientResolver.channelBuilder(target)
                 .usePlaintext()
                 .maxInboundMessageSize(limits.maxMessageBytes())
                 .intercept(interceptors)
-                .disableServiceConfigLookUp()
-                .build();
+                .disableServiceConfigLookUp();
+        return NettyChannels.build(channel, handshakeTimeout);
     }
 }
