@@ -45,7 +45,7 @@ class HostApplicationsIT {
     private static final Pattern DEPENDENCIES = Pattern.compile("(?s)```xml\\s+(<dependency>.*?)```");
     private static final Pattern SPRING_CLASS = Pattern.compile("(?s)```java RollcallConfiguration.java\n(.*?)```");
 
-    private static final String SPRING_BOOT = """
+    static final String SPRING_BOOT = """
             <parent>
               <groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-parent</artifactId>
               <version>4.1.3</version><relativePath/>
@@ -86,9 +86,7 @@ class HostApplicationsIT {
     @Test
     void aSpringBootApplication_registers_andItsWebServerResponds() throws Exception {
         String webFlux = dependency("org.springframework.boot", "spring-boot-starter-webflux", "4.1.3");
-        String configuration = find(SPRING_CLASS, guide("guides/clients")).group(1);
-        Path sources = Files.createDirectories(project.resolve("src/main/java/host"));
-        Files.writeString(sources.resolve("RollcallConfiguration.java"), "package host;\n" + configuration);
+        addSpringClass(project);
         build("WebHost", SPRING_BOOT + dependencies(client() + webFlux), SPRING_BOOT_PLUGIN);
         String credentials = "-Drollcall.credentials=" + namespace.nodeDirectory(1);
         String targets = "-Drollcall.targets=" + GATEWAY.gateway().target();
@@ -219,15 +217,23 @@ class HostApplicationsIT {
         }
     }
 
-    private static String client() throws IOException {
+    /** Copies the guide's class into the project's package {@code host}, and returns that package's directory. */
+    static Path addSpringClass(Path project) throws IOException {
+        String configuration = find(SPRING_CLASS, guide("guides/clients")).group(1);
+        Path sources = Files.createDirectories(project.resolve("src/main/java/host"));
+        Files.writeString(sources.resolve("RollcallConfiguration.java"), "package host;\n" + configuration);
+        return sources;
+    }
+
+    static String client() throws IOException {
         return find(CLIENT, guide("guides/clients")).group(1);
     }
 
-    private static String dependencies(String elements) throws IOException {
+    static String dependencies(String elements) throws IOException {
         return find(BOM, guide("guides/clients")).group() + "<dependencies>" + elements + "</dependencies>";
     }
 
-    private static String dependency(String group, String artifact, String version) {
+    static String dependency(String group, String artifact, String version) {
         return "<dependency><groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version></dependency>"
                 .formatted(group, artifact, version);
     }
