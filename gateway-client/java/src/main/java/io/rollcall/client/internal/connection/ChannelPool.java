@@ -416,7 +416,7 @@ public final class ChannelPool implements AutoCloseable {
         });
     }
 
-    /** Cancels the calls in flight. Closing the last pool also waits for the shared threads; see {@link OpenClients}. */
+    /** Cancels the calls in flight. The last pool also waits for the shared threads; see {@link OpenClients}. */
     @Override
     public void close() {
         List<ServerChannel> open;
