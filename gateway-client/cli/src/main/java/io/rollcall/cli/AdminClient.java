@@ -300,7 +300,8 @@ final class AdminClient {
                     "is not valid at this time (" + cause + "); check the clocks and the gateway's certificate");
         }
         if (causedBy(failure, CertPathBuilderException.class) || causedBy(failure, CertPathValidatorException.class)) {
-            return invalidCertificate("is not from a trusted CA; set ca in " + file.path()
+            return invalidCertificate("is not from a trusted CA. Another gateway may be using that port. Otherwise, set"
+                    + " ca in " + file.path()
                     + " to the CA that issued it. That is the gateway's CA, unless a proxy serves the URL with its own"
                     + " certificate"
                     + (file.authorities().isEmpty() ? "" : ". For a certificate from a public CA, remove ca"));

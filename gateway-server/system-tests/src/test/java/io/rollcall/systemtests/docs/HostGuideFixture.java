@@ -127,8 +127,13 @@ abstract class HostGuideFixture {
     /** Adapts the files that {@code init} has written. */
     void useFreePorts() throws IOException {
         Path yaml = configFile("gateway.yaml");
-        Files.writeString(yaml, Files.readString(yaml).replace("host: 0.0.0.0", LOCAL_SETTINGS)
-        .replace("port: 8090\n", "port: " + port + "\n").replace("port: 8091\n", "port: " + enrollPort + "\n").replace("port: 8443\n", "port: " + consolePort + "\n"));
+        Files.writeString(
+                yaml,
+                Files.readString(yaml)
+                        .replace("host: 0.0.0.0", LOCAL_SETTINGS)
+                        .replace("port: 8090\n", "port: " + port + "\n")
+                        .replace("port: 8091\n", "port: " + enrollPort + "\n")
+                        .replace("port: 8443\n", "port: " + consolePort + "\n"));
         Path admin = configFile("admin.json");
         Files.writeString(admin, Files.readString(admin).replace(":8443", ":" + consolePort));
     }

@@ -128,7 +128,8 @@ final class ServeCommand extends Subcommand {
     String failureMessage(String reason) {
         boolean isPortTaken = devDirectory == null && reason.contains("cannot listen on");
         String text = reason + (isPortTaken ? IF_PORTS_ARE_TAKEN : "");
-        return "The gateway cannot start:" + (LogFormat.isJson() ? " " + text : "\n" + text.indent(2).stripTrailing());
+        return "The gateway cannot start:"
+                + (LogFormat.isJson() ? " " + text : "\n" + text.indent(2).stripTrailing());
     }
 
     private void start(ConfigSource source, Announcer announcer) throws IOException {

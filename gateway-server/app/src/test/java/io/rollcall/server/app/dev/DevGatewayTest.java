@@ -44,7 +44,8 @@ class DevGatewayTest {
         "node-timeout,       90s,  when-empty 5 90",
         "bootstrap-policy,   once, once 5 30"
     })
-    void theNamespaces_startAgainWhenEmpty_andHaveShortTimeouts(String option, String value, String expected) throws IOException {
+    void theNamespaces_startAgainWhenEmpty_andHaveShortTimeouts(String option, String value, String expected)
+            throws IOException {
         assertThat(policyAndTimeoutsOfAlpha(prepare(dir, Map.of(option, value)).read()))
                 .isEqualTo(expected);
     }
@@ -80,7 +81,9 @@ class DevGatewayTest {
     void aDirectoryWithOtherCredentials_isRefused_andUnchanged(String name, @TempDir Path other) throws IOException {
         Path file = Files.writeString(other.resolve(name), "production");
 
-        assertThatThrownBy(() -> prepare(other, Map.of())).isInstanceOf(IOException.class).hasMessageContaining("not development credentials (" + name);
+        assertThatThrownBy(() -> prepare(other, Map.of()))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("not development credentials (" + name);
         assertThat(other.toFile().list()).containsExactly(name);
         assertThat(file).hasContent("production");
     }
