@@ -105,7 +105,7 @@ class RendezvousTest(AgentCase):
         first._reaches_gateway()
         eventually(lambda: first.is_closed, "the first agent notices its replacement")
         for call in first.restart_reasons, first.next_round:
-            self.assertRaisesRegex(ClosedError, "replaced.*--rdzv-conf credentials=DIR", call)
+            self.assertRaisesRegex(ClosedError, "replaced.*share one credentials directory", call)
 
     def test_h1_consecutive_jobs_are_never_degraded_and_leave_the_cluster_empty(self):
         operator = self.operator(self.gateway)

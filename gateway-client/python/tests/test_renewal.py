@@ -113,8 +113,8 @@ class RenewalTest(FakeEnrollmentCase):
         self.gateway = FakeGateway(untrusted_files())
         self.addCleanup(self.gateway.close)
         self.server.fields = {"targets": [self.gateway.target]}
-        for name, value in (("_renewal._POLL_INTERVAL", 0.02), ("_renewal_schedule._MIN_RETRY_DELAY", 0.02)):
-            patch = mock.patch(f"rollcall.{name}", value)
+        for name, value in (("renewal._POLL_INTERVAL", 0.02), ("renewal_schedule._MIN_RETRY_DELAY", 0.02)):
+            patch = mock.patch(f"rollcall._internal.enrollment.{name}", value)
             patch.start()
             self.addCleanup(patch.stop)
         self.addCleanup(lambda: self.assertNotIn("rollcall-renewal", [each.name for each in threading.enumerate()]))
