@@ -4,6 +4,8 @@ import atexit
 import contextlib
 import functools
 import logging
+import os
+import signal
 import sys
 import threading
 from concurrent import futures
@@ -43,6 +45,7 @@ class RollcallHandler(RendezvousHandler):
 
     def __init__(self, parameters: RendezvousParameters) -> None:
         self._job = _job_of(parameters)
+        _handle_signals()
         with _torch_errors(), contextlib.ExitStack() as on_failure:
             self._client = on_failure.enter_context(_client_of(parameters, self._job.join_timeout))
             self._host = parameters.local_addr or await_local_address(self._client, self._job.join_timeout)
@@ -113,6 +116,29 @@ class RollcallHandler(RendezvousHandler):
         atexit.unregister(self._close)
         self._rendezvous.close(is_job_finished, error)
         self._client.close()
+
+
+class _Terminated(BaseException):
+    """A signal has stopped the agent. Like KeyboardInterrupt, this is no Exception, so it counts as an orderly stop."""
+
+
+def _handle_signals() -> None:
+    """Makes the signals that torchrun handles raise an exception, unless they are handled or ignored already.
+
+    torchrun installs its own handlers, which replace these, only when it first starts workers. A signal's default
+    action before then would skip the exit handlers, which deregister the agent and delete its temporary credentials.
+    """
+
+    def terminate(number: int, _frame: object) -> None:
+        raise _Terminated(signal.Signals(number).name)
+
+    if threading.current_thread() is not threading.main_thread():
+        return  # Python lets only the main thread install a handler.
+    # torchrun sets this variable from --signals-to-handle, and warns of invalid names itself.
+    names = {name.strip() for name in os.environ.get("TORCHELASTIC_SIGNALS_TO_HANDLE", "SIGTERM").split(",")}
+    for number in signal.Signals:
+        if number.name in names - {"SIGKILL", "SIGSTOP"} and signal.getsignal(number) == signal.SIG_DFL:
+            signal.signal(number, terminate)
 
 
 def _call_store(call: Callable[[], T]) -> T:
