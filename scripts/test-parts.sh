@@ -30,11 +30,11 @@ client-load   **/frameworks/*IT,**/interop/*IT
 gateway-load  *IT,*Test'
 # These parts use none of the files that scripts/package builds, which takes three minutes.
 # shellcheck disable=SC2034 # scripts/test reads this variable.
-UNPACKAGED_PARTS='lint|e2e|unit|mongodb|recipes|addresses|disasters|recovery|health|supervisor|frameworks'
+UNPACKAGED_PARTS='lint|e2e|unit|mongodb|recipes|addresses|disasters|recovery|health|supervisor|frameworks|slurm'
 
 # Prints the parts of --all. The part e2e is not among them, because the others include its tests.
 list_parts() {
-  printf '%s\n' lint unit python browser etcd
+  printf '%s\n' lint unit python slurm browser etcd
   awk 'NF { print $1 }' <<<"$SYSTEM_PARTS$LOAD_PARTS"
 }
 
@@ -88,6 +88,7 @@ run_part() {
       phase fuzz java_tests '*FuzzTest' ''
       ;;
     python) side_by_side "phase python scripts/test-python all" "phase python-newest scripts/test-python newest" ;;
+    slurm) phase slurm scripts/test-python slurm ;;
     browser) phase browser java_tests '*IT' browser -Dtest.jvms=2 ;;
     etcd) phase etcd java_tests '*IT' etcd -Drollcall.store=etcd ;;
     *)

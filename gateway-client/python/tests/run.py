@@ -1,6 +1,6 @@
 """Runs the tests for scripts/test-python: run.py TIER[,TIER]... LOG_DIRECTORY [TEST]...
 
-The tiers are default, e2e and long. Each test gets a log file, which includes the output of its gateways.
+The tiers are default, e2e, long and slurm. Each test gets a log file, which includes the output of its gateways.
 
 The tests run sequentially, so that they can share gateways. Starting a gateway takes longer than most tests do.
 """

@@ -5,6 +5,7 @@ import importlib.metadata
 import json
 import logging
 import os
+import signal
 import socket
 import subprocess
 import tempfile
@@ -12,7 +13,8 @@ import unittest
 from contextlib import closing
 from pathlib import Path
 
-from harness import ROOT, TIMEOUT, GatewayCase, cluster_health, code_blocks, eventually, long_form
+from harness import ROOT, TIMEOUT, GatewayCase, cluster_health, eventually, interruptible, long_form
+from rollcall import GatewayClient, enroll
 from rollcall.torchrun._rendezvous import Job, Rendezvous
 
 TORCHRUN = ROOT / "target" / "tools" / "torch" / "bin" / "torchrun"
@@ -22,34 +24,37 @@ import datetime, rollcall.torchrun._handler, torch.distributed.run
 rollcall.torchrun._handler._STORE_TIMEOUT = datetime.timedelta(seconds=3)
 torch.distributed.run.main()
 """
-ON_NAMED_HOST = """
-import os, socket, torch.distributed.run
-socket.gethostname = lambda: os.environ["HOST"]
+WITH_OWN_HANDLER = """
+import os, signal, torch.distributed.run
+signal.signal(signal.SIGTERM, lambda *_: os._exit(42))
 torch.distributed.run.main()
 """
-# Stands in for SLURM: runs torchrun on the hosts a and b, with the test's worker instead of the last argument.
-SRUN = """
-srun() {
-  for host in a b; do
-    HOST=$host timeout 300 "$PYTHON" -c "$ON_NAMED_HOST" "${@:2:$#-2}" "$WORKER" "$HOME" $host &
-    agents+=($!)
-  done
-  wait "${agents[0]}" && wait "${agents[1]}"
-}
+ON_ANOTHER_THREAD = """
+import threading, torch.distributed.run
+thread = threading.Thread(target=torch.distributed.run.main)
+thread.start()
+thread.join()
 """
+needs_torch = unittest.skipUnless(
+    TORCHRUN.exists(), "PyTorch is missing (scripts/test --all installs it if micromamba is present)"
+)
 
 
-@unittest.skipUnless(TORCHRUN.exists(), "PyTorch is missing (scripts/test --all installs it if micromamba is present)")
+def link_client(packages):
+    """Creates a directory for PYTHONPATH with only the installed client. torch has its own grpcio and protobuf."""
+    packages.mkdir()
+    installed = importlib.metadata.distribution("rollcall-client")
+    for name in {file.parts[0] for file in installed.files} - {".."}:
+        (packages / name).symlink_to(installed.locate_file(name))
+    return packages
+
+
+@needs_torch
 class TorchrunTest(GatewayCase):
     def setUp(self):
         super().setUp()
         self.directory = Path(tempfile.mkdtemp(dir=self.files.directory))
-        # Make only the installed client visible to torch's Python, which has its own grpcio and protobuf.
-        self.packages = self.directory / "packages"
-        self.packages.mkdir()
-        installed = importlib.metadata.distribution("rollcall-client")
-        for name in {file.parts[0] for file in installed.files} - {".."}:
-            (self.packages / name).symlink_to(installed.locate_file(name))
+        self.packages = link_client(self.directory / "packages")
 
     def torchrun(self, name, target, settings, program=(TORCHRUN,), **environment):
         command = [
@@ -205,50 +210,62 @@ class TorchrunTest(GatewayCase):
         return self.shared().administer(f"/{self.managed}/join-tokens", **options)["token"]
 
     @long_form
-    def test_hosts_with_one_home_directory_enroll_separately_and_the_next_job_waits_for_its_turn(self):
-        environment = {"ROLLCALL_JOIN_TOKEN": self.join_token(max_uses=4), "HOME": str(self.directory)}
+    def test_agents_with_one_token_enroll_separately_and_the_next_job_waits_for_its_turn(self):
+        environment = {"ROLLCALL_JOIN_TOKEN": self.join_token(max_uses=4), "TMPDIR": str(self.directory)}
 
-        def agent(host, job):
-            program = (TORCHRUN.with_name("python"), "-c", ON_NAMED_HOST, "--rdzv-id", job)
-            return self.torchrun(host, "", "last_call_timeout=1", program, HOST=host, **environment)
+        def agent(name, job):
+            directory = {"ROLLCALL_CREDENTIALS": str(self.directory / "node")} if name == "b" else {}
+            program = (TORCHRUN, "--rdzv-id", job)
+            return self.torchrun(name, "", "last_call_timeout=1", program, **environment, **directory)
 
         running = [agent(host, "first") for host in "ab"]
         self.await_training("ab")
         for host in "cd":
             agent(host, "second")
         eventually(lambda: all("to leave round" in self.output(host) for host in "cd"), "the second job waits")
-        self.assertEqual(list("abcd"), sorted(os.listdir(self.directory / ".rollcall" / self.managed)))
+        self.assertEqual(3, len(list(self.directory.glob("rollcall-node-*/key.pem"))))
+        self.assertTrue((self.directory / "node" / "key.pem").exists())
 
         running[1].terminate()
         eventually(lambda: self.steps("c") or "between two rounds" in self.output("c"), "the first job has no round")
         self.assertEqual([], self.steps("c"))
-        running[1] = agent("b", "first")  # The token is used up, so this host needs its directory.
+        running[1] = agent("b", "first")  # The token is used up, so this agent needs its directory.
         self.await_training("ab")
         for each in running:
             each.terminate()
         self.await_training("cd")
 
     @long_form
-    def test_slurm_recipe_trains_and_deletes_its_credentials(self):
-        (recipe,) = code_blocks(ROOT / "docs" / "integrations" / "training.md", "Run on SLURM")
-        (self.directory / "join-token.txt").write_text(self.join_token(max_uses=2, ephemeral=True))
-        slurm = {"SLURM_JOB_ID": "17", "SLURM_JOB_NUM_NODES": "2", "HOME": str(self.directory)}
-        programs = {"PYTHON": str(TORCHRUN.with_name("python")), "ON_NAMED_HOST": ON_NAMED_HOST, "WORKER": str(WORKER)}
-        job = self.launch("job", ["bash", "-c", SRUN + recipe], **slurm, **programs)
-        try:
-            self.await_training("ab")
-            self.assertEqual(2, len(list(self.directory.glob(".rollcall-*/*/key.pem"))))
-        finally:
-            (self.directory / "stop").touch()
-        self.assertEqual(0, job.wait(TIMEOUT))
-        self.assertEqual([], list(self.directory.glob(".rollcall-*")))
+    def test_a_signal_before_the_first_round_deregisters_the_agent_and_deletes_its_credentials(self):
+        token = self.join_token(max_uses=4)
+        observer = GatewayClient(credentials=enroll(token, self.directory / "observer"), timeout=TIMEOUT)
+        self.addCleanup(observer.close)
+        for number in signal.SIGTERM, signal.SIGHUP, signal.SIGINT:
+            with self.subTest(number.name):
+                program, environment = interruptible(TORCHRUN), {"TMPDIR": str(self.directory)}
+                agent = self.torchrun("a", "", "last_call_timeout=1", program, ROLLCALL_JOIN_TOKEN=token, **environment)
+                eventually(lambda: any(node.metadata for node in observer.nodes()), "the agent waits for a round")
+                self.assertEqual(1, len(list(self.directory.glob("rollcall-node-*"))))
+                agent.send_signal(number)
+                self.assertNotEqual(0, agent.wait(TIMEOUT))
+                self.assertEqual(([], []), (observer.nodes(), list(self.directory.glob("rollcall-node-*"))))
+
+    @long_form
+    def test_a_program_that_embeds_torchrun_keeps_its_own_handling_of_signals(self):
+        operator = self.operator(self.shared())
+        for node_id, (code, status) in enumerate({WITH_OWN_HANDLER: 42, ON_ANOTHER_THREAD: -signal.SIGTERM}.items()):
+            program = (TORCHRUN.with_name("python"), "-c", code, f"--rdzv-id=job-{node_id}")
+            agent = self.torchrun("a", self.shared().target, f"credentials={self.node(node_id)}", program)
+            eventually(lambda: node_id in (node.id for node in operator.nodes()), "the agent has registered")
+            agent.terminate()
+            self.assertEqual(status, agent.wait(TIMEOUT))
 
     @long_form
     def test_bad_settings_are_explained(self):
         cases = {
             "credential=x": "unknown setting credential",
             "join_timeout=5": "last_call_timeout is 30",
-            "join_timeout=60": "pass --rdzv-conf credentials=DIR or set ROLLCALL_CREDENTIALS",
+            "join_timeout=60": "set ROLLCALL_JOIN_TOKEN, or set ROLLCALL_CREDENTIALS",
         }
         for settings, message in cases.items():
             self.assertEqual(1, self.torchrun("a", "localhost:1", settings, ROLLCALL_CREDENTIALS="").wait(TIMEOUT))
