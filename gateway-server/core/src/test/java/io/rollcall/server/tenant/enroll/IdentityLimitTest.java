@@ -107,7 +107,8 @@ class IdentityLimitTest {
 
         // A refused enrollment reaches neither the audit log nor the Kubernetes keys.
         var enrollment = new TokenEnrollment(tokens, identities, collector, limits, null, clock, Striped.lock(1));
-        assertThatThrownBy(() -> enrollment.enroll(ALPHA, token, null, new Attempt("")))
+        var proof = new EnrollmentRequest.JoinProof(null, null, false, null);
+        assertThatThrownBy(() -> enrollment.enroll(ALPHA, token, proof, new Attempt("")))
                 .hasMessageContaining("its limit of 1002");
         assertThatThrownBy(() -> new PodEnrollment(null, null, identities, collector, limits, null, clock)
                         .enroll(ALPHA, IdentityName.node(0), new Pod("web-0", "a", NOW), new Attempt("")))
