@@ -192,7 +192,7 @@ class CredentialsRuleTest(GatewayCase):
 
     def test_a_temporary_directory_is_private_belongs_to_one_process_and_is_deleted_at_exit(self):
         program = """
-import os, sys, tempfile
+import multiprocessing, os, sys, tempfile
 from rollcall._internal.enrollment.environment import credentials
 def node():
     print(credentials(90)._read().identity.node_id, flush=True)
@@ -200,6 +200,7 @@ node(); node()
 if not os.fork():
     node(); sys.exit()
 os.wait(); node()
+worker = multiprocessing.get_context("fork").Process(target=node); worker.start(); worker.join()
 print([oct(entry.stat().st_mode) for entry in os.scandir(tempfile.gettempdir())])
 """
         with contextlib.ExitStack() as self.resources:
@@ -207,4 +208,4 @@ print([oct(entry.stat().st_mode) for entry in os.scandir(tempfile.gettempdir())]
             self.use_token("lasting")
             self.home.mkdir()
             output = subprocess.check_output([sys.executable, "-c", program], env={**os.environ, "TMPDIR": self.home})
-        self.assertEqual((b"1\n1\n2\n1\n['0o40700']\n", []), (output, os.listdir(self.home)))
+        self.assertEqual((b"1\n1\n2\n1\n3\n['0o40700']\n", []), (output, os.listdir(self.home)))

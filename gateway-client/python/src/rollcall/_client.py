@@ -256,8 +256,9 @@ class GatewayClient:
             )
         if epoch_file is not None and self._connections.identity.is_ephemeral:
             raise ValueError(
-                f"node {self.node_id} is ephemeral, but a member with a disk must keep its id;"
-                " enroll an empty credentials directory with a join token that is not ephemeral"
+                f"node {self.node_id} is ephemeral, but a member with a disk must keep its id; set"
+                " ROLLCALL_CREDENTIALS to an empty directory, and use a join token that is not ephemeral. Create the"
+                " client with has_disk=True, so that it refuses this mistake before it uses the token"
             )
         member = ClusterMember(
             self._calls,

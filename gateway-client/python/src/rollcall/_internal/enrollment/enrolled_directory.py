@@ -223,18 +223,6 @@ class EnrolledDirectory:
         shutil.rmtree(self.path / name, ignore_errors=True)
         os.replace(link, self.path / name)
 
-    def discard(self) -> None:
-        """Deletes the credentials, ``enrollment.json`` and the key, so that the directory is no longer enrolled.
-
-        The ``issued-…`` directories and the key are deleted last. If the process crashes before that, a renewal can
-        still repair the directory.
-        """
-        with self._writing():
-            for path in (*(self.path / name for name in (*_LINKED_FILES, "current")), *self.path.glob("issued-*")):
-                shutil.rmtree(path, ignore_errors=True)
-                path.unlink(missing_ok=True)
-            self.key.unlink(missing_ok=True)
-
     def _group_permission(self, permission: int) -> int:
         """Returns a group permission bit for a new file, such as ``stat.S_IRGRP``, or 0 if the file must not have it.
 

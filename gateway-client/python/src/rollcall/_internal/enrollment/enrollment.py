@@ -80,7 +80,7 @@ def enroll(
 
     If the directory is enrolled and no gateway is reachable, this function logs a warning and returns the existing
     credentials. If the token is for a gateway with a different CA, as after a reinstallation, the existing credentials
-    are replaced only if ``replace`` is true.
+    are replaced only if ``replace`` is true, or if the node is ephemeral.
 
     ``machine_name`` defaults to the host name. Several processes may enroll one directory concurrently.
     A pod passes the namespace's join token for Kubernetes, and the path of its service account token.

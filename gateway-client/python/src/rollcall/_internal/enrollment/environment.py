@@ -9,8 +9,11 @@ A node that has a join token need not name a directory. The Java client follows 
 
 import atexit
 import base64
+import multiprocessing
+import multiprocessing.util
 import os
 import shutil
+import sys
 import tempfile
 from pathlib import Path
 from typing import Dict, Optional, Tuple
@@ -100,6 +103,9 @@ def _temporary_directory(token: JoinToken) -> Path:
     directory = _temporary.setdefault((os.getpid(), token), created)
     if directory != created:
         created.rmdir()
+    elif multiprocessing.parent_process() is not None and multiprocessing.get_start_method() != "spawn":
+        # A forked worker runs no exit handlers, but only these finalizers. The lowest priority is last.
+        multiprocessing.util.Finalize(None, delete_temporary, exitpriority=-sys.maxsize)
     return directory
 
 

@@ -1,6 +1,5 @@
 package io.rollcall.devcerts;
 
-import io.rollcall.text.ShellWords;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.file.InvalidPathException;
@@ -108,8 +107,7 @@ public final class Main implements Callable<Integer> {
         out.println("Configuration: " + certs.configuration());
         out.println();
         out.println("Next, start a development gateway with these certificates. It prints how to start a node.");
-        out.println("  " + ShellWords.quote(System.getProperty("rollcall.bin", "scripts") + "/run") + " --dev "
-                + ShellWords.quote(certs.dir().toString()));
+        out.println("  " + System.getProperty("rollcall.bin", "scripts") + "/run --dev '" + certs.dir() + "'");
         return 0;
     }
 

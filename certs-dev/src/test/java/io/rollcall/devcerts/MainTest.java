@@ -30,7 +30,7 @@ class MainTest {
         assertThat(out.toString()).contains("Wrote 74 files").contains("alpha (nodes: 5), beta (nodes: 5)");
 
         assertThat(run(dir.toString())).isZero();
-        assertThat(out.toString()).contains("Nothing to do", "\n  scripts/run --dev " + dir + "\n");
+        assertThat(out.toString()).contains("Nothing to do", "\n  scripts/run --dev '" + dir + "'\n");
     }
 
     @Test

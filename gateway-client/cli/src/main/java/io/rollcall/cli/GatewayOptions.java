@@ -125,6 +125,12 @@ final class GatewayOptions {
         return token;
     }
 
+    /** Returns whether the named directory holds credentials that do not come from an enrollment. */
+    boolean hasForeignCredentials() {
+        return credentials != null
+                && new EnrollmentDirectory(EnrollmentDirectory.absolute(credentials)).foreignFile().isPresent();
+    }
+
     /** Returns the credentials directory, which must have been named or {@linkplain #useJoinToken chosen}. */
     Path directory() {
         return checkOwner(Objects.requireNonNull(credentials));

@@ -24,7 +24,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 @Command(
         name = "register",
@@ -38,6 +40,9 @@ import picocli.CommandLine.Option;
         footer = "  rollcall register --credentials alpha/node-1 --address :5000")
 final class RegisterCommand extends GatewayCommand implements SessionListener {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Mixin
     private NodeOptions node = new NodeOptions();
@@ -76,6 +81,9 @@ final class RegisterCommand extends GatewayCommand implements SessionListener {
     }
 
     private void enroll() throws InterruptedException {
+        if (spec.commandLine().getParseResult().hasMatchedOption("--credentials") && gateway.hasForeignCredentials()) {
+            return; // As in the clients, explicit credentials take precedence over the environment.
+        }
         var options = EnrollmentOptions.of(nodeId == null ? OptionalInt.empty() : OptionalInt.of(nodeId), false);
         Optional<JoinToken> token = gateway.useJoinToken(options);
         while (token.isPresent()) {

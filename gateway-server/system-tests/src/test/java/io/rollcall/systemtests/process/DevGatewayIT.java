@@ -51,7 +51,10 @@ class DevGatewayIT {
             String commands = gateway.lines().stream()
                     .filter(line -> line.matches(" {2}(export|rollcall) .*"))
                     .collect(Collectors.joining("\n"));
-            try (ChildProcess user = shell(home, commands.replace("rollcall register", "exec rollcall register"))) {
+            // The README's first step leaves a join token in the user's shell.
+            String token = admin.ok("join-token create gamma").out().strip();
+            String register = "ROLLCALL_JOIN_TOKEN=" + token + " exec rollcall register";
+            try (ChildProcess user = shell(home, commands.replace("rollcall register", register))) {
                 user.awaitText("gamma");
                 admin.ok("status alpha --wait 1m --nodes 1");
                 admin.ok("node evict alpha 2 --yes");

@@ -103,7 +103,7 @@ public record EnrollmentDirectory(Path path) {
      * Returns a credential file in this directory that does not come from an enrollment, or empty if there is none. A
      * node refuses to enroll in a directory that holds such a file.
      */
-    Optional<Path> foreignFile() {
+    public Optional<Path> foreignFile() {
         return Stream.concat(LINKS.stream(), Stream.of(CURRENT, "tls.crt", "tls.key"))
                 .map(path::resolve)
                 .filter(file -> Files.exists(file, NOFOLLOW_LINKS) && !isEnrolled())

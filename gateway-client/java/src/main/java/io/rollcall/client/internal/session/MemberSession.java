@@ -32,7 +32,9 @@ public final class MemberSession {
         nodeId = client.requireNodeId();
         if (options.hasDisk() && client.identity().isEphemeral()) {
             throw new IllegalStateException("node " + nodeId + " is ephemeral, but a member with a disk must keep"
-                    + " its id; enroll an empty credentials directory with a join token that is not ephemeral");
+                    + " its id; set ROLLCALL_CREDENTIALS to an empty directory, and use a join token that is not"
+                    + " ephemeral. Build the client with hasDisk(true), so that it refuses this mistake before it uses"
+                    + " the token");
         }
         if (options.hasDisk() && description.run().isPresent()) {
             throw new IllegalArgumentException("a named run cannot have an epoch file, because no further run could"

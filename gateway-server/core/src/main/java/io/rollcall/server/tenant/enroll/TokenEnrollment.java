@@ -109,8 +109,11 @@ record TokenEnrollment(
                 attempt.detail("replaced_key", previous.key());
             }
         }
-        // A node whose ID changes stays ephemeral, so that it can never use another node's disk under the new ID.
-        boolean isEphemeral = token.options().ephemeral() || Boolean.TRUE.equals(proof.ephemeral()) || startsOver;
+        // A node that accepts any ID stays ephemeral, so that it can never use another node's disk under a new ID. Only
+        // a token for exactly its identity makes it a lasting node.
+        boolean isEphemeral = token.options().ephemeral()
+                || Boolean.TRUE.equals(proof.ephemeral())
+                || (proof.acceptsAnyId() && token.options().identity() == null);
         EnrolledIdentity identity = attempt.newIdentity(name, token, null, isEphemeral, clock.instant());
         audit.enroll(attempt, () -> identities.enroll(token, known, previous, identity));
         return identity;
