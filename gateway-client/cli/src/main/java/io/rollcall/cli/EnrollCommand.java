@@ -100,6 +100,9 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
 
     @Override
     public Integer call() throws Exception {
+        if (directory.toString().isEmpty()) {
+            throw new IllegalArgumentException("--credentials or ROLLCALL_CREDENTIALS must name a directory");
+        }
         GatewayOptions.checkOwner(directory);
         Optional<String> token = addresses.isEmpty() ? joinToken() : Optional.empty();
         if (!addresses.isEmpty() && (shouldKeep || joinToken != null)) {

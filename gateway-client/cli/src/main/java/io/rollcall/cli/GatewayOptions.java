@@ -128,7 +128,9 @@ final class GatewayOptions {
     /** Returns whether the named directory holds credentials that do not come from an enrollment. */
     boolean hasForeignCredentials() {
         return credentials != null
-                && new EnrollmentDirectory(EnrollmentDirectory.absolute(credentials)).foreignFile().isPresent();
+                && new EnrollmentDirectory(EnrollmentDirectory.absolute(credentials))
+                        .foreignFile()
+                        .isPresent();
     }
 
     /** Returns the credentials directory, which must have been named or {@linkplain #useJoinToken chosen}. */

@@ -10,9 +10,12 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
+import picocli.CommandLine.Option;
 
 /** The entry point of {@code rollcall}, the command-line client for nodes, operators and readers. */
 @Command(
@@ -155,8 +158,18 @@ public final class Main {
                 // user's $OPTIONS to their own arguments, so that the user can override them.
                 .setOverwrittenOptionsAllowed(first.equals("run"))
                 .setUsageHelpAutoWidth(true)
+                .setDefaultValueProvider(Main::ignoreEmptyVariable)
                 .registerConverter(Path.class, new PathConverter())
                 .registerConverter(Duration.class, new DurationConverter());
+    }
+
+    /**
+     * Treats an empty environment variable as not set, as the clients do. An empty path would otherwise name the
+     * working directory. Returning null keeps the option's declared default.
+     */
+    private static @Nullable String ignoreEmptyVariable(ArgSpec option) {
+        String value = option.defaultValue();
+        return value != null && value.isBlank() ? Option.NULL_VALUE : null;
     }
 
     private static void addCommonHelp(CommandLine parent) {

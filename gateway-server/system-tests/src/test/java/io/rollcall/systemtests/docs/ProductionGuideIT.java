@@ -56,7 +56,7 @@ class ProductionGuideIT extends HostGuideFixture {
         assertThat(List.of(alpha, beta)).allSatisfy(node -> assertThat(node.registrations())
                 .as("the node kept its session throughout")
                 .hasSize(1));
-        assertThat(skippedBlocks()).containsOnly("package", "image", "debian", "user", "container");
+        assertThat(skippedBlocks()).containsOnly("package", "image", "debian", "user", "without-root", "container");
         assertThat(skippedBlocks("backup.md")).isEmpty();
     }
 

@@ -104,6 +104,8 @@ class CredentialsRuleIT {
     @MethodSource("starts")
     @Tag("long")
     void e6_sixStarts_haveTheOutcomesOfThePythonClient(Program program, List<String> outcomes) throws Exception {
+        // A node learns at its next heartbeat that it has been replaced.
+        cli.ok("namespace configure " + namespace + " --set heartbeat-interval=1s --set node-timeout=1m");
         token = newToken(program.token(), NodeIdRange.DEFAULT);
         Node first = start(program, outcomes.get(0)).orElseThrow();
         Node second = start(program, outcomes.get(1)).orElseThrow();
@@ -219,7 +221,12 @@ class CredentialsRuleIT {
         processes.add(process);
         if (!isId(outcome)) {
             process.awaitText(outcome);
-            assertThat(process.exitCode()).isNotZero();
+            // An enrolled supervisor starts its server anyway, because the gateway may have been restored from a
+            // backup.
+            boolean startsAnyway = program.client().equals("run") && outcome.equals("identity_in_use");
+            if (!startsAnyway) {
+                assertThat(process.exitCode()).isNotZero();
+            }
             return Optional.empty();
         }
         int id = await().failFast(() ->
@@ -227,6 +234,8 @@ class CredentialsRuleIT {
                 .until(() -> nodeAt(port), Optional::isPresent)
                 .orElseThrow();
         assertThat(describe(id)).isEqualTo(outcome);
+        // The gateway lists the node before its process has received the reply, and can end the session.
+        process.awaitText(program.client().equals("java") ? "running" : "registered");
         return Optional.of(new Node(process, id));
     }
 

@@ -17,6 +17,7 @@ final class TokenNode {
         CompletableFuture<String> end = new CompletableFuture<>();
         client.register(
                 NodeDescription.of("127.0.0.1", Integer.parseInt(arguments[0])), SessionListener.onEnd(end::complete));
+        System.out.println("running");
         System.out.println(end.join());
     }
 }

@@ -116,8 +116,11 @@ public final class ChildProcess implements AutoCloseable {
 
     /** Waits until the process prints a line that contains the text. */
     public void awaitText(String text) {
-        Awaitility.await("a line with '" + text + "'")
-                .until(() -> !reader.isAlive() || lines.toString().contains(text));
+        Awaitility.await("a line with '" + text + "'").untilAsserted(() -> {
+            if (reader.isAlive()) {
+                assertThat(lines).anyMatch(line -> line.contains(text));
+            }
+        });
         assertThat(lines).anyMatch(line -> line.contains(text));
     }
 
