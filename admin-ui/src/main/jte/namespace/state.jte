@@ -9,7 +9,7 @@
 !{var summary = model.summary();}
 <div class="page">
 <section class="summary-line" aria-label="State">
-    <p class="verdict${summary.mute().isPresent() ? " is-muted" : ""}">@template.part.health(cluster = summary.cluster())@if(!summary.cluster().software().isEmpty()) <span class="tag" data-testid="software">${summary.cluster().software()}</span>@endif</p>
+    <p class="verdict${summary.mute().isPresent() && summary.areFaultsMuted() ? " is-muted" : ""}">@template.part.health(cluster = summary.cluster())@if(!summary.cluster().software().isEmpty()) <span class="tag" data-testid="software">${summary.cluster().software()}</span>@endif</p>
     <p data-testid="leader" data-leader="${summary.leader().map(current -> Integer.toString(current.nodeId())).orElse("")}">
         @if(summary.leader().isPresent())
             !{var leader = summary.leader().get();}
@@ -40,7 +40,7 @@
     @if(model.mayMute())<div class="actions"><a class="button" id="mute" href="/namespaces/${summary.name()}/mute">Change…</a> <a class="button" id="unmute" href="/namespaces/${summary.name()}/unmute">Unmute…</a></div>@endif
 </section>
 @endif
-@if(model.idleStatus().isPresent())<p class="card" data-testid="throwaway">${model.idleStatus().get()} Its cluster raises no health alerts.</p>@endif
+@if(model.idleStatus().isPresent())<p class="card" data-testid="throwaway">${model.idleStatus().get()} Its cluster raises a health alert only if two nodes claim to lead.</p>@endif
 @if(!summary.issues().isEmpty())
 <section class="card attention" aria-labelledby="h-attention" data-testid="attention">
     <h2 class="sr" id="h-attention">Needs attention</h2>

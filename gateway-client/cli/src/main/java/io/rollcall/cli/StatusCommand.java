@@ -43,14 +43,15 @@ final class StatusCommand extends EitherPortCommand.OnCluster {
 
     @Option(
             names = "--check",
-            description = "Exits with 6 unless the cluster is healthy, or all clusters are healthy or empty.")
+            description =
+                    "Exits with 6 unless the cluster is healthy, or all clusters are healthy or empty. For all clusters, skips the faults of muted and throwaway namespaces.")
     private boolean isChecked;
 
     @Option(
             names = "--wait",
             paramLabel = "DURATION",
             description =
-                    "Like --check, but first waits up to this long, also through an outage of the gateway. The last request gets 5s more.")
+                    "Like --check, but ignores mutes, and first waits up to this long, also through an outage of the gateway. The last request gets 5s more.")
     private @Nullable Duration wait;
 
     @Option(
@@ -123,7 +124,7 @@ final class StatusCommand extends EitherPortCommand.OnCluster {
             return super.call();
         }
         AdminClient api = client();
-        JsonNode all = await(() -> api.get("/namespaces?sort=severity"), StatusCommand::areHealthy);
+        JsonNode all = await(() -> api.get("/namespaces?sort=severity"), this::areHealthy);
         if (output.isJson()) {
             all.path("namespaces").forEach(cluster -> output.json(Formats.withAge(cluster, api.age())));
         } else {
@@ -169,9 +170,14 @@ final class StatusCommand extends EitherPortCommand.OnCluster {
                 && cluster.at("/nodes/ready").asInt() >= minReady;
     }
 
-    private static boolean areHealthy(JsonNode all) {
-        return all.path("namespaces").valueStream().allMatch(it -> text(it, "health")
-                        .matches("healthy|empty"))
+    /** A script that waits needs the clusters to work, so a mute applies only to {@code --check}. */
+    private boolean passes(JsonNode cluster) {
+        boolean isMuted = wait == null && cluster.path("faults_muted").asBoolean();
+        return text(cluster, "health").matches(isMuted ? "healthy|empty|degraded|down" : "healthy|empty");
+    }
+
+    private boolean areHealthy(JsonNode all) {
+        return all.path("namespaces").valueStream().allMatch(this::passes)
                 && all.path("unserved").valueStream().noneMatch(it -> text(it, "cause")
                         .equals("damaged"));
     }

@@ -34,6 +34,8 @@ record StatusText(Output output) {
                 text(issues.path(0), "summary") + (issues.size() > 1 ? " (and " + (issues.size() - 1) + " more)" : "");
         if (cluster.hasNonNull("mute")) {
             summary = Formats.mute(cluster.path("mute")) + (issues.isEmpty() ? "" : "; " + summary);
+        } else if (cluster.path("throwaway").asBoolean()) {
+            summary = "throwaway" + (issues.isEmpty() ? "" : "; " + summary);
         }
         return List.of(
                 text(cluster, "name"),

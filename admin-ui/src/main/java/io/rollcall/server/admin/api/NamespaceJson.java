@@ -46,7 +46,9 @@ final class NamespaceJson {
                 .put("name", namespace.name())
                 .put("team", enrollment.teamOf(namespace.name()).map(Team::name))
                 .put("managed", enrollment.namespace(namespace.name()).isPresent())
-                .put("imported", isImported);
+                .put("imported", isImported)
+                .put("throwaway", namespace.isThrowaway())
+                .put("faults_muted", namespace.areFaultsMuted());
         return withCluster(json, namespace)
                 .put("leader_since", namespace.leader().map(LeaderView::since));
     }

@@ -89,7 +89,7 @@ public record FleetMap(int nodesPerCell, boolean hasIds, int cells, int more, Li
             groups.add(new Group(
                     namespace.name(),
                     cluster.health().label(),
-                    namespace.mute().isPresent(),
+                    namespace.areFaultsMuted(),
                     cluster.ready(),
                     cluster.expected(),
                     encode(nodes.cells(), withIds),

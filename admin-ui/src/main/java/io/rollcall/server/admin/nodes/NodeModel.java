@@ -16,7 +16,9 @@ import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.advice.ClusterIssues;
 import io.rollcall.server.registry.advice.DuplicateAddresses;
 import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.health.NodeHealth;
@@ -83,9 +85,9 @@ public record NodeModel(
     public String stateExplanation() {
         if (row.filter(it -> !it.holdsLease())
                 .flatMap(NodeRow::health)
-                .filter(it -> it.reason() == NodeHealth.Reason.SERVER_FAILED)
+                .filter(it -> it.reason() == NodeHealth.Reason.REPORTED_FAILURE)
                 .isPresent()) {
-            return "This node reported that its server failed. Other nodes no longer see it.";
+            return "This node reported a failure. Other nodes no longer see it.";
         }
         if (report.isEmpty() && row.flatMap(NodeRow::health).isPresent()) {
             return "This member has a disk, so its cluster waits for it until it returns, or you revoke or remove it.";
@@ -149,12 +151,25 @@ public record NodeModel(
         List<Issue> own = all.stream()
                 .filter(issue -> issue.nodes().contains(id)
                         || issue.cause().equals(health.orElseThrow().reason().code()))
+                .map(issue -> forThisNode(issue, health.orElseThrow()))
                 .toList();
         return (own.isEmpty() ? all : own)
                 .stream()
                         .filter(issue ->
                                 !issue.nodes().isEmpty() && !(issue.cause().equals("refused") && problem.isPresent()))
                         .toList();
+    }
+
+    /** Narrows an issue of several nodes to this one, so that its advice names no other node. */
+    private Issue forThisNode(Issue issue, NodeHealth health) {
+        // Nodes that find no ready member share one cause, and the advice names the node that they wait for.
+        if (issue.nodes().equals(List.of(id))
+                || !issue.cause().equals(health.reason().code())
+                || health.reason() == NodeHealth.Reason.NO_READY_MEMBER) {
+            return issue;
+        }
+        return new ClusterIssues(new NamespaceName(namespace), cluster.cluster(), cluster.policy(), node -> now, now)
+                .ofNode(health);
     }
 
     /**

@@ -46,15 +46,12 @@ public record Totals(
     /** Counts the clusters that have this health. Muted clusters are left out, because {@link #muted} counts them. */
     public long count(Health health) {
         return namespaces.stream()
-                .filter(namespace ->
-                        namespace.health() == health && namespace.mute().isEmpty())
+                .filter(namespace -> namespace.health() == health && !namespace.areFaultsMuted())
                 .count();
     }
 
     public long muted() {
-        return namespaces.stream()
-                .filter(namespace -> namespace.mute().isPresent())
-                .count();
+        return namespaces.stream().filter(NamespaceSummary::areFaultsMuted).count();
     }
 
     public int count(NodeState state) {

@@ -1,14 +1,14 @@
 package io.rollcall.server.admin.view;
 
-import io.rollcall.server.base.alarm.Alarm.AlarmType;
+import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.advice.Severity;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.Health;
+import io.rollcall.server.registry.health.NodeHealth;
 import io.rollcall.server.tenant.state.Mute;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -19,11 +19,12 @@ import java.util.stream.Stream;
  *
  * @param revision the namespace's revision, which counts its changes
  * @param epoch the current epoch, which increases with each new cluster in the namespace
- * @param bootstrapPolicy {@code once} or {@code when-empty}
  * @param hasDisks whether a member of the current epoch has kept the cluster's state on disk
  * @param term the recorded Raft term, or 0 if there is none
  * @param cluster the cluster's health and the states of its nodes
  * @param mute the current mute (a period of planned work without health alerts), or empty if the cluster is not muted
+ * @param isThrowaway whether the namespace is deleted when it is idle
+ * @param areFaultsMuted the result of {@link io.rollcall.server.tenant.state.Mutes#hidesFaults}
  * @param issues all issues, most severe first
  */
 public record NamespaceSummary(
@@ -31,21 +32,20 @@ public record NamespaceSummary(
         long revision,
         long epoch,
         BootstrapPhase bootstrap,
-        String bootstrapPolicy,
+        BootstrapPolicy policy,
         boolean hasDisks,
         Optional<LeaderView> leader,
         long term,
         Optional<Conflict> conflict,
         ClusterHealth cluster,
         Optional<Mute> mute,
+        boolean isThrowaway,
+        boolean areFaultsMuted,
         List<Issue> issues) {
-    /**
-     * The cause codes of the issues that are shown even while a cluster is muted for planned work. These issues concern
-     * the gateway or credentials, so work on the cluster does not explain them.
-     */
-    private static final Set<String> NEVER_MUTED = Stream.concat(
-                    Stream.of(AlarmType.values()).map(type -> type.name().toLowerCase(Locale.ROOT)),
-                    Stream.of("store_unwritable", "clock_skew"))
+    /** The causes that a mute hides, because planned work or a canceled job explains them. */
+    private static final Set<String> MUTED_CAUSES = Stream.concat(
+                    Stream.of(NodeHealth.Reason.values()).map(NodeHealth.Reason::code),
+                    Stream.of("refused", "restart_loop", "no_leader"))
             .collect(Collectors.toUnmodifiableSet());
 
     /** Two nodes were reported as the leader. The fields are those of the proto message {@code LeaderConflict}. */
@@ -65,20 +65,20 @@ public record NamespaceSummary(
         return Optional.ofNullable(cluster.state().bootstrap().run());
     }
 
+    /** Returns {@code once} or {@code when-empty}. */
+    public String bootstrapPolicy() {
+        return policy.wireName();
+    }
+
     public Health health() {
         return cluster.health();
     }
 
-    /**
-     * Returns the issues that need attention, most severe first. While the cluster is muted, only the issues about the
-     * gateway and about credentials remain.
-     */
+    /** Returns the issues that need attention, most severe first. */
     public List<Issue> unmutedIssues() {
-        return mute.isEmpty()
-                ? issues
-                : issues.stream()
-                        .filter(issue -> NEVER_MUTED.contains(issue.cause()))
-                        .toList();
+        return issues.stream()
+                .filter(issue -> !(areFaultsMuted && MUTED_CAUSES.contains(issue.cause())))
+                .toList();
     }
 
     /** Returns the highest severity of the issues that need attention, or empty if there are none. */

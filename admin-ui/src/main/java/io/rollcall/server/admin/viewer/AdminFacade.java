@@ -386,13 +386,15 @@ public final class AdminFacade {
                 state.revision(),
                 state.bootstrap().epoch(),
                 phase(state.bootstrap()),
-                backend.views().policies().apply(name).wireName(),
+                backend.views().policies().apply(name),
                 state.bootstrap().hasDisks(),
                 state.leaderNode().map(node -> leader(state, node)),
                 state.leader().term(),
                 conflict(state.leader()),
                 cluster,
                 backend.mutes().active(name),
+                backend.mutes().isThrowaway(name),
+                backend.mutes().hidesFaults(name, cluster),
                 backend.issues().of(name, cluster));
     }
 

@@ -1125,12 +1125,18 @@ components:
     NamespaceSummary:
       allOf: [{$ref: "#/components/schemas/Cluster"}]
       type: object
-      required: [name, team, managed, imported, leader_since]
+      required: [name, team, managed, imported, throwaway, faults_muted, leader_since]
       properties:
         name: {type: string}
         managed: {type: boolean, description: False if the namespace has an external CA.}
         team: {type: [string, "null"], description: The team that owns the namespace.}
         imported: {type: boolean, description: Whether the configuration file defines the namespace.}
+        throwaway: {type: boolean, description: Whether the gateway deletes the namespace when it is idle.}
+        faults_muted:
+          type: boolean
+          description: >-
+            Whether the cluster needs no attention even if it is degraded or down. True for a muted or throwaway
+            namespace, unless two nodes claim to lead.
         leader_since: {type: [string, "null"], format: date-time}
     Status:
       allOf: [{$ref: "#/components/schemas/Cluster"}]
@@ -1585,7 +1591,7 @@ components:
         reason:
           type: string
           enum: ["", creating_the_cluster, waiting_for_the_bootstrap, waiting_for_another_run, starting, earlier_epoch,
-            server_failed, no_heartbeats, stopped, cluster_reset, cannot_start, cannot_serve, rejoining, no_ready_member]
+            reported_failure, no_heartbeats, stopped, cluster_reset, cannot_start, cannot_serve, rejoining, no_ready_member]
           description: Why a registered node or a missing member is not ready. Otherwise empty.
         message:
           type: string

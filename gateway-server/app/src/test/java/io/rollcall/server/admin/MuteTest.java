@@ -67,6 +67,30 @@ class MuteTest extends GatewayConsoleTest {
     }
 
     @Test
+    void twoLeaders_needAttention_despiteAMute() throws IOException {
+        fixture.register("alpha", 1, List.of(TestNode.leader(1)));
+        fixture.connect("alpha", 2);
+        setup.call("POST", "/namespaces/alpha/mute", FOR_AN_HOUR);
+        fixture.report("alpha", 1, 1, 92);
+        assertThat(setup.admin.get("/namespaces?show=attention").body()).doesNotContain("ns-alpha");
+
+        fixture.report("alpha", 2, 2, 92);
+
+        assertThat(setup.admin.get("/").body()).contains("second leader", "1 degraded");
+        assertThat(setup.admin.get("/namespaces?show=attention").body()).contains("ns-alpha");
+    }
+
+    @Test
+    void aThrowawayNamespace_isMarked_andListedAsMuted() throws IOException {
+        setup.call("POST", "/namespaces", "{'name': 'ci', 'delete_when_idle': 3600}");
+        fixture.register("ci", 1, List.of(TestNode.failed(1)));
+
+        assertThat(setup.admin.get("/").body()).contains("1 muted").doesNotContain("data-severity");
+        assertThat(setup.admin.get("/namespaces?show=muted").body()).contains("ns-ci", ">throwaway<");
+        assertThat(status("ci").get("health").asText()).isEqualTo("down");
+    }
+
+    @Test
     void anAlarm_stillNeedsAttention() {
         setup.call("POST", "/namespaces/alpha/mute", FOR_AN_HOUR);
 

@@ -216,6 +216,15 @@ class NodePagesTest extends GatewayConsoleTest {
     }
 
     @Test
+    void theAdviceOnANodesPage_namesThatNode_ifSeveralAreSilent() throws IOException {
+        fixture.register("alpha", 1, List.of(TestNode.leader(1), TestNode.failed(18), TestNode.failed(44)));
+
+        assertThat(browser.get("/namespaces/alpha/nodes/44").body())
+                .contains("evict alpha 44")
+                .doesNotContain("evict alpha 18", "evict alpha ID");
+    }
+
+    @Test
     void conflictingLeaderClaims_appearInDiagramListNodePageAndJson() throws IOException {
         String refusal = "term: 91 (expected: > 92; the current term was won by node 1)";
         fixture.register("alpha", 1, List.of(TestNode.leader(1)));

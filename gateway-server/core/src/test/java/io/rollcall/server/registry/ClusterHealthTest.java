@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Splitter;
 import io.rollcall.net.HostPort;
-import io.rollcall.protocol.SupervisorStatus;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
@@ -15,30 +14,17 @@ import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.Health;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Plays histories through the registry's commands. A step such as "crash 1 2" takes one second for each node. */
-class ClusterHealthTest {
-
-    private static final Map<String, String> SUPERVISED =
-            Map.of(SupervisorStatus.RECOVERY_KEY, SupervisorStatus.BY_MAJORITY);
-
-    private final SynchronousNamespace alpha = new SynchronousNamespace();
-    private final Map<Integer, Long> sessions = new HashMap<>();
-    private Map<String, String> metadata = Map.of();
-    private List<String> capabilities = List.of();
-    private Machine machine = Machine.UNKNOWN;
-    private long lastSession;
+class ClusterHealthTest extends HealthHistory {
+    private static final String NEXT_RUN = "run 3, join 1, request 1, memory 2";
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
@@ -46,21 +32,21 @@ class ClusterHealthTest {
             join 1 2                                                | forming 0/2  |
             join 1 2, wait 400                                      | forming 0/2  | creating_the_cluster
             join 1 2, suspect 1                                     | down 0/2     | no_ready_member
-            join 1, crash 1                                         | down 0/1     | server_failed
-            join 1, crash 1, join 1                                 | down 0/1     | server_failed
+            join 1, crash 1                                         | down 0/1     | reported_failure
+            join 1, crash 1, join 1                                 | down 0/1     | reported_failure
             etcd 3                                                  | healthy 3/3  |
             etcd 3, join 4                                          | forming 3/4  |
             etcd 3, join 4, stop 4                                  | healthy 3/3  |
-            etcd 3, crash 1                                         | degraded 2/3 | server_failed
-            etcd 3, crash 1 2 3, forget 1 2 3                       | down 0/3     | server_failed
-            etcd 3, crash 1 2 3, service 9                          | down 1/4     | server_failed
+            etcd 3, crash 1                                         | degraded 2/3 | reported_failure
+            etcd 3, crash 1 2 3, forget 1 2 3                       | down 0/3     | reported_failure
+            etcd 3, crash 1 2 3, service 9                          | down 1/4     | reported_failure
             etcd 3, stop 1 2 3, service 1                           | down 0/3     | stopped
             etcd 3, stop 3, service 3, stop 3                       | degraded 2/3 | stopped
             etcd 3, expire 1 2                                      | degraded 1/3 | no_heartbeats
             etcd 3, expire 1 2, unready 3                           | down 0/3     | no_heartbeats
             etcd 3, unready 1 2 3                                   | down 0/3     | cannot_serve
             etcd 3, unready 1                                       | degraded 2/3 | cannot_serve
-            etcd 3, crash 2, stop 3                                 | degraded 1/3 | server_failed stopped
+            etcd 3, crash 2, stop 3                                 | degraded 1/3 | reported_failure stopped
             etcd 3, stop 3, join 3                                  | degraded 2/3 | rejoining
             etcd 3, suspect 3, join 3, stop 3                       | degraded 2/3 | stopped
             etcd 3, crash 3, join 3, ready 3                        | healthy 3/3  |
@@ -94,7 +80,7 @@ class ClusterHealthTest {
             ratis 3, suspect 2 3                                    | degraded 1/3 | no_heartbeats
             ratis 3, withdraw 1                                     | down 3/3     | no_leader
             ratis 3, lead 2                                         | degraded 3/3 | leader_conflict
-            ratis 3, lead 2, retire 1 2 3                           | empty 0/0    | leader_conflict
+            ratis 3, lead 2, retire 1 2 3                           | empty 0/0    |
             ratis 3, retire 1 2 3                                   | empty 0/0    |
             ratis 3, expire 3, retire 1 2                           | down 0/1     | no_heartbeats
             memory 3, stop 3                                        | healthy 2/2  |
@@ -128,13 +114,13 @@ class ClusterHealthTest {
             etcd 3, reset 1, stop 1 2 3, join 1                     | forming 0/1  |
             etcd 3, reset 1, stop 1 2 3, force 1                    | down 0/3     | stopped
             etcd 3, reset 1, stop 1 2 3, remove 1 2 3               | empty 0/0    |
-            memory 3, crash 3                                       | degraded 2/3 | server_failed
+            memory 3, crash 3                                       | degraded 2/3 | reported_failure
             memory 3, join 3                                        | degraded 2/3 | rejoining
             memory 3, expire 3, join 3                              | degraded 2/3 | rejoining
             memory 3, expire 3, wait 900, join 3                    | forming 2/3  |
             memory 3, join 3, ready 3                               | healthy 3/3  |
             memory 3, join 3, stop 3                                | healthy 2/2  |
-            memory 3, crash 3, stop 1 2                             | down 0/1     | server_failed
+            memory 3, crash 3, stop 1 2                             | down 0/1     | reported_failure
             memory 1, crash 1, join 1                               | down 0/1     | no_ready_member
             memory 1, join 1                                        | down 0/1     | no_ready_member
             etcd 2, awaitCa 3                                       | forming 2/3  |
@@ -143,14 +129,20 @@ class ClusterHealthTest {
             torchrun 2                                              | forming 2/2  |
             torchrun 2, lead 1                                      | healthy 2/2  |
             torchrun 2, lead 1, withdraw 1                          | forming 2/2  |
+            run 2, memory 3, crash 3, stop 1 2, NEXT                | degraded 2/3 | reported_failure
+            run 2, memory 3, expire 3, stop 1 2, NEXT               | degraded 2/3 | no_heartbeats
+            run 2, memory 3, crash 3, stop 1 2, NEXT, evict 3       | healthy 2/2  |
+            run 2, memory 3, crash 3, stop 1 2, NEXT, memory 3      | healthy 3/3  |
+            run 2, memory 3, expire 3, stop 1 2                     | down 0/1     | no_heartbeats
+            memory 3, crash 1 2 3, reset 1, join 4                  | degraded 0/4 | reported_failure
             wrapped 2                                               | healthy 2/2  |
             legacy 1                                                | healthy 1/1  |
             legacy 1 2, expire 1, forget 1                          | healthy 1/1  |
-            service 1 2, crash 1                                    | degraded 1/2 | server_failed
+            service 1 2, crash 1                                    | degraded 1/2 | reported_failure
             service 1 2, suspect 1 2                                | down 0/2     | no_heartbeats
             """)
     void h1_theHealth_followsFromTheHistory(String history, String expected, @Nullable String causes) {
-        ClusterHealth cluster = play(history);
+        ClusterHealth cluster = play(history.replace("NEXT", NEXT_RUN));
 
         assertThat(cluster.health().label() + " " + cluster.ready() + "/" + cluster.expected())
                 .isEqualTo(expected);
@@ -214,6 +206,10 @@ class ClusterHealthTest {
             memory 2, suspect 1                       | false
             etcd 3, unready 1                         | false
             memory 1                                  | false
+            memory 3, lead 1, stop 1, wait 50         | true
+            memory 3, lead 1, stop 1, wait 60         | false
+            memory 3, lead 1, crash 1                 | false
+            ratis 3, withdraw 1                       | false
             """)
     void h5_onlyTheBriefStepsOfAnOrderlyStopOrStart_areATransition(String history, boolean isInTransition) {
         assertThat(play(history).isInTransition(alpha.now)).isEqualTo(isInTransition);
@@ -529,6 +525,14 @@ class ClusterHealthTest {
     }
 
     @Test
+    void theAdviceForSeveralNodes_listsThem_butItsCommandHasAPlaceholder() {
+        play("memory 6, expire 2 3 4 5 6");
+
+        assertThat(issues().get(0).lastResort())
+                .contains("'rollcall node evict alpha ID'", "if it is still running", "are 2, 3, 4, 5, 6");
+    }
+
+    @Test
     void t5_aMassFailure_isOneIssue() {
         play("memory 12, suspect 1 2 3 4 5 6 7, expire 1");
 
@@ -577,81 +581,5 @@ class ClusterHealthTest {
 
     private List<Issue> issues(BootstrapPolicy policy, Instant lastSeen, Instant now) {
         return new ClusterIssues(new NamespaceName("alpha"), health(), policy, node -> lastSeen, now).find(Set.of());
-    }
-
-    private ClusterHealth play(String history) {
-        for (String step : Splitter.on(", ").split(history)) {
-            List<String> words = Splitter.on(' ').splitToList(step);
-            words.stream().skip(1).forEach(number -> apply(words.get(0), Integer.parseInt(number)));
-        }
-        return health();
-    }
-
-    private ClusterHealth health() {
-        return new ClusterHealth(alpha.state(), true, node -> machine, alpha.now);
-    }
-
-    private void apply(String verb, int node) {
-        alpha.now = alpha.now.plusSeconds(1);
-        long session = sessions.getOrDefault(node, 0L);
-        long epoch = alpha.state().bootstrap().epoch();
-        switch (verb) {
-            case "etcd", "galera", "ratis", "torchrun", "wrapped", "memory" -> form(verb, node);
-            case "awaitCa" -> {
-                metadata = Map.of("rollcall.waiting-for", SupervisorStatus.CLUSTER_CA);
-                register(node, NodeRole.JOINING);
-            }
-            case "restart" -> {
-                Map<String, String> usual = metadata;
-                metadata = new SupervisorStatus("", "", "", "", "restart", "", "", "").addTo(usual);
-                register(node, NodeRole.JOINING);
-                metadata = usual;
-            }
-            case "role" -> capabilities = List.of("role-" + node);
-            case "wait" -> alpha.now = alpha.now.plusSeconds(node);
-            case "join" -> register(node, NodeRole.JOINING);
-            case "service" -> register(node, NodeRole.INELIGIBLE);
-            case "legacy" -> {
-                sessions.remove(node);
-                alpha.register(node, 0);
-            }
-            case "ready" -> alpha.ready(node, session, epoch, false);
-            case "unready" -> alpha.unready(node, session, epoch);
-            case "lead" -> alpha.report(node, session, node, 7);
-            case "withdraw" -> alpha.withdraw(node, session, 7);
-            case "stop" -> alpha.remove(node, session);
-            case "crash" -> end(node, session, RemoveNode.Kind.FAILURE, "status 137");
-            case "retire" -> end(node, session, RemoveNode.Kind.RETIREMENT, "");
-            case "revoke" -> end(node, 0, RemoveNode.Kind.REVOCATION, "");
-            case "evict" -> alpha.removeAsOperator(node);
-            case "remove" -> alpha.decide(new RemoveStoppedNode(NodeId.of(node)));
-            case "reset" -> alpha.reset(true, epoch);
-            case "force" -> alpha.decide(new RecoverCluster(NodeId.of(node), ++lastSession, epoch, epoch, alpha.now));
-            default -> alpha.applyVerdict(LeaseVerdict.Kind.valueOf(verb.toUpperCase(Locale.ROOT)), node);
-        }
-    }
-
-    private void form(String kind, int size) {
-        alpha.hasDisk = List.of("etcd", "galera", "ratis").contains(kind);
-        capabilities = kind.equals("torchrun") ? List.of(kind) : List.of();
-        metadata = switch (kind) {
-            case "etcd" -> SUPERVISED;
-            case "galera" -> Map.of(SupervisorStatus.RECOVERY_KEY, SupervisorStatus.BY_POSITION);
-            case "wrapped" -> Map.of(SupervisorStatus.PROGRAM_KEY, "torchrun"); // A service under 'rollcall run'.
-            default -> Map.of();
-        };
-        IntStream.rangeClosed(1, size).forEach(node -> play("join " + node + ", ready " + node));
-        if (alpha.hasDisk) {
-            play("lead 1");
-        }
-    }
-
-    private void register(int node, NodeRole role) {
-        sessions.put(node, ++lastSession);
-        alpha.register(node, lastSession, 0, role, new NodeDetails("10.0.0." + node, 5000, capabilities, metadata));
-    }
-
-    private void end(int node, long session, RemoveNode.Kind kind, String failure) {
-        alpha.decide(new RemoveNode(NodeId.of(node), session, kind, failure, alpha.now));
     }
 }

@@ -105,14 +105,12 @@ class RunsTest {
     }
 
     @Test
-    void aFailedNodeOfAnotherRun_doesNotDegradeTheCurrentOne() {
+    void aNodeThatWaitsForAnotherRun_isAFault_onlyOnceItHasFailed() {
         startRun("a");
         register(2, 22, 0, JOINING, "b");
-        alpha.expire(2);
         assertThat(health().health()).isEqualTo(Health.HEALTHY);
 
-        register(3, 33, 0, JOINING, "a");
-        alpha.expire(3);
+        alpha.expire(2);
         assertThat(health().health()).isEqualTo(Health.DEGRADED);
     }
 
@@ -125,7 +123,7 @@ class RunsTest {
         alpha.remove(2, 21);
 
         assertThat(register(2, 22, 0, JOINING, "b").isBootstrapNode()).isFalse();
-        assertThat(health().health()).isEqualTo(Health.FORMING);
+        assertThat(health().health()).isEqualTo(Health.DOWN);
         assertThat(issuesADayLater()).singleElement().asString().contains("last served as node 1");
 
         Duration timeout = TestSettings.TIMING.nodeTimeout();

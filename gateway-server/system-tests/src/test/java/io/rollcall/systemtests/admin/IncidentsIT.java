@@ -46,12 +46,12 @@ class IncidentsIT {
             NodeCalls.leave(cluster.node(1), 1, request -> request.setFailure("<b>disk full"));
             JsonNode revision = revision(cluster);
 
-            awaitIncidents(cluster.admin, name, "down ongoing server_failed");
+            awaitIncidents(cluster.admin, name, "down ongoing reported_failure");
             assertThat(revision(cluster)).isEqualTo(revision);
             AdminCli.Result list = cluster.admin.ok("status --since 24h");
             assertThat(list.out())
                     .containsPattern(
-                            name + " +down +\\S+ \\S+ +now +the server failed on node 1.* reports \"<b>disk full\"");
+                            name + " +down +\\S+ \\S+ +now +node 1.* reported a failure.* reports \"<b>disk full\"");
             assertThat(list.err()).contains("that time is listed as down too");
             assertThat(cluster.admin.ok("status alpha --since 24h").out()).contains("No incidents.");
             cluster.admin.assertFails("status --since 24h --check", 2, "cannot be combined with --check");
@@ -61,7 +61,7 @@ class IncidentsIT {
         clock.jump(Duration.ofHours(1));
         try (InProcessGateway gateway = builder.start()) {
             AdminCli admin = AdminCli.at(gateway);
-            awaitIncidents(admin, name, "down ongoing server_failed", "unknown ended not_observed");
+            awaitIncidents(admin, name, "down ongoing reported_failure", "unknown ended not_observed");
 
             JsonNode gap = incidents(admin, name).get(1);
             assertThat(Duration.between(time(gap, "start"), time(gap, "end"))).isGreaterThan(Duration.ofMinutes(59));
@@ -70,7 +70,7 @@ class IncidentsIT {
             for (String page : List.of("/", "/namespaces/" + name)) {
                 assertThat(console.page(page))
                         .containsPattern(
-                                "(?s)<li data-health=\"down\">.*the server failed on node 1.*&lt;b&gt;disk full.*"
+                                "(?s)<li data-health=\"down\">.*node 1.* reported a failure.*&lt;b&gt;disk full.*"
                                         + "<li data-health=\"unknown\">.*no gateway was running");
             }
             assertThat(console.page("/")).contains("Nothing was recorded before");
@@ -124,12 +124,12 @@ class IncidentsIT {
             AdminCli admin = AdminCli.at(standby);
             List.of(1, 2).forEach(cluster::startMember);
             NodeCalls.leave(cluster.node(2), 2, request -> request.setFailure("disk full"));
-            awaitIncidents(admin, cluster.name, "degraded ongoing server_failed");
+            awaitIncidents(admin, cluster.name, "degraded ongoing reported_failure");
 
             owner.shutDown();
             admin.ok("node revoke " + cluster.name + " 2 --reason retired --yes");
 
-            awaitIncidents(admin, cluster.name, "degraded ended server_failed");
+            awaitIncidents(admin, cluster.name, "degraded ended reported_failure");
         }
     }
 

@@ -74,12 +74,19 @@ class StatusCommandIT {
             worse.startMember(1);
             crash(worse, 1, "disk full");
             List<String> lines = cluster.admin.ok("status").out().lines().toList();
-            assertThat(lines.get(1)).matches(worse.name + " +down +0 of 1 .* ago +the server failed on node 1");
-            assertThat(lines.get(2)).matches(cluster.name + " +degraded +1 of 2 .* ago +the server failed on node 2");
+            assertThat(lines.get(1)).matches(worse.name + " +down +0 of 1 .* ago +node 1 reported a failure");
+            assertThat(lines.get(2)).matches(cluster.name + " +degraded +1 of 2 .* ago +node 2 reported a failure");
             assertThat(lines.get(3)).matches("alpha +empty .*");
             Result checked = cluster.admin.run("status --check --json");
             assertThat(checked.json()).map(it -> it.path("health").asText()).startsWith("down", "degraded", "empty");
             assertThat(checked.exitCode()).isEqualTo(NOT_HEALTHY);
+
+            for (String name : List.of(cluster.name, worse.name)) {
+                cluster.admin.ok("cluster mute " + name + " --for 1h --reason test");
+            }
+            cluster.admin.ok("status --check");
+            assertThat(List.of("status --wait 1s", "status " + worse.name + " --check"))
+                    .allMatch(command -> cluster.admin.run(command).exitCode() == NOT_HEALTHY);
         }
     }
 

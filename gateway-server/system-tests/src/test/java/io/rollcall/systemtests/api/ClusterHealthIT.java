@@ -144,7 +144,7 @@ class ClusterHealthIT {
         for (String path : List.of("/events", "/events/" + event, "/namespaces/alpha/events")) {
             assertQuoted(admin, path);
         }
-        assertCauseIsQuoted(admin, "server_failed");
+        assertCauseIsQuoted(admin, "reported_failure");
 
         NodeCalls.join(two, 2, request -> request.setIncarnation(7).putMetadata("rollcall.check", HOSTILE));
         assertCauseIsQuoted(admin, "rejoining");

@@ -149,8 +149,8 @@ class NightIT {
         String period = " +\\S+ \\S+ +\\d\\S+ \\S+ +";
         await().pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
             assertThat(incidents("orders"))
-                    .containsPattern("down" + period + "the server failed on nodes 2 \\(orders-2\\) and 3"
-                            + " \\(orders-3\\), and the cluster has lost its quorum.*status 137");
+                    .containsPattern("down" + period + "nodes 2 \\(orders-2\\) and 3"
+                            + " \\(orders-3\\) reported a failure, and the cluster has lost its quorum.*status 137");
             assertThat(incidents("ranker")).containsPattern("down" + period + ".*node 1 \\(ranker-1\\).*MemoryError");
             assertThat(incidents("billing"))
                     .containsPattern("degraded" + period + "node 3 \\(billing-3\\) stopped sending heartbeats");

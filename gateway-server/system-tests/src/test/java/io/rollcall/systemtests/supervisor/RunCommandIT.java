@@ -365,7 +365,7 @@ class RunCommandIT {
         assertThat(run.output.toString()).doesNotContain("has an active session", "evicted");
         assertThat(operator.nodes().nodes()).isEmpty();
         assertThat(cli("status").out())
-                .contains("down, 0 of 1 ready", "the server failed on node 1", "node 1 reports \"" + message);
+                .contains("down, 0 of 1 ready", "node 1 reported a failure", "node 1 reports \"" + message);
         JsonNode node = cli("node list --json").json().get(0);
         assertThat(node.path("state").asText()).isEqualTo("failed");
         return node.required("since").asText();

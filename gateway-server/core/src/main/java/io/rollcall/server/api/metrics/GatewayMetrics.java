@@ -266,8 +266,8 @@ public final class GatewayMetrics implements AutoCloseable {
     public void addMuteMetrics(Mutes mutes) {
         addNamespaceGauge(
                 "rollcall.health.muted",
-                "Whether the health alerts skip the cluster (1) or not (0), as they do for muted and throwaway namespaces.",
-                namespace -> mutes.skipsHealthAlerts(namespace.name()) ? 1 : 0);
+                "Whether the health alerts skip the cluster (1) or not (0), as they do for muted and throwaway namespaces without two leaders.",
+                namespace -> mutes.hidesFaults(namespace.name(), ClusterHealth.of(registry, namespace)) ? 1 : 0);
     }
 
     public void addHandshakeMetrics(SocketTracker sockets) {

@@ -46,8 +46,6 @@ public record ClusterIssues(
     /** A node that stays in a normal step of joining for longer than this is reported as an issue. */
     private static final Duration SLOW_JOIN = Duration.ofMinutes(5);
 
-    private static final Duration SLOW_ELECTION = Duration.ofMinutes(1);
-
     /**
      * Returns the cluster's issues.
      *
@@ -56,13 +54,14 @@ public record ClusterIssues(
      */
     public List<Issue> find(Set<Integer> explained) {
         Map<Reason, List<NodeHealth>> byReason = cluster.awaited()
-                .filter(node -> node.reason() == Reason.SERVER_FAILED || !explained.contains(node.id()))
+                .filter(node -> node.reason() == Reason.REPORTED_FAILURE || !explained.contains(node.id()))
                 .collect(Collectors.groupingBy(NodeHealth::reason, TreeMap::new, Collectors.toList()));
         boolean isMemberAbsent =
                 cluster.awaitedMembers().anyMatch(node -> node.reason().isAbsence());
         boolean lacksMajority = cluster.lacksMajority();
         List<Issue> issues = new ArrayList<>();
         Optional.ofNullable(cluster.state().leader().conflict())
+                .filter(conflict -> cluster.hasTwoLeaders())
                 .map(this::ofConflict)
                 .ifPresent(issues::add);
         Optional<Issue> wait = ofWaitForEpoch(byReason);
@@ -83,8 +82,11 @@ public record ClusterIssues(
                 issues.add(of(reason, nodes));
             }
         });
-        boolean isElectionOverdue =
-                cluster.state().leader().since().plus(SLOW_ELECTION).isBefore(now);
+        boolean isElectionOverdue = cluster.state()
+                .leader()
+                .since()
+                .plus(ClusterHealth.ELECTION_TIME)
+                .isBefore(now);
         boolean isUnexplained = cluster.awaitedMembers().findAny().isEmpty() || (isElectionOverdue && !lacksMajority);
         if (cluster.isLeaderMissing() && isUnexplained && !cluster.hasSilentMember()) {
             issues.add(ofMissingLeader());
@@ -96,12 +98,17 @@ public record ClusterIssues(
         return issues;
     }
 
+    /** Returns the issue of one node that is not ready, with commands that name this node. */
+    public Issue ofNode(NodeHealth node) {
+        return of(node.reason(), List.of(node));
+    }
+
     private Issue of(Reason reason, List<NodeHealth> nodes) {
         List<Integer> ids = nodes.stream().map(NodeHealth::id).toList();
         String subject = Issue.naming(ids);
         String summary =
                 switch (reason) {
-                    case SERVER_FAILED -> "the server failed on " + subject;
+                    case REPORTED_FAILURE -> subject + " reported a failure";
                     case NO_HEARTBEATS -> subject + " stopped sending heartbeats";
                     case CLUSTER_RESET -> "a reset has stopped " + subject;
                     case STOPPED -> subject + " went offline";
@@ -121,7 +128,7 @@ public record ClusterIssues(
                 earliest(nodes),
                 consequence(reason, ids.size()),
                 advice.remedy(reason)
-                        + (reason == Reason.SERVER_FAILED ? warningAboutRestart() : "")
+                        + (reason == Reason.REPORTED_FAILURE ? warningAboutRestart() : "")
                         + (cluster.hasLostQuorum() ? advice.orderOfRepair() : ""),
                 (mayPredateRecovery(reason) ? advice.forOutdatedMember() + "; " : "") + lastResort(reason, advice),
                 ids,
@@ -129,7 +136,7 @@ public record ClusterIssues(
     }
 
     private NodeAdvice adviceFor(List<Integer> ids) {
-        return new NodeAdvice(namespace, cluster.kind(), ids.get(0), cluster.machine(ids.get(0)));
+        return new NodeAdvice(namespace, cluster.kind(), ids, cluster.machine(ids.get(0)));
     }
 
     /**
@@ -182,7 +189,8 @@ public record ClusterIssues(
         } else if (!reason.isAbsence()) {
             return "";
         }
-        return hasDisks && cluster.awaitedMembers().anyMatch(node -> node.id() == advice.node())
+        Set<Integer> affected = Set.copyOf(advice.nodes());
+        return hasDisks && cluster.awaitedMembers().anyMatch(node -> affected.contains(node.id()))
                 ? advice.forMissingMember()
                 : advice.forMissingNode();
     }

@@ -4,15 +4,19 @@ import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.ClusterKind;
 import io.rollcall.server.registry.Machine;
 import io.rollcall.server.registry.health.NodeHealth.Reason;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Produces the advice for nodes that are not ready. The advice depends on the kind of the cluster, and on where the
  * first affected node runs, for example in a pod. Each returned text is a clause without a final period. Any command
  * that it suggests is shown with its arguments.
  *
- * @param node the ID of the first affected node, which is used as an argument of the suggested commands
+ * @param nodes the IDs of the affected nodes. If there are several, the commands have placeholders, because the gateway
+ *     cannot tell which of them is gone and which is still running
  */
-record NodeAdvice(NamespaceName namespace, ClusterKind kind, int node, Machine machine) {
+record NodeAdvice(NamespaceName namespace, ClusterKind kind, List<Integer> nodes, Machine machine) {
+    private static final int MAX_LISTED_NODES = 50;
 
     /**
      * Returns the operator's next step, which must never destroy data. For example, a member without heartbeats may
@@ -21,7 +25,7 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, int node, Machine m
      */
     String remedy(Reason reason) {
         return switch (reason) {
-            case SERVER_FAILED ->
+            case REPORTED_FAILURE ->
                 readLog() + ", and correct the cause" + (isPod() ? "" : "; if the node has stopped, start it again");
             case NO_HEARTBEATS ->
                 isPod()
@@ -103,10 +107,10 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, int node, Machine m
      */
     String forMissingMember() {
         String retire = machine.isEnrolled()
-                ? "'rollcall node revoke " + namespace + " " + node + " --reason TEXT', which ends its access"
-                : "'rollcall node remove " + namespace + " " + node + "'";
+                ? "'rollcall node revoke " + namespace + " " + node() + " --reason TEXT', which ends its access"
+                : "'rollcall node remove " + namespace + " " + node() + "'";
         return replaceMember() + "; to retire the member instead, delete it from the cluster's own membership,"
-                + " and then run " + retire;
+                + " and then run " + retire + explainPlaceholder();
     }
 
     /** Returns advice for a supervised member whose data may predate a recovery, and would then be refused (S4). */
@@ -117,8 +121,8 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, int node, Machine m
 
     /** Returns advice on how to remove a node that has no disk and is permanently gone. */
     String forMissingNode() {
-        return "if a node is permanently gone, run 'rollcall node evict " + namespace + " " + node
-                + "', which stops it if it is still running";
+        return "if a node is permanently gone, run 'rollcall node evict " + namespace + " " + node()
+                + "', which stops it if it is still running" + explainPlaceholder();
     }
 
     private String replaceMember() {
@@ -127,8 +131,21 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, int node, Machine m
         }
         return "if a machine or its disk is lost, start an empty replacement with the same node ID"
                 + (machine.isEnrolled()
-                        ? ", and a token from 'rollcall join-token create " + namespace + " --node-id " + node + "'"
+                        ? ", and a token from 'rollcall join-token create " + namespace + " --node-id " + node() + "'"
                         : "");
+    }
+
+    private String node() {
+        return nodes.size() == 1 ? nodes.get(0).toString() : "ID";
+    }
+
+    private String explainPlaceholder() {
+        if (nodes.size() == 1) {
+            return "";
+        }
+        String ids = nodes.stream().limit(MAX_LISTED_NODES).map(String::valueOf).collect(Collectors.joining(", "));
+        int more = nodes.size() - MAX_LISTED_NODES;
+        return "; the affected IDs are " + ids + (more > 0 ? " and " + more + " more" : "");
     }
 
     private boolean isPod() {
@@ -137,7 +154,7 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, int node, Machine m
 
     private String kubectl(String verb) {
         Machine.Pod pod = machine.pod().orElseThrow();
-        return "'kubectl " + verb + " " + pod.name() + (pod.namespace().isEmpty() ? "" : " -n " + pod.namespace())
-                + "'";
+        return "'kubectl " + verb + " " + (nodes.size() == 1 ? pod.name() : "POD")
+                + (pod.namespace().isEmpty() ? "" : " -n " + pod.namespace()) + "'";
     }
 }

@@ -1,10 +1,8 @@
 package io.rollcall.server.registry.health;
 
-import com.google.common.collect.Comparators;
 import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Multiset;
 import io.rollcall.protocol.NodeState;
-import io.rollcall.protocol.SupervisorStatus;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.ClusterKind;
@@ -13,10 +11,10 @@ import io.rollcall.server.registry.Machine;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
-import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.Software;
-import io.rollcall.server.registry.leader.LeaderConflict;
+import io.rollcall.server.registry.health.ExpectationRule.Expected;
+import io.rollcall.server.registry.health.ExpectationRule.Standing;
 import java.lang.ref.SoftReference;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,45 +34,45 @@ import org.jspecify.annotations.Nullable;
  * The health of a cluster and the states of its nodes, in one snapshot of a namespace (H1). The console, the command
  * line, the APIs and the metrics all show this result. Immutable.
  *
+ * <p>The result follows in three steps. {@link ExpectationRule} decides which nodes should be ready, {@code faultsOf}
+ * lists what is wrong, and {@code decide} applies the rules that name the health.
+ *
  * <p>The <em>members</em> are the leader-eligible nodes. A member with a disk that has stopped or failed is
  * <em>missing</em>: the cluster still expects it, even after it has left the node list. Nodes that are not
  * leader-eligible, such as listed services, appear in the counts. If the namespace has members, however, only the
  * members determine whether the cluster is down.
- *
- * <p>Some rules differ between clusters, and depend on the {@link ClusterKind}.
  */
 public final class ClusterHealth {
-    private static final Duration TRANSITION_TIME = Duration.ofSeconds(10);
+    /** How long a cluster may need to elect a leader. */
+    public static final Duration ELECTION_TIME = Duration.ofMinutes(1);
 
     private final NamespaceState state;
     private final boolean isCurrent;
     private final IntFunction<Machine> machines;
 
     /** The nodes that are not ready, by node ID. */
-    private final Map<Integer, NodeHealth> notReady = new TreeMap<>();
+    private final SortedMap<Integer, NodeHealth> notReady;
 
-    /** The nodes that are expected, but not ready. */
-    private final List<NodeHealth> awaited = new ArrayList<>();
+    private final Multiset<NodeState> counts;
 
-    private final Multiset<NodeState> counts = EnumMultiset.create(NodeState.class);
+    /** The nodes that are expected, but not ready, ordered by ID. */
+    private final List<Expected> awaited;
 
-    /** The leader-eligible nodes among {@link #awaited}. */
-    private final List<NodeHealth> awaitedEligible = new ArrayList<>();
+    private final Software software;
+    private final Members members;
 
     /** The latest crash of each node that is in a restart loop, by node ID. */
-    private final SortedMap<Integer, Departure> restartLoops = new TreeMap<>();
+    private final SortedMap<Integer, Departure> restartLoops;
 
-    private final long readyMembers;
+    private final List<Fault> faults;
     private final Health health;
-    private final Optional<Instant> since;
-    private final Software software;
 
     /**
      * The time at which this result becomes outdated even if the namespace does not change. Two things depend on time
      * alone: a node stops counting as being in a restart loop, and the cluster stops expecting an ephemeral node that
      * sends no heartbeats.
      */
-    private Instant validUntil = Instant.MAX;
+    private final Instant validUntil;
 
     /**
      * Caches the most recently computed health of a namespace. That result keeps a whole snapshot of the namespace in
@@ -126,49 +124,79 @@ public final class ClusterHealth {
         this.state = state;
         this.isCurrent = isCurrent;
         this.machines = machines;
-        readyMembers = state.activeMembers().count();
-        Instant lastRetirement = addMissingMembers();
-        boolean hasMissingDisk = !awaitedEligible.isEmpty();
-        software = findSoftware();
-        EphemeralNodes ephemeral = new EphemeralNodes(state, machines);
-        state.nodes().values().forEach(node -> addListed(node, ephemeral, now));
-        state.liveNodes().forEach(node -> addRestartLoop(node, now));
-        if (readyMembers == 0 && !hasMissingDisk && hasFinishedAt(lastRetirement)) {
-            awaitedEligible.clear();
-            awaited.removeIf(node ->
-                    wasSilentAt(node, lastRetirement) && machine(node.id()).isEphemeral());
-        }
-        awaited.addAll(awaitedEligible);
-        awaited.sort(Comparator.comparing(NodeHealth::id));
-        health = isCurrent ? decide() : Health.UNKNOWN;
-        since = isCurrent && expected() > 0 ? faultTimes().min(Comparator.naturalOrder()) : Optional.empty();
+        long readyMembers = state.activeMembers().count();
+        notReady = NodeHealth.notReadyIn(state, readyMembers > 0);
+        counts = countStates(state, notReady);
+        awaited = new ExpectationRule(state, machines, now).select(notReady.values());
+        software = softwareOf(state, notReady);
+        members = new Members(state, software.kind(), readyMembers, membersAmong(awaited, state));
+        restartLoops = restartLoopsIn(state, now);
+        faults = faultsOf(state, awaited, members, restartLoops);
+        health = isCurrent
+                ? decide(
+                        ready(),
+                        awaited,
+                        members,
+                        faults,
+                        !waitingForAnotherRun().isEmpty())
+                : Health.UNKNOWN;
+        validUntil = Stream.concat(awaited.stream().map(Expected::until), endsOf(restartLoops, state))
+                .min(Comparator.naturalOrder())
+                .orElse(Instant.MAX);
     }
 
-    /**
-     * Adds the missing members, which have a disk but hold no lease.
-     *
-     * @return the latest time at which a member left the cluster permanently, or {@link Instant#MIN} if none has
-     */
-    private Instant addMissingMembers() {
-        Instant lastRetirement = Instant.MIN;
-        for (NodeId id : state.endedSessions().byNode().keySet()) {
-            Departure departure = state.endedSessions().departureOf(id).orElse(null);
-            if (departure == null) {
-                continue;
-            }
-            // A member counts as having returned only if its node ID has a leader-eligible session. A service that is
-            // not leader-eligible could use the member's credentials to register under the same ID, and the member
-            // itself would still be missing.
-            boolean hasReturned = state.live(id)
-                    .filter(node -> node.role().isLeaderEligible())
-                    .isPresent();
-            if (departure.isMissingFrom(state.bootstrap()) && !hasReturned) {
-                awaitedEligible.add(add(NodeHealth.of(id, departure)));
-            } else if (departure.kind() == Departure.Kind.RETIRED) {
-                lastRetirement = Comparators.max(lastRetirement, departure.since());
-            }
+    /** Applies the rules that name the health. The first that matches decides. */
+    private static Health decide(
+            int ready, List<Expected> awaited, Members members, List<Fault> faults, boolean isNextRunWaiting) {
+        long failedElsewhere = awaited.stream()
+                .filter(it -> it.standing() == Standing.FAILED_ELSEWHERE)
+                .count();
+        boolean needsMember = awaited.stream().anyMatch(it -> it.standing() == Standing.ELIGIBLE);
+        boolean isServing = needsMember ? members.ready() > 0 : ready > 0;
+
+        if (ready == 0 && awaited.isEmpty()) {
+            return isNextRunWaiting ? Health.FORMING : Health.EMPTY;
+        } else if (faults.isEmpty()) {
+            return awaited.isEmpty() && !members.isBetweenRounds() ? Health.HEALTHY : Health.FORMING;
+        } else if (faults.size() == failedElsewhere) {
+            return Health.DEGRADED;
+        } else if (!isServing || members.isRaftGroupWithoutLeader()) {
+            return Health.DOWN;
         }
-        return lastRetirement;
+        return Health.DEGRADED;
+    }
+
+    private static List<Fault> faultsOf(
+            NamespaceState state, List<Expected> awaited, Members members, Map<Integer, Departure> restartLoops) {
+        List<Fault> faults = new ArrayList<>();
+        awaited.stream()
+                .map(Expected::node)
+                .filter(node -> node.reason().isFault())
+                .forEach(node -> faults.add(Fault.ofNode(state, node)));
+        restartLoops.values().forEach(crash -> faults.add(Fault.beganAt(crash.since())));
+        Optional.ofNullable(state.leader().conflict()).ifPresent(it -> faults.add(Fault.beganAt(it.since())));
+        if (members.isLeaderMissing()) {
+            faults.add(Fault.ofMissingLeader(state));
+        }
+        return faults;
+    }
+
+    private static Multiset<NodeState> countStates(NamespaceState state, Map<Integer, NodeHealth> notReady) {
+        Multiset<NodeState> counts = EnumMultiset.create(NodeState.class);
+        notReady.values().forEach(node -> counts.add(node.state()));
+        long listed = notReady.keySet().stream()
+                .filter(id -> state.node(NodeId.of(id)).isPresent())
+                .count();
+        counts.add(NodeState.READY, state.nodes().size() - (int) listed);
+        return counts;
+    }
+
+    private static List<NodeHealth> membersAmong(List<Expected> awaited, NamespaceState state) {
+        return awaited.stream()
+                .filter(it -> it.standing() == Standing.ELIGIBLE)
+                .map(Expected::node)
+                .filter(node -> ExpectationRule.hasBeenMember(state, NodeId.of(node.id())))
+                .toList();
     }
 
     /**
@@ -177,194 +205,41 @@ public final class ClusterHealth {
      * group so that, during an outage, a newly registered node or service cannot change the cluster's
      * {@link ClusterKind}.
      */
-    private Software findSoftware() {
-        Optional<Software> ofMissingMember = awaitedEligible.stream()
-                .min(Comparator.comparing(NodeHealth::id))
-                .flatMap(member -> state.endedSessions().departureOf(NodeId.of(member.id())))
+    private static Software softwareOf(NamespaceState state, SortedMap<Integer, NodeHealth> notReady) {
+        Stream<Software> ofMissingMembers = notReady.keySet().stream()
+                .flatMap(id -> NodeHealth.missingMember(state, NodeId.of(id)).stream())
                 .map(Departure::software);
-        return softwareOfFirst(state.activeMembers())
-                .or(() -> ofMissingMember)
-                .or(() -> softwareOfFirst(state.nodes().values().stream()
-                        .filter(node -> node.role().isLeaderEligible())))
-                .or(() -> softwareOfFirst(state.nodes().values().stream()))
+        Stream<Node> eligible =
+                state.nodes().values().stream().filter(node -> node.role().isLeaderEligible());
+        return softwareOfFirst(state.activeMembers(), state)
+                .or(ofMissingMembers::findFirst)
+                .or(() -> softwareOfFirst(eligible, state))
+                .or(() -> softwareOfFirst(state.nodes().values().stream(), state))
                 .orElse(Software.UNKNOWN);
     }
 
-    private Optional<Software> softwareOfFirst(Stream<Node> nodes) {
+    private static Optional<Software> softwareOfFirst(Stream<Node> nodes, NamespaceState state) {
         return nodes.findFirst().map(node -> Software.of(node.details(), state.bootstrap()));
     }
 
-    private void addListed(Node node, EphemeralNodes ephemeral, Instant now) {
-        if (notReady.containsKey(node.id().value())) {
-            return;
-        }
-        if (NodeHealth.stateOf(node, state) == NodeState.READY) {
-            counts.add(NodeState.READY);
-            return;
-        }
-        NodeHealth found = add(NodeHealth.of(node, state, readyMembers > 0));
-        boolean isFromEarlierCluster = !node.isLive()
-                && hasBeenMember(node.id())
-                && node.epoch() != state.bootstrap().epoch();
-        boolean isOfAnotherRun = node.role().isJoining() && state.bootstrap().excludes(node);
-        Instant expectedUntil = ephemeral.expectedUntil(found);
-        if (!isFromEarlierCluster && !isOfAnotherRun && now.isBefore(expectedUntil)) {
-            validUntil = Comparators.min(validUntil, expectedUntil);
-            (node.role().isLeaderEligible() ? awaitedEligible : awaited).add(found);
-        }
-    }
-
     /**
-     * Notes a node that keeps crashing. Such a node may be ready between its crashes, so its present state alone would
-     * make the cluster look healthy most of the time.
+     * Finds the nodes that keep crashing. Such a node may be ready between its crashes, so its present state alone
+     * would make the cluster look healthy most of the time.
      */
-    private void addRestartLoop(Node node, Instant now) {
-        Optional<Departure> last = state.endedSessions().departureOf(node.id());
-        last.flatMap(departure -> departure.restartLoopEnd(node))
-                .filter(end -> now.isBefore(end) && !node.role().isJoining())
-                .ifPresent(end -> {
-                    restartLoops.put(node.id().value(), last.orElseThrow());
-                    validUntil = Comparators.min(validUntil, end);
-                });
+    private static SortedMap<Integer, Departure> restartLoopsIn(NamespaceState state, Instant now) {
+        SortedMap<Integer, Departure> loops = new TreeMap<>();
+        state.liveNodes().filter(node -> !node.role().isJoining()).forEach(node -> state.endedSessions()
+                .departureOf(node.id())
+                .filter(crash ->
+                        crash.restartLoopEnd(node).filter(now::isBefore).isPresent())
+                .ifPresent(crash -> loops.put(node.id().value(), crash)));
+        return loops;
     }
 
-    /**
-     * Returns whether the node is a member, or was a member with a disk in its last session. The current role is not
-     * enough, because a member with a disk registers as joining whenever it restarts.
-     */
-    private boolean hasBeenMember(NodeId id) {
-        return state.node(id).filter(node -> node.role().isMember()).isPresent()
-                || state.endedSessions()
-                        .departureOf(id)
-                        .filter(Departure::hasDisk)
-                        .isPresent();
-    }
-
-    private NodeHealth add(NodeHealth node) {
-        counts.add(node.state());
-        notReady.put(node.id(), node);
-        return node;
-    }
-
-    /**
-     * Returns whether the cluster has finished its work, although some members have failed instead of leaving. For
-     * example, a job loses some workers, and the remaining workers complete the job and leave. Such a job must not be
-     * shown as down.
-     *
-     * <p>The cluster counts as finished if all failed members had stopped sending heartbeats before
-     * {@code lastRetirement}, which is the time at which the last running member left.
-     */
-    private boolean hasFinishedAt(Instant lastRetirement) {
-        return awaitedEligible.stream().allMatch(node -> wasSilentAt(node, lastRetirement));
-    }
-
-    private static boolean wasSilentAt(NodeHealth node, Instant time) {
-        return node.reason() == NodeHealth.Reason.NO_HEARTBEATS && node.since().isBefore(time);
-    }
-
-    private Health decide() {
-        if (expected() == 0) {
-            return waitingForAnotherRun().isEmpty() ? Health.EMPTY : Health.FORMING;
-        } else if (faultTimes().findAny().isEmpty()) {
-            return awaited.isEmpty() && !isBetweenRounds() ? Health.HEALTHY : Health.FORMING;
-        }
-        boolean isServing = awaitedEligible.isEmpty() ? ready() > 0 : readyMembers > 0;
-        return isServing && !isRaftGroupWithoutLeader() ? Health.DEGRADED : Health.DOWN;
-    }
-
-    /** Returns when each of the present faults began. */
-    private Stream<Instant> faultTimes() {
-        Stream.Builder<Instant> times = Stream.builder();
-        awaited.stream()
-                .filter(node -> node.reason().isFault())
-                .map(NodeHealth::since)
-                .forEach(times);
-        restartLoops.values().stream().map(Departure::since).forEach(times);
-        Optional.ofNullable(state.leader().conflict())
-                .map(LeaderConflict::since)
-                .ifPresent(times);
-        if (isLeaderMissing()) {
-            times.add(state.leader().since());
-        }
-        return times.build();
-    }
-
-    /**
-     * Returns whether the cluster has ready members but no leader. This is false for a cluster that has never reported
-     * a term, because such a cluster may not need a leader.
-     */
-    public boolean isLeaderMissing() {
-        return readyMembers > 0 && state.leader().term() > 0 && state.leader().leader() == null && !isBetweenRounds();
-    }
-
-    /**
-     * Returns whether this is a torchrun job whose agents are gathering for a round or are finishing. The job has no
-     * leader at those times, which is normal. Any other cluster that has a term but no leader counts as having lost its
-     * leader. Without this check, that would apply even to a new job, because the namespace still has the term that the
-     * previous job reported.
-     */
-    private boolean isBetweenRounds() {
-        return kind() == ClusterKind.TORCHRUN
-                && readyMembers > 0
-                && state.leader().leader() == null;
-    }
-
-    /**
-     * Returns whether a cluster with an embedded Raft library appears to have lost its quorum. Unlike supervised
-     * servers, its members keep reporting that they are ready without a quorum. The only sign of a lost quorum is
-     * therefore that the cluster has no active leader.
-     *
-     * <p>While a majority of the members is ready, there are two exceptions, in which the result is false. If the last
-     * leader is not ready, the majority may be electing a new one. If some member has stopped sending heartbeats, that
-     * member may be the leader, and may only have lost its connection to the gateway.
-     */
-    private boolean isRaftGroupWithoutLeader() {
-        boolean isElectedAway = awaitedMembers()
-                .anyMatch(node -> NodeId.of(node.id()).equals(state.leader().elected()));
-        boolean mayHaveLeader = awaitedMembers().count() < readyMembers && (isElectedAway || hasSilentMember());
-        return kind() == ClusterKind.EMBEDDED_RAFT
-                && state.leader().term() > 0
-                && readyMembers > 0
-                && !mayHaveLeader
-                && state.leaderNode()
-                        .filter(node -> node.status() == NodeStatus.ACTIVE)
-                        .isEmpty();
-    }
-
-    /**
-     * Returns whether at least half of the members cannot vote, because they have stopped, failed or gone silent, or
-     * because they must first be admitted again.
-     */
-    public boolean lacksMajority() {
-        long unable = awaitedMembers()
-                .filter(node -> node.reason().isAbsence() || awaitsAdmission(node))
-                .count();
-        return 2 * unable >= awaitedMembers().count() + readyMembers;
-    }
-
-    /**
-     * Returns whether a supervised member is joining, and its server has not restarted with its own data. That is
-     * usually an empty replacement, which the other members can admit only while they have a quorum. Counting it as a
-     * voter would hide a lost quorum, and put the blame on the members that have kept running.
-     */
-    private boolean awaitsAdmission(NodeHealth member) {
-        return kind() == ClusterKind.SUPERVISED
-                && state.live(NodeId.of(member.id()))
-                        .filter(node -> node.role().isJoining())
-                        .filter(node ->
-                                !SupervisorStatus.of(node.details().metadata()).isRestart())
-                        .isPresent();
-    }
-
-    /** Returns whether some members are running, but are too few to serve. */
-    public boolean hasLostQuorum() {
-        boolean isAnyRunning = readyMembers > 0
-                || awaitedMembers().anyMatch(node -> !node.reason().isAbsence());
-        return health == Health.DOWN
-                && kind().needsQuorum()
-                && isAnyRunning
-                && awaitedMembers().findAny().isPresent()
-                && lacksMajority();
+    private static Stream<Instant> endsOf(Map<Integer, Departure> restartLoops, NamespaceState state) {
+        return restartLoops.entrySet().stream()
+                .flatMap(
+                        loop -> state.live(NodeId.of(loop.getKey())).flatMap(loop.getValue()::restartLoopEnd).stream());
     }
 
     /** Returns the snapshot that this result describes. */
@@ -382,47 +257,47 @@ public final class ClusterHealth {
      * member that is now restarting stopped, and not the start of the whole procedure.
      */
     public Optional<Instant> since() {
-        return since;
+        boolean isFaulty = health == Health.DOWN || health == Health.DEGRADED;
+        return isFaulty ? faults.stream().map(Fault::since).min(Comparator.naturalOrder()) : Optional.empty();
     }
 
-    /**
-     * Returns whether each fault is a step that an orderly stop or start also passes through, and has lasted less than
-     * {@link #TRANSITION_TIME}. A member may declare itself unready just before it leaves, as a legacy client does in
-     * {@code shutdown()}. The first node of the next run finds no ready member until it has requested a new epoch.
-     * Neither applies to a cluster with disks, which expects its members to return.
-     */
+    /** Returns whether the cluster has faults, but an orderly start or stop may still explain each of them (H5). */
     public boolean isInTransition(Instant now) {
-        long steps = awaited.stream()
-                .filter(node -> node.reason() == NodeHealth.Reason.NO_READY_MEMBER || mayBeLeaving(node))
-                .filter(node -> now.isBefore(node.since().plus(TRANSITION_TIME)))
-                .count();
-        return !state.bootstrap().hasDisks()
-                && steps > 0
-                && steps == faultTimes().count();
+        return !faults.isEmpty() && faults.stream().allMatch(fault -> now.isBefore(fault.toleratedUntil()));
     }
 
-    private boolean mayBeLeaving(NodeHealth node) {
-        return node.message().isEmpty()
-                && state.live(NodeId.of(node.id()))
-                        .filter(live -> live.role().isUnready())
-                        .isPresent();
+    /** Returns whether two nodes claim to lead a cluster that is not empty. No mute hides that. */
+    public boolean hasTwoLeaders() {
+        return state.leader().conflict() != null && expected() > 0;
+    }
+
+    /** Returns whether a cluster that elects its leader with terms has ready members, but no leader. */
+    public boolean isLeaderMissing() {
+        return members.isLeaderMissing();
+    }
+
+    /** Returns whether at least half of the members cannot vote. */
+    public boolean lacksMajority() {
+        return members.lacksMajority();
+    }
+
+    /** Returns whether the cluster is down although some members are running, because they are too few. */
+    public boolean hasLostQuorum() {
+        return health == Health.DOWN && members.areTooFew();
     }
 
     public int ready() {
         return count(NodeState.READY);
     }
 
-    /**
-     * Returns how many nodes should be ready. The count excludes failed members of an earlier epoch, nodes that wait
-     * for another run, and ephemeral nodes that have disappeared.
-     */
+    /** Returns how many nodes should be ready, according to {@link ExpectationRule}. */
     public int expected() {
         return ready() + awaited.size();
     }
 
     /** Returns the number of nodes in the node list, plus the missing members that are no longer in that list. */
     public int total() {
-        return ready() + notReady.size();
+        return counts.size();
     }
 
     public int count(NodeState nodeState) {
@@ -495,7 +370,7 @@ public final class ClusterHealth {
 
     /** Returns the expected nodes that are not ready, ordered by ID. */
     public Stream<NodeHealth> awaited() {
-        return awaited.stream();
+        return awaited.stream().map(Expected::node);
     }
 
     /**
@@ -515,10 +390,10 @@ public final class ClusterHealth {
 
     /** Returns the expected members that are not ready. Nodes that are joining for the first time are excluded. */
     public Stream<NodeHealth> awaitedMembers() {
-        return awaitedEligible.stream().filter(node -> hasBeenMember(NodeId.of(node.id())));
+        return members.awaited().stream();
     }
 
     public boolean hasSilentMember() {
-        return awaitedMembers().anyMatch(node -> node.reason() == NodeHealth.Reason.NO_HEARTBEATS);
+        return members.hasSilentMember();
     }
 }

@@ -46,14 +46,22 @@ final class EphemeralNodes {
      * cluster expects the node indefinitely.
      */
     Instant expectedUntil(NodeHealth health) {
-        if (health.reason() != NodeHealth.Reason.NO_HEARTBEATS
-                || !machines.apply(health.id()).isEphemeral()) {
+        if (health.reason() != NodeHealth.Reason.NO_HEARTBEATS || !contains(health)) {
             return Instant.MAX;
         }
         Role role = Role.of(state.node(NodeId.of(health.id())).orElseThrow());
-        Instant deadline = health.since().plus(EXPECTED_FOR);
+        Instant deadline = deadline(health);
         boolean isNeeded = role.isLeaderEligible() && (state.bootstrap().hasDisks() || isLeaderlessSince(deadline));
         return !isNeeded && readyRoles.get().contains(role) ? deadline : Instant.MAX;
+    }
+
+    boolean contains(NodeHealth health) {
+        return machines.apply(health.id()).isEphemeral();
+    }
+
+    /** Returns how long a silent node is expected if the cluster does not need it, which is forever unless it is ephemeral. */
+    Instant deadline(NodeHealth health) {
+        return contains(health) ? health.since().plus(EXPECTED_FOR) : Instant.MAX;
     }
 
     /**

@@ -11,6 +11,8 @@ import io.rollcall.server.registry.NodeStatus;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The state of one node, and the reason for it.
@@ -31,7 +33,7 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
         STARTING,
         EARLIER_EPOCH,
         // The remaining reasons are faults.
-        SERVER_FAILED,
+        REPORTED_FAILURE,
         NO_HEARTBEATS,
         STOPPED,
         CLUSTER_RESET,
@@ -51,7 +53,7 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
 
         /** Returns whether the reason is a fault, as opposed to a normal step of joining. */
         public boolean isFault() {
-            return compareTo(SERVER_FAILED) >= 0;
+            return compareTo(REPORTED_FAILURE) >= 0;
         }
 
         private boolean awaitsOtherNodes() {
@@ -63,11 +65,40 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
          * stopped, or sends no heartbeats.
          */
         public boolean isAbsence() {
-            return this == SERVER_FAILED || this == NO_HEARTBEATS || this == STOPPED;
+            return this == REPORTED_FAILURE || this == NO_HEARTBEATS || this == STOPPED;
         }
     }
 
-    static NodeState stateOf(Node node, NamespaceState namespace) {
+    /** Returns the listed nodes that are not ready and the missing members, by node ID. */
+    static SortedMap<Integer, NodeHealth> notReadyIn(NamespaceState namespace, boolean hasReadyMember) {
+        SortedMap<Integer, NodeHealth> notReady = new TreeMap<>();
+        for (NodeId id : namespace.endedSessions().byNode().keySet()) {
+            missingMember(namespace, id).ifPresent(departure -> notReady.put(id.value(), of(id, departure)));
+        }
+        for (Node node : namespace.nodes().values()) {
+            if (stateOf(node, namespace) != NodeState.READY) {
+                notReady.computeIfAbsent(node.id().value(), id -> of(node, namespace, hasReadyMember));
+            }
+        }
+        return notReady;
+    }
+
+    /**
+     * Returns how a missing member left, or empty if the node is not one. Only a leader-eligible session counts as its
+     * return. A service could register with the member's credentials, and the member itself would still be missing.
+     */
+    static Optional<Departure> missingMember(NamespaceState namespace, NodeId id) {
+        return namespace
+                .endedSessions()
+                .departureOf(id)
+                .filter(departure -> departure.isMissingFrom(namespace.bootstrap()))
+                .filter(departure -> namespace
+                        .live(id)
+                        .filter(node -> node.role().isLeaderEligible())
+                        .isEmpty());
+    }
+
+    private static NodeState stateOf(Node node, NamespaceState namespace) {
         return NodeState.of(node.status().wireName(), node.role().isUnready(), !namespace.isReady(node));
     }
 
@@ -75,7 +106,7 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
     static NodeHealth of(NodeId id, Departure departure) {
         Reason reason =
                 switch (departure.kind()) {
-                    case FAILED -> Reason.SERVER_FAILED;
+                    case FAILED -> Reason.REPORTED_FAILURE;
                     case SILENT -> Reason.NO_HEARTBEATS;
                     case RESET -> Reason.CLUSTER_RESET;
                     case STOPPED, RETIRED -> Reason.STOPPED;
@@ -128,8 +159,8 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
                 && unresolved.get().kind() == Departure.Kind.FAILED
                 && unresolved.get().isFailureBefore(node)) {
             // A node that restarts after a failure keeps that failure as its reason until it is ready. Otherwise a node
-            // in a restart loop would keep switching between "server failed" and "rejoining".
-            reason = Reason.SERVER_FAILED;
+            // in a restart loop would keep switching between "reported failure" and "rejoining".
+            reason = Reason.REPORTED_FAILURE;
             message = unresolved.get().failure();
         } else {
             reason = Reason.REJOINING;

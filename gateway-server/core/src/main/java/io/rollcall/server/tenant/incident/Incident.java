@@ -67,7 +67,7 @@ public record Incident(
          */
         boolean isLoopOf(Cause earlier) {
             return code.equals("restart_loop")
-                    && List.of("no_heartbeats", "rejoining", "server_failed").contains(earlier.code);
+                    && List.of("no_heartbeats", "rejoining", "reported_failure").contains(earlier.code);
         }
 
         private static @Nullable Quotation quotationIn(Issue issue) {

@@ -1,6 +1,7 @@
 package io.rollcall.server.tenant.state;
 
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.StoredRecords;
@@ -50,13 +51,21 @@ public final class Mutes {
                         .isPresent());
     }
 
-    /** Returns whether a namespace is muted or is a throwaway namespace. Reads only memory, and never blocks. */
-    public boolean skipsHealthAlerts(NamespaceName name) {
-        return active(name).isPresent()
-                || namespaces
-                        .find(name.value())
-                        .filter(NamespaceRecord::isThrowaway)
-                        .isPresent();
+    /** Reads only memory, and never blocks. */
+    public boolean isThrowaway(NamespaceName name) {
+        return namespaces
+                .find(name.value())
+                .filter(NamespaceRecord::isThrowaway)
+                .isPresent();
+    }
+
+    /**
+     * Returns whether the cluster needs no attention even if it is degraded or down. The console, the alert rules and
+     * {@code rollcall status --check} all use this result. Planned work or a canceled job explains missing nodes and a
+     * missing leader, but never two leaders. Reads only memory, and never blocks.
+     */
+    public boolean hidesFaults(NamespaceName name, ClusterHealth cluster) {
+        return (active(name).isPresent() || isThrowaway(name)) && !cluster.hasTwoLeaders();
     }
 
     /**

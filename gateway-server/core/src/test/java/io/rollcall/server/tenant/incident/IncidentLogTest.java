@@ -71,7 +71,7 @@ class IncidentLogTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource({"no_heartbeats, restart_loop", "server_failed, restart_loop", "stopped, stopped"})
+    @CsvSource({"no_heartbeats, restart_loop", "reported_failure, restart_loop", "stopped, stopped"})
     void aRestartLoop_replacesOnlyACauseThatWasOneOfItsCrashes(String first, String expected) {
         log = log.failing(new Incident(false, Instant.EPOCH, null, new Incident.Cause(first, "", 1, null), null));
         Incident.Cause loop = new Incident.Cause("restart_loop", "", 0, null);

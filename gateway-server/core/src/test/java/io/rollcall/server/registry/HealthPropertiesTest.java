@@ -1,0 +1,192 @@
+package io.rollcall.server.registry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.health.ClusterHealth;
+import io.rollcall.server.registry.health.Health;
+import io.rollcall.server.registry.health.NodeHealth;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Checks the rules of the health after each step of random histories. A failure prints the history. */
+class HealthPropertiesTest {
+    private static final int STEPS = 30;
+    private static final int NODES = 4;
+
+    @Test
+    void h1_h5_theRulesHold_inRandomHistories() {
+        check(300);
+    }
+
+    @Test
+    @Tag("long")
+    void h1_h5_theRulesHold_in100000RandomHistories() {
+        check(100_000);
+    }
+
+    private static void check(int histories) {
+        for (int seed = 0; seed < histories; seed++) {
+            new AnyHistory(seed).check();
+            new OrderlyHistory(seed).check();
+        }
+    }
+
+    private abstract static class RandomHistory extends HealthHistory {
+        final Random random;
+        final List<String> steps = new ArrayList<>();
+
+        RandomHistory(int seed) {
+            random = new Random(seed);
+            alpha.policy = BootstrapPolicy.WHEN_EMPTY;
+        }
+
+        int anyNode() {
+            return 1 + random.nextInt(NODES);
+        }
+
+        Optional<Node> live(int node) {
+            return alpha.state().live(NodeId.of(node));
+        }
+    }
+
+    /** Any commands in any order. The test keeps its own account of the nodes that must count as a fault. */
+    private static final class AnyHistory extends RandomHistory {
+        private static final List<String> VERBS = List.of(
+                "join", "join", "join", "ready", "ready", "ready", "request", "request", "unready", "elect", "lead",
+                "stop", "crash", "suspect", "expire", "forget", "evict", "remove", "run", "wait", "reset");
+
+        private final Set<Integer> failed = new HashSet<>();
+        private final Set<Integer> withDisk = new HashSet<>();
+
+        AnyHistory(int seed) {
+            super(seed);
+        }
+
+        void check() {
+            alpha.hasDisk = random.nextInt(4) == 0;
+            for (int i = 0; i < STEPS; i++) {
+                String verb = VERBS.get(random.nextInt(VERBS.size()));
+                int node = anyNode();
+                Optional<Node> before = live(node);
+                if (tryStep(verb, node)) {
+                    account(verb, node, before);
+                    verify(health());
+                }
+            }
+        }
+
+        private boolean tryStep(String verb, int node) {
+            boolean isVerdict = List.of("suspect", "expire", "forget").contains(verb);
+            if ((isVerdict && alpha.state().node(NodeId.of(node)).isEmpty()) || (verb.equals("run") && alpha.hasDisk)) {
+                return false;
+            }
+            String step = verb + " " + (verb.equals("wait") ? random.nextInt(900) : node);
+            try {
+                play(step);
+                steps.add(step);
+                return true;
+            } catch (RefusedException e) {
+                return false; // A refused command changes nothing.
+            }
+        }
+
+        private void account(String verb, int node, Optional<Node> before) {
+            boolean hasEnded = before.isPresent() && live(node).isEmpty();
+            boolean isSilentInRun = verb.equals("expire")
+                    && before.map(it -> it.details().run()).isPresent();
+            if (hasEnded && !alpha.hasDisk && (verb.equals("crash") || isSilentInRun)) {
+                failed.add(node);
+            } else if (List.of("join", "evict", "remove").contains(verb)
+                    || (verb.equals("forget") && before.isEmpty())) {
+                failed.remove(node);
+            }
+            if (verb.equals("reset")) {
+                withDisk.clear();
+            } else if (verb.equals("remove")) {
+                withDisk.remove(node);
+            } else if (verb.equals("ready")
+                    && alpha.hasDisk
+                    && live(node).filter(alpha.state()::isReady).isPresent()) {
+                withDisk.add(node);
+            }
+        }
+
+        private void verify(ClusterHealth cluster) {
+            Set<Integer> absent = new HashSet<>(failed);
+            withDisk.stream().filter(node -> live(node).isEmpty()).forEach(absent::add);
+            long epoch = alpha.state().bootstrap().epoch();
+
+            assertThat(cluster.awaited().map(NodeHealth::id).toList().containsAll(absent))
+                    .as("%s are expected after %s", absent, steps)
+                    .isTrue();
+            assertThat(absent.isEmpty() || cluster.health() == Health.DEGRADED || cluster.health() == Health.DOWN)
+                    .as("%s are a fault after %s", absent, steps)
+                    .isTrue();
+            assertThat(cluster.awaitedMembers()
+                            .filter(member -> failed.contains(member.id()))
+                            .flatMap(member -> alpha.state().node(NodeId.of(member.id())).stream())
+                            .allMatch(member -> member.epoch() == epoch))
+                    .as("no failure of an earlier epoch counts against the quorum after %s", steps)
+                    .isTrue();
+        }
+    }
+
+    /** Members without disks start and stop as the clients do, and elect a leader in time. */
+    private static final class OrderlyHistory extends RandomHistory {
+        OrderlyHistory(int seed) {
+            super(seed);
+        }
+
+        void check() {
+            boolean hasElections = random.nextBoolean();
+            for (int i = 0; i < STEPS / 3; i++) {
+                int node = anyNode();
+                if (live(node).isPresent()) {
+                    stop(node);
+                } else {
+                    start(node);
+                }
+                Optional<Node> candidate = alpha.state().activeMembers().findFirst();
+                if (hasElections && candidate.isPresent()) {
+                    step("wait " + random.nextInt(50));
+                    step("elect " + candidate.get().id());
+                }
+                step("wait " + random.nextInt(900));
+            }
+        }
+
+        private void start(int node) {
+            step("join " + node);
+            if (alpha.state().isClusterGone()) {
+                step("request " + node);
+                step("join " + node);
+            }
+            step("wait " + random.nextInt(60));
+            step("ready " + node);
+        }
+
+        private void stop(int node) {
+            if (random.nextBoolean()) {
+                step("unready " + node);
+                step("wait " + random.nextInt(8));
+            }
+            step("stop " + node);
+        }
+
+        private void step(String step) {
+            steps.add(step);
+            ClusterHealth cluster = play(step);
+            assertThat(cluster.since().isEmpty() || cluster.isInTransition(alpha.now))
+                    .as("there is no incident after %s", steps)
+                    .isTrue();
+        }
+    }
+}
