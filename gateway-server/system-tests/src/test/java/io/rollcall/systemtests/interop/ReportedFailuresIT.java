@@ -75,7 +75,7 @@ class ReportedFailuresIT {
     }
 
     @Test
-    void h2_b10_aFailedMember_neitherDelaysNorDegradesTheNextRun() throws Exception {
+    void h2_b10_aFailedMember_doesNotDelayTheNextRun_butStaysAFault() throws Exception {
         ClusterMember failing = first.join(NODE.run("seed-1"));
         failing.start(start -> {});
         ClusterMember next = second.join(NodeDescription.of("10.0.0.2", 5000).run("seed-2"));
@@ -85,7 +85,7 @@ class ReportedFailuresIT {
         next.reportReady(start);
 
         assertThat(start.bootstrap()).isTrue();
-        assertThat(describeCluster()).isEqualTo("healthy java.io.IOException");
+        assertThat(describeCluster()).isEqualTo("degraded java.io.IOException");
     }
 
     /** Returns the health, and the message of the first node that is not ready. */
