@@ -173,7 +173,7 @@ groups:
 
       # The metric is the age of the oldest fault that is still present, not of the degradation as a whole. A rolling
       # restart of any length therefore raises no alert, as long as each member returns within eight minutes. The
-      # gateway reports a restart loop as one continuous fault.
+      # gateway reports a restart loop, or a node that is repeatedly unready or suspected, as one continuous fault.
       - alert: RollcallClusterDegraded
         expr: |
           max by (job, namespace) (

@@ -45,7 +45,7 @@ public record NamespaceSummary(
     /** The causes that a mute hides, because planned work or a canceled job explains them. */
     private static final Set<String> MUTED_CAUSES = Stream.concat(
                     Stream.of(NodeHealth.Reason.values()).map(NodeHealth.Reason::code),
-                    Stream.of("refused", "restart_loop", "no_leader"))
+                    Stream.of("refused", "restart_loop", "flapping", "no_leader"))
             .collect(Collectors.toUnmodifiableSet());
 
     /** Two nodes were reported as the leader. The fields are those of the proto message {@code LeaderConflict}. */

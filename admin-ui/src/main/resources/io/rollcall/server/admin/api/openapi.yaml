@@ -1321,7 +1321,7 @@ components:
           type: string
           description: >-
             The reason of the affected nodes, an alarm's type, leader_conflict, no_leader, refused, loopback_address,
-            duplicate_address, restart_loop, clock_skew or store_unwritable.
+            duplicate_address, restart_loop, flapping, clock_skew or store_unwritable.
         summary: {type: string}
         since: {type: string, format: date-time}
         consequence: {type: string}

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.rollcall.server.access.cert.HandshakeFailure;
+import io.rollcall.server.access.cert.PresentedCertificate;
 import io.rollcall.server.admin.page.Formats;
 import io.rollcall.server.base.alarm.Alarm;
+import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Registrations;
@@ -372,6 +375,28 @@ class NodePagesTest extends GatewayConsoleTest {
 
         fixture.callWithExpiredToken("alpha", 4);
         assertThat(issues()).singleElement().asString().startsWith("refused [2,3,4]");
+    }
+
+    @Test
+    void theAdviceForSeveralRefusedNodes_hasAPlaceholder_butEachNodesPageNamesThatNode() throws IOException {
+        fixture.register("alpha", 7, List.of(TestNode.leader(1), TestNode.failed(18), TestNode.failed(44)));
+        for (int id : List.of(18, 44)) {
+            Caller node = new Caller.NodeCaller(new NamespaceName("alpha"), NodeId.of(id));
+            PresentedCertificate certificate = new PresentedCertificate("", node, "CN=node", "CN=ca", "ab");
+            fixture.gateway
+                    .audit
+                    .access()
+                    .handshakeFailed(new HandshakeFailure(
+                            HandshakeFailure.Reason.KEY_NOT_ENROLLED, "10.0.0.1:4000", "", certificate));
+        }
+
+        assertThat(issues())
+                .singleElement()
+                .asString()
+                .contains("create alpha --node-id NODE", "the affected IDs are 18, 44");
+        assertThat(browser.get("/namespaces/alpha/nodes/44").body())
+                .contains("create alpha --node-id 44")
+                .doesNotContain("--node-id 18", "--node-id NODE");
     }
 
     private List<String> issues() throws IOException {

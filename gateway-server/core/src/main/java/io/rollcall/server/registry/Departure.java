@@ -1,7 +1,5 @@
 package io.rollcall.server.registry;
 
-import com.google.common.collect.Comparators;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param failure the message with which the node reported its failure, or an empty string unless the kind is
  *     {@code FAILED}
  * @param crashes the number of crashes in a row. The count starts over when a session lasts for
- *     {@link #MIN_STABLE_RUN}. A crash counts only if the node had become ready.
+ *     {@link Lapses#MIN_STABLE_RUN}. A crash counts only if the node had become ready.
  */
 public record Departure(
         Kind kind,
@@ -30,18 +28,6 @@ public record Departure(
         Software software,
         String failure,
         int crashes) {
-
-    /**
-     * A node counts as stable once its session has lasted this long. If a restarted node crashes again sooner, both
-     * crashes count as one continuing fault.
-     */
-    private static final Duration MIN_STABLE_RUN = Duration.ofMinutes(10);
-
-    /**
-     * A node that has crashed this many times in a row is in a restart loop. Its cluster is then reported as degraded,
-     * even while the node is ready between crashes.
-     */
-    private static final int CRASHES_PER_RESTART_LOOP = 5;
 
     private static final int OVERHEAD_BYTES = 200;
 
@@ -91,7 +77,7 @@ public record Departure(
         }
         boolean isRepeatedCrash = kind.isCrash()
                 && previous.filter(it -> it.isFailureBefore(node)).isPresent()
-                && node.joinedAt().plus(MIN_STABLE_RUN).isAfter(now);
+                && node.joinedAt().plus(Lapses.MIN_STABLE_RUN).isAfter(now);
         Instant since = isServing ? now : node.statusSince();
         if (isStillMissing || isRepeatedCrash) {
             since = previous.orElseThrow().since;
@@ -164,22 +150,17 @@ public record Departure(
     public boolean isFailureBefore(Node node) {
         return kind.isCrash()
                 && (!hasDisk || epoch == node.epoch())
-                && endedAt.plus(MIN_STABLE_RUN).isAfter(node.joinedAt());
+                && endedAt.plus(Lapses.MIN_STABLE_RUN).isAfter(node.joinedAt());
     }
 
     /**
      * Returns the time at which the node will no longer count as being in a restart loop, provided that it keeps
      * running. Returns empty if the node is not in a restart loop.
-     *
-     * <p>The node must run for twice the average time between its crashes, but at most for {@link #MIN_STABLE_RUN}. For
-     * example, a node that crashed every 10 seconds has recovered after running for 20 seconds.
      */
     public Optional<Instant> restartLoopEnd(Node node) {
-        if (crashes < CRASHES_PER_RESTART_LOOP || !isFailureBefore(node)) {
-            return Optional.empty();
-        }
-        Duration period = Duration.between(since, endedAt).dividedBy(crashes - 1);
-        return Optional.of(node.joinedAt().plus(Comparators.min(period.multipliedBy(2), MIN_STABLE_RUN)));
+        return crashes > 0 && isFailureBefore(node)
+                ? new Lapses(crashes, since, endedAt).faultEnd(0, node.joinedAt())
+                : Optional.empty();
     }
 
     /**

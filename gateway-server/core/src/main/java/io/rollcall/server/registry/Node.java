@@ -4,6 +4,7 @@ import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's entry in the registry.
@@ -16,6 +17,8 @@ import java.time.Instant;
  * @param revision the revision at which this entry last changed
  * @param timing the heartbeat interval and node timeout of the session. They are stored so that a gateway that takes
  *     over the namespace honors the lease that the node was promised, even if its own settings differ (T1)
+ * @param lapses the latest series of occasions on which this session became unready or suspected, or null if it never
+ *     has
  */
 public record Node(
         Session session,
@@ -26,7 +29,8 @@ public record Node(
         Instant joinedAt,
         long revision,
         NodeRole role,
-        LeaseTiming timing) {
+        LeaseTiming timing,
+        @Nullable Lapses lapses) {
     private static final BoundedInterner<LeaseTiming> TIMINGS = new BoundedInterner<>(512);
 
     public Node {
@@ -34,6 +38,20 @@ public record Node(
         // when there are millions of nodes.
         statusSince = statusSince.equals(joinedAt) ? joinedAt : statusSince;
         timing = TIMINGS.intern(timing);
+    }
+
+    /** Creates the entry of a session that has had no lapse. */
+    public Node(
+            Session session,
+            NodeDetails details,
+            NodeStatus status,
+            Instant statusSince,
+            long epoch,
+            Instant joinedAt,
+            long revision,
+            NodeRole role,
+            LeaseTiming timing) {
+        this(session, details, status, statusSince, epoch, joinedAt, revision, role, timing, null);
     }
 
     public NodeId id() {
@@ -53,11 +71,12 @@ public record Node(
     }
 
     Node with(NodeStatus newStatus, Instant now) {
-        return new Node(session, details, newStatus, now, epoch, joinedAt, revision, role, timing);
+        Lapses counted = newStatus == NodeStatus.SUSPECTED ? lapsesAfterOneAt(now) : lapses;
+        return new Node(session, details, newStatus, now, epoch, joinedAt, revision, role, timing, counted);
     }
 
     Node with(LeaseTiming newTiming) {
-        return new Node(session, details, status, statusSince, epoch, joinedAt, revision, role, newTiming);
+        return new Node(session, details, status, statusSince, epoch, joinedAt, revision, role, newTiming, lapses);
     }
 
     /**
@@ -71,14 +90,26 @@ public record Node(
 
     Node with(NodeRole newRole, Instant now) {
         Instant since = status == NodeStatus.ACTIVE && (role.isUnready() || newRole.isUnready()) ? now : statusSince;
-        return new Node(session, details, status, since, epoch, joinedAt, revision, newRole, timing);
+        Lapses counted = newRole.isUnready() ? lapsesAfterOneAt(now) : lapses;
+        return new Node(session, details, status, since, epoch, joinedAt, revision, newRole, timing, counted);
+    }
+
+    /** Counts a lapse, unless the node was not serving anyway. */
+    private @Nullable Lapses lapsesAfterOneAt(Instant now) {
+        if (status != NodeStatus.ACTIVE || role.isUnready() || role.isJoining()) {
+            return lapses;
+        }
+        boolean wasStable = !now.isBefore(statusSince.plus(Lapses.MIN_STABLE_RUN));
+        return lapses == null || wasStable
+                ? new Lapses(1, now, now)
+                : new Lapses(lapses.count() + 1, lapses.first(), now);
     }
 
     Node with(NodeDetails newDetails) {
-        return new Node(session, newDetails, status, statusSince, epoch, joinedAt, revision, role, timing);
+        return new Node(session, newDetails, status, statusSince, epoch, joinedAt, revision, role, timing, lapses);
     }
 
     Node at(long newRevision) {
-        return new Node(session, details, status, statusSince, epoch, joinedAt, newRevision, role, timing);
+        return new Node(session, details, status, statusSince, epoch, joinedAt, newRevision, role, timing, lapses);
     }
 }

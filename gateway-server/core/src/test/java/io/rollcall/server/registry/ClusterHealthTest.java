@@ -456,6 +456,25 @@ class ClusterHealthTest extends HealthHistory {
         assertThat(cluster.health()).isEqualTo(Health.HEALTHY);
     }
 
+    @ParameterizedTest(name = "{0}: 16 times {1}, then {2}")
+    @CsvSource(delimiter = '|', textBlock = """
+            etcd 3      | unready 3, wait 43, ready 3, wait 15           | wait 1            | flapping
+            memory 3    | unready 3, ready 3, wait 58                    | wait 1            | flapping
+            memory 3    | suspect 3, wait 43, recover 3, wait 15         | wait 1            | flapping
+            service 1 3 | unready 3, ready 3, suspect 3, recover 3       | wait 1            | flapping
+            etcd 3      | unready 3, wait 43, ready 3, wait 15           | wait 110          |
+            etcd 3      | unready 3, wait 43, ready 3, wait 15           | stop 3, etcd 3    |
+            etcd 3      | unready 3, ready 3, wait 600                   | unready 3, ready 3 |
+            etcd 3      | unready 3, suspect 3, recover 3, unready 3     | ready 3           |
+            """)
+    void h1_aNodeThatKeepsFailingAndRecovering_degradesItsCluster_evenWhileItIsReady(
+            String cluster, String lapse, String end, @Nullable String cause) {
+        ClusterHealth health = play(cluster + (", " + lapse).repeat(16) + ", " + end);
+
+        assertThat(health.health()).isEqualTo(cause == null ? Health.HEALTHY : Health.DEGRADED);
+        assertThat(issues()).extracting(Issue::cause).isEqualTo(cause == null ? List.of() : List.of(cause));
+    }
+
     @Test
     void h2_aMemberThatIsKilledBeforeItIsReady_isOneFault() {
         Instant first = play("memory 3, join 3").since().orElseThrow();

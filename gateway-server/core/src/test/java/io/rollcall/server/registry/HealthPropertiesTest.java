@@ -7,12 +7,14 @@ import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.Health;
 import io.rollcall.server.registry.health.NodeHealth;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +38,8 @@ class HealthPropertiesTest {
         for (int seed = 0; seed < histories; seed++) {
             new AnyHistory(seed).check();
             new OrderlyHistory(seed).check();
+            new FlappingHistory(seed).check();
+            new RollingRestart(seed).check();
         }
     }
 
@@ -46,6 +50,11 @@ class HealthPropertiesTest {
         RandomHistory(int seed) {
             random = new Random(seed);
             alpha.policy = BootstrapPolicy.WHEN_EMPTY;
+        }
+
+        ClusterHealth perform(String step) {
+            steps.add(step);
+            return play(step);
         }
 
         int anyNode() {
@@ -136,6 +145,63 @@ class HealthPropertiesTest {
                             .allMatch(member -> member.epoch() == epoch))
                     .as("no failure of an earlier epoch counts against the quorum after %s", steps)
                     .isTrue();
+            boolean isSplit = alpha.state().leader().conflict() != null
+                    && (!absent.isEmpty()
+                            || alpha.state().activeMembers().findAny().isPresent());
+            assertThat(!isSplit || (cluster.hasTwoLeaders() && cluster.since().isPresent()))
+                    .as("two leaders are a fault that no mute hides after %s", steps)
+                    .isTrue();
+        }
+    }
+
+    /** One member keeps failing and recovering, at irregular times and in varying ways. */
+    private static final class FlappingHistory extends RandomHistory {
+        FlappingHistory(int seed) {
+            super(seed);
+        }
+
+        void check() {
+            perform((random.nextBoolean() ? "etcd " : "memory ") + NODES);
+            int node = anyNode();
+            int up = 1 + random.nextInt(500);
+            int down = 1 + random.nextInt(400);
+            Instant first = alpha.now.plusSeconds(1);
+            for (int lapse = 1; lapse <= 8; lapse++) {
+                boolean isSilent = random.nextBoolean();
+                ClusterHealth failing = perform((isSilent ? "suspect " : "unready ") + node + ", wait " + down);
+                int pause = up - random.nextInt(1 + up / 3);
+                ClusterHealth serving = perform((isSilent ? "recover " : "ready ") + node + ", wait " + pause);
+                assertThat(lapse < 5
+                                || Stream.of(failing, serving)
+                                        .allMatch(it -> it.since().equals(Optional.of(first))))
+                        .as("the fault has lasted since the first lapse after %s", steps)
+                        .isTrue();
+            }
+            assertThat(perform("elect " + node + ", wait 600").health()).as("%s", steps).isEqualTo(Health.HEALTHY);
+        }
+    }
+
+    /** The members restart in turn, for several rounds. Each stop and each return may interrupt one other member. */
+    private static final class RollingRestart extends RandomHistory {
+        RollingRestart(int seed) {
+            super(seed);
+        }
+
+        void check() {
+            int size = 2 + random.nextInt(6);
+            int donor = 1 + random.nextInt(size);
+            perform((random.nextBoolean() ? "etcd " : "memory ") + size);
+            for (int restart = 0; restart < STEPS / 3; restart++) {
+                int node = 1 + restart % size;
+                for (String verb : List.of("stop ", "join ")) {
+                    perform(verb + node + ", wait " + random.nextInt(200));
+                    if (donor != node && random.nextInt(4) > 0) {
+                        perform("unready " + donor + ", ready " + donor);
+                    }
+                }
+                perform("ready " + node + (alpha.hasDisk ? ", elect " + node : ""));
+                assertThat(health().health()).as("%s", steps).isEqualTo(Health.HEALTHY);
+            }
         }
     }
 
@@ -182,8 +248,7 @@ class HealthPropertiesTest {
         }
 
         private void step(String step) {
-            steps.add(step);
-            ClusterHealth cluster = play(step);
+            ClusterHealth cluster = perform(step);
             assertThat(cluster.since().isEmpty() || cluster.isInTransition(alpha.now))
                     .as("there is no incident after %s", steps)
                     .isTrue();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Plays a night with routine events and three real incidents, with default settings and the real delays of the shipped
+ * Plays a night with routine events and six real incidents, with default settings and the real delays of the shipped
  * alerts. The routine events come first, so each has lasted longer than the incident that raises the slowest alert.
  */
 @Tag("release")
@@ -35,6 +35,48 @@ class NightIT {
                     pass
                 if sys.argv[1] == "fail":
                     raise MemoryError()
+                member.wait_for_end()
+            """;
+
+    /** Node 3 crashes in the second run. The third run begins without it, and waits for it. */
+    private static final String SWEEP = """
+            import time
+            from rollcall import GatewayClient
+
+            with GatewayClient() as client:
+                for seed in range(1, 4):
+                    with client.join("127.0.0.1", 5000 + client.node_id, run=f"seed-{seed}") as member:
+                        with member.start():
+                            pass
+                        member.wait_for_view(lambda view: len(view.ready_members) == 3)
+                        time.sleep(3)
+                        if seed == 2 and client.node_id == 3:
+                            raise MemoryError()
+            """;
+
+    private static final String FLAPPING_PROGRAM = """
+            import time
+            from rollcall import GatewayClient
+
+            with GatewayClient() as client, client.join("127.0.0.1", 5000 + client.node_id) as member:
+                with member.start():
+                    pass
+                while client.node_id == 2:
+                    member.set_ready(False, reason="compacting")
+                    time.sleep(45)
+                    member.set_ready(True)
+                    time.sleep(15)
+                member.wait_for_end()
+            """;
+
+    /** Both nodes report themselves as the leader of one term. */
+    private static final String SPLIT_PROGRAM = """
+            from rollcall import GatewayClient
+
+            with GatewayClient() as client, client.join("127.0.0.1", 5000 + client.node_id) as member:
+                with member.start():
+                    pass
+                member.report_leader(client.node_id, term=7)
                 member.wait_for_end()
             """;
 
@@ -55,6 +97,10 @@ class NightIT {
             List<Machine> orders = fleet.etcd("orders");
 
             billing.get(2).kill();
+            startCluster(python, "sweep", SWEEP, 3);
+            startCluster(python, "flapping", FLAPPING_PROGRAM, 2);
+            startCluster(python, "split", SPLIT_PROGRAM, 2);
+            fleet.cli.ok("cluster mute split --for 2h --reason maintenance");
             aRollingRestart();
             orders.get(1).crashServer();
             orders.get(2).crashServer();
@@ -67,12 +113,13 @@ class NightIT {
             runProgram(python, "serve");
             fleet.awaitHealthy("orders", 3);
             fleet.awaitHealthy("ranker", 1);
-            awaitAlerts("RollcallClusterDegraded", "billing");
+            awaitAlerts("RollcallClusterDegraded", "billing", "sweep", "flapping", "split");
+            assertThat(fleet.cli.ok("status").out()).contains("keeps failing and recovering", "second leader");
             fleet.machine("billing", 3);
             fleet.awaitHealthy("billing", 3);
 
             assertThat(fleet.query("max_over_time(ALERTS{alertstate='firing'}[1h])", "namespace"))
-                    .containsExactlyInAnyOrder("orders", "ranker", "billing");
+                    .containsExactlyInAnyOrder("orders", "ranker", "billing", "sweep", "flapping", "split");
             assertExplained();
             fleet.restart();
             assertExplained();
@@ -129,6 +176,17 @@ class NightIT {
         }
     }
 
+    private void startCluster(Path python, String namespace, String program, int nodes) throws Exception {
+        fleet.cli.ok("namespace create " + namespace + " --bootstrap-policy when-empty");
+        for (int id = 1; id <= nodes; id++) {
+            fleet.keep(ChildProcess.command(
+                    List.of(python.toString(), "-c", program),
+                    Map.of(
+                            "ROLLCALL_CREDENTIALS",
+                            fleet.credentials(namespace, id).toString())));
+        }
+    }
+
     private ChildProcess runProgram(Path python, String ending) throws Exception {
         return fleet.keep(ChildProcess.command(
                 List.of(python.toString(), "-c", FAILING_PROGRAM, ending),
@@ -144,7 +202,7 @@ class NightIT {
                         .contains(namespaces));
     }
 
-    /** The patterns require an end time, because all three incidents are over. */
+    /** The patterns require an end time, for the three incidents that are over. */
     private void assertExplained() {
         String period = " +\\S+ \\S+ +\\d\\S+ \\S+ +";
         await().pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
@@ -154,6 +212,8 @@ class NightIT {
             assertThat(incidents("ranker")).containsPattern("down" + period + ".*node 1 \\(ranker-1\\).*MemoryError");
             assertThat(incidents("billing"))
                     .containsPattern("degraded" + period + "node 3 \\(billing-3\\) stopped sending heartbeats");
+            assertThat(incidents("sweep")).containsPattern("node 3 \\(sweep-3\\) reported a failure.*MemoryError");
+            assertThat(incidents("flapping")).contains("node 2 (flapping-2) keeps failing and recovering");
             assertThat(incidents("archive")).contains("went offline", "muted: maintenance");
             assertThat(incidents("catalog") + incidents("workers")).doesNotContain(" down ", " now ", "cannot start");
         });

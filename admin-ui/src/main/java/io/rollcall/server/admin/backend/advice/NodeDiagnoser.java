@@ -189,18 +189,22 @@ public record NodeDiagnoser(
     }
 
     private String remedy(NodeCaller caller, Enum<?> cause) {
+        return RefusalAdvice.forCaller(
+                remedyWithPlaceholders(caller, cause),
+                caller.namespace().value(),
+                OptionalInt.of(caller.node().value()));
+    }
+
+    /** Returns the remedy for this caller and others like it, with the placeholders of {@link RefusalAdvice}. */
+    String remedyWithPlaceholders(NodeCaller caller, Enum<?> cause) {
         if (cause == Reason.KEY_NOT_ENROLLED) {
-            return IdentityRules.readmissionAdvice(
-                    caller.namespace().value(), IdentityName.node(caller.node().value()));
+            return IdentityRules.readmissionAdvice();
         }
         if (isDueToClockSkew(caller.namespace(), caller.node(), cause)) {
             return "the node's clock blocks its renewal; "
                     + RefusalAdvice.of(EnrollmentRefusedException.Reason.CLOCK_SKEW);
         }
-        String remedy =
-                identity(caller).isPresent() ? RefusalAdvice.ofEnrolledNode(cause) : RefusalAdvice.of(cause.name());
-        return RefusalAdvice.forCaller(
-                remedy, caller.namespace().value(), OptionalInt.of(caller.node().value()));
+        return identity(caller).isPresent() ? RefusalAdvice.ofEnrolledNode(cause) : RefusalAdvice.of(cause.name());
     }
 
     private static String remedy(EnrolledIdentity identity, EnrollmentRefusedException.Reason reason) {

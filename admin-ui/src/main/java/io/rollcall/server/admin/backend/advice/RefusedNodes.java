@@ -4,6 +4,7 @@ import io.rollcall.server.access.auth.LastRefusal;
 import io.rollcall.server.access.cert.HandshakeFailure.Reason;
 import io.rollcall.server.admin.view.Diagnosis.Problem;
 import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.identity.Caller.NodeCaller;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Node;
@@ -18,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -50,7 +52,7 @@ final class RefusedNodes {
      * @param source the refused caller's address, if the caller's key is not the one enrolled for this node ID;
      *     otherwise empty
      */
-    private record Finding(int node, String summary, Instant since, String source) {}
+    private record Finding(int node, Enum<?> cause, String summary, Instant since, String source) {}
 
     /** @param refused the nodes that this gateway has recently refused; some of them may have recovered since */
     RefusedNodes(NodeDiagnoser diagnoser, NamespaceName namespace, ClusterHealth cluster, Set<NodeId> refused) {
@@ -77,6 +79,7 @@ final class RefusedNodes {
                 .filter(refusal -> absentSince.isPresent() || !INTENDED.contains(refusal.cause()))
                 .map(refusal -> new Finding(
                         id.value(),
+                        refusal.cause(),
                         "the gateway refuses %s: " + refusal.cause().name() + origin(id, refusal.cause()),
                         absentSince.orElse(refusal.at()),
                         OTHER_KEY.contains(refusal.cause()) ? refusal.address() : ""))
@@ -90,6 +93,7 @@ final class RefusedNodes {
                 .likelyCause(namespace, NodeId.of(node.id()))
                 .map(cause -> new Finding(
                         node.id(),
+                        cause.reason(),
                         "%s stopped sending heartbeats; likely cause: " + cause.label()
                                 + origin(NodeId.of(node.id()), cause.reason()),
                         node.since(),
@@ -119,14 +123,9 @@ final class RefusedNodes {
                 .toList();
     }
 
-    /**
-     * Creates one issue from findings that all have the same summary. The issue's remedy is taken from the diagnosis of
-     * the first finding's node, so that it matches the remedy on that node's own page.
-     */
+    /** Creates one issue from findings that all have the same summary. */
     private Issue issue(Severity severity, List<Finding> findings) {
         List<Integer> ids = findings.stream().map(Finding::node).toList();
-        Optional<Problem> problem =
-                diagnoser.of(namespace, cluster.state(), NodeId.of(ids.get(0))).problem();
         // A caller whose key is not the one enrolled for this node ID may be a different machine, so identify it by its
         // address. The machine name that belongs to the ID would send the operator to the wrong machine.
         String source = findings.get(0).source().replaceFirst(":\\d+$", "");
@@ -141,9 +140,24 @@ final class RefusedNodes {
                         .min(Comparator.naturalOrder())
                         .orElseThrow(),
                 "a refused node may keep running, but other nodes cannot find it; 'rollcall doctor --credentials DIR' on its machine confirms the cause",
-                problem.map(Problem::remedy).orElse(RefusalAdvice.DOCTOR),
+                remedy(ids, findings.get(0).cause()),
                 "",
                 ids,
                 "");
+    }
+
+    /** A single node gets the remedy from its own page. For several nodes, the commands have a placeholder. */
+    private String remedy(List<Integer> ids, Enum<?> cause) {
+        NodeId first = NodeId.of(ids.get(0));
+        if (ids.size() == 1) {
+            return diagnoser
+                    .of(namespace, cluster.state(), first)
+                    .problem()
+                    .map(Problem::remedy)
+                    .orElse(RefusalAdvice.DOCTOR);
+        }
+        String remedy = diagnoser.remedyWithPlaceholders(new NodeCaller(namespace, first), cause);
+        return RefusalAdvice.forCaller(remedy, namespace.value(), OptionalInt.empty())
+                + (remedy.contains("NODE") ? "; " + Issue.listing(ids) : "");
     }
 }

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -93,6 +94,9 @@ public record ClusterIssues(
         }
         if (!cluster.restartLoops().isEmpty()) {
             issues.add(ofRestartLoops());
+        }
+        if (!cluster.flappingSince().isEmpty()) {
+            issues.add(ofFlapping(cluster.flappingSince()));
         }
         DuplicateAddresses.find(cluster.state()).ifPresent(issues::add);
         return issues;
@@ -300,6 +304,20 @@ public record ClusterIssues(
                 "compare the logs of both nodes; two clusters may have formed, or a node may have lost its Raft state and voted twice;"
                         + " once that is corrected, the conflict ends with the next term, or when you run "
                         + clearLeader());
+    }
+
+    private Issue ofFlapping(SortedMap<Integer, Instant> since) {
+        List<Integer> ids = List.copyOf(since.keySet());
+        return new Issue(
+                severity(),
+                "flapping",
+                Issue.naming(ids) + (ids.size() == 1 ? " keeps" : " keep") + " failing and recovering",
+                Collections.min(since.values()),
+                "the cluster repeatedly has fewer nodes than it should",
+                adviceFor(ids).forFlapping(),
+                "",
+                ids,
+                "");
     }
 
     private Issue ofRestartLoops() {

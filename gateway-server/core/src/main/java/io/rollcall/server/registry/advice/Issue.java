@@ -1,6 +1,7 @@
 package io.rollcall.server.registry.advice;
 
 import com.google.common.base.Joiner;
+import com.google.common.collect.Iterables;
 import io.rollcall.server.registry.health.NodeHealth;
 import java.time.Instant;
 import java.util.List;
@@ -32,6 +33,7 @@ public record Issue(
         String message) {
 
     private static final int MAX_NODES = 3;
+    private static final int MAX_LISTED_NODES = 50;
 
     public Issue {
         nodes = nodes.stream().limit(MAX_NODES).toList();
@@ -54,6 +56,13 @@ public record Issue(
         return last == 0
                 ? "node " + ids.get(0)
                 : "nodes " + Joiner.on(", ").join(ids.subList(0, last)) + " and " + ids.get(last);
+    }
+
+    /** Returns the clause that follows a command with a placeholder for a node ID. */
+    public static String listing(List<Integer> ids) {
+        int more = ids.size() - MAX_LISTED_NODES;
+        return "the affected IDs are " + Joiner.on(", ").join(Iterables.limit(ids, MAX_LISTED_NODES))
+                + (more > 0 ? " and " + more + " more" : "");
     }
 
     /** Returns a copy in which the function has been applied to the summary, the consequence and the remedy. */

@@ -5,7 +5,6 @@ import io.rollcall.server.registry.ClusterKind;
 import io.rollcall.server.registry.Machine;
 import io.rollcall.server.registry.health.NodeHealth.Reason;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * Produces the advice for nodes that are not ready. The advice depends on the kind of the cluster, and on where the
@@ -16,8 +15,6 @@ import java.util.stream.Collectors;
  *     cannot tell which of them is gone and which is still running
  */
 record NodeAdvice(NamespaceName namespace, ClusterKind kind, List<Integer> nodes, Machine machine) {
-    private static final int MAX_LISTED_NODES = 50;
-
     /**
      * Returns the operator's next step, which must never destroy data. For example, a member without heartbeats may
      * only have lost its connection to the gateway, and restarting such members would destroy an in-memory cluster. The
@@ -66,6 +63,12 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, List<Integer> nodes
     String forRestartLoop() {
         return readLog() + ", to find out why the process exits or is killed, for example for lack of memory;"
                 + " if it keeps running, check its connection to the gateway";
+    }
+
+    /** Returns the next step for a node that keeps running, but is repeatedly unready or suspected. */
+    String forFlapping() {
+        return readLog() + ", to find out why the node becomes unready or misses heartbeats;"
+                + " an overloaded machine or an unreliable network can cause both";
     }
 
     private String readLog() {
@@ -140,12 +143,7 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, List<Integer> nodes
     }
 
     private String explainPlaceholder() {
-        if (nodes.size() == 1) {
-            return "";
-        }
-        String ids = nodes.stream().limit(MAX_LISTED_NODES).map(String::valueOf).collect(Collectors.joining(", "));
-        int more = nodes.size() - MAX_LISTED_NODES;
-        return "; the affected IDs are " + ids + (more > 0 ? " and " + more + " more" : "");
+        return nodes.size() == 1 ? "" : "; " + Issue.listing(nodes);
     }
 
     private boolean isPod() {

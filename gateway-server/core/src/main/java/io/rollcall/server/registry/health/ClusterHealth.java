@@ -2,6 +2,7 @@ package io.rollcall.server.registry.health;
 
 import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Multiset;
+import com.google.common.collect.Streams;
 import io.rollcall.protocol.NodeState;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Bootstrap;
@@ -15,6 +16,7 @@ import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.Software;
 import io.rollcall.server.registry.health.ExpectationRule.Expected;
 import io.rollcall.server.registry.health.ExpectationRule.Standing;
+import io.rollcall.server.registry.health.FlappingRule.Flapping;
 import java.lang.ref.SoftReference;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,9 +26,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -64,12 +68,13 @@ public final class ClusterHealth {
     /** The latest crash of each node that is in a restart loop, by node ID. */
     private final SortedMap<Integer, Departure> restartLoops;
 
+    private final List<Flapping> flapping;
     private final List<Fault> faults;
     private final Health health;
 
     /**
      * The time at which this result becomes outdated even if the namespace does not change. Two things depend on time
-     * alone: a node stops counting as being in a restart loop, and the cluster stops expecting an ephemeral node that
+     * alone: a node stops counting as flapping or as being in a restart loop, and the cluster stops expecting an ephemeral node that
      * sends no heartbeats.
      */
     private final Instant validUntil;
@@ -131,7 +136,8 @@ public final class ClusterHealth {
         software = softwareOf(state, notReady);
         members = new Members(state, software.kind(), readyMembers, membersAmong(awaited, state));
         restartLoops = restartLoopsIn(state, now);
-        faults = faultsOf(state, awaited, members, restartLoops);
+        flapping = FlappingRule.select(state, idsOf(awaited), now);
+        faults = faultsOf(state, awaited, members, restartLoops, flapping);
         health = isCurrent
                 ? decide(
                         ready(),
@@ -140,7 +146,10 @@ public final class ClusterHealth {
                         faults,
                         !waitingForAnotherRun().isEmpty())
                 : Health.UNKNOWN;
-        validUntil = Stream.concat(awaited.stream().map(Expected::until), endsOf(restartLoops, state))
+        validUntil = Streams.concat(
+                        awaited.stream().map(Expected::until),
+                        flapping.stream().map(Flapping::until),
+                        endsOf(restartLoops, state))
                 .min(Comparator.naturalOrder())
                 .orElse(Instant.MAX);
     }
@@ -167,13 +176,18 @@ public final class ClusterHealth {
     }
 
     private static List<Fault> faultsOf(
-            NamespaceState state, List<Expected> awaited, Members members, Map<Integer, Departure> restartLoops) {
+            NamespaceState state,
+            List<Expected> awaited,
+            Members members,
+            Map<Integer, Departure> restartLoops,
+            List<Flapping> flapping) {
         List<Fault> faults = new ArrayList<>();
         awaited.stream()
                 .map(Expected::node)
                 .filter(node -> node.reason().isFault())
                 .forEach(node -> faults.add(Fault.ofNode(state, node)));
         restartLoops.values().forEach(crash -> faults.add(Fault.beganAt(crash.since())));
+        flapping.forEach(node -> faults.add(Fault.beganAt(node.since())));
         Optional.ofNullable(state.leader().conflict()).ifPresent(it -> faults.add(Fault.beganAt(it.since())));
         if (members.isLeaderMissing()) {
             faults.add(Fault.ofMissingLeader(state));
@@ -189,6 +203,10 @@ public final class ClusterHealth {
                 .count();
         counts.add(NodeState.READY, state.nodes().size() - (int) listed);
         return counts;
+    }
+
+    private static Set<Integer> idsOf(List<Expected> awaited) {
+        return awaited.stream().map(it -> it.node().id()).collect(Collectors.toSet());
     }
 
     private static List<NodeHealth> membersAmong(List<Expected> awaited, NamespaceState state) {
@@ -379,6 +397,13 @@ public final class ClusterHealth {
      */
     public SortedMap<Integer, Departure> restartLoops() {
         return restartLoops;
+    }
+
+    /** Returns the nodes that keep failing and recovering, by node ID, with the time of each one's first failure. */
+    public SortedMap<Integer, Instant> flappingSince() {
+        SortedMap<Integer, Instant> since = new TreeMap<>();
+        flapping.forEach(node -> since.put(node.id(), node.since()));
+        return since;
     }
 
     /** Returns the nodes that wait for the end of the current run, ordered by ID (B10). */

@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum Health {
     /** The cluster should be running, but cannot serve. */
     DOWN,
-    /** The cluster serves, but a node or the leader is missing, a node keeps crashing, or two nodes claim to lead. */
+    /** The cluster serves, but a node or the leader is missing, a node keeps failing, or two nodes claim to lead. */
     DEGRADED,
     /**
      * The gateway cannot judge the cluster's health, because its copy of the state may be outdated, or because it

@@ -17,8 +17,17 @@ public final class IdentityRules {
      */
     public static String readmissionAdvice(String namespace, IdentityName name) {
         String option = name.nodeId().isPresent() ? "node-id" : name.kind().label();
-        String arguments = namespace + " --" + option + " " + name.name();
-        return "keep the machine's data and credentials. If it should be " + name + ", run 'rollcall join-token create "
+        return readmissionAdvice(name.toString(), namespace + " --" + option + " " + name.name());
+    }
+
+    /** Returns the same instructions for any node, with the placeholders NAMESPACE and NODE. */
+    public static String readmissionAdvice() {
+        return readmissionAdvice("node/NODE", "NAMESPACE --node-id NODE");
+    }
+
+    private static String readmissionAdvice(String identity, String arguments) {
+        return "keep the machine's data and credentials. If it should be " + identity
+                + ", run 'rollcall join-token create "
                 + arguments
                 + "', and then 'rollcall enroll JOIN-TOKEN --credentials DIR' on the machine. This locks out any other"
                 + " machine with that ID";

@@ -62,12 +62,16 @@ public record Incident(
         }
 
         /**
-         * Returns whether this cause is a restart loop, and {@code earlier} is one of the causes that a single crash
-         * produces. The two may then describe the same fault, because a restart loop consists of such crashes.
+         * Returns whether this cause is a series of failures, and {@code earlier} is one of the causes that a single
+         * such failure produces. The two may then describe the same fault.
          */
         boolean isLoopOf(Cause earlier) {
-            return code.equals("restart_loop")
-                    && List.of("no_heartbeats", "rejoining", "reported_failure").contains(earlier.code);
+            return switch (code) {
+                case "restart_loop" ->
+                    List.of("no_heartbeats", "rejoining", "reported_failure").contains(earlier.code);
+                case "flapping" -> List.of("no_heartbeats", "cannot_serve").contains(earlier.code);
+                default -> false;
+            };
         }
 
         private static @Nullable Quotation quotationIn(Issue issue) {

@@ -71,10 +71,16 @@ class IncidentLogTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource({"no_heartbeats, restart_loop", "reported_failure, restart_loop", "stopped, stopped"})
-    void aRestartLoop_replacesOnlyACauseThatWasOneOfItsCrashes(String first, String expected) {
+    @CsvSource({
+        "no_heartbeats, restart_loop, restart_loop",
+        "reported_failure, restart_loop, restart_loop",
+        "stopped, restart_loop, stopped",
+        "cannot_serve, flapping, flapping",
+        "reported_failure, flapping, reported_failure"
+    })
+    void aSeriesOfFailures_replacesOnlyACauseThatWasOneOfThem(String first, String series, String expected) {
         log = log.failing(new Incident(false, Instant.EPOCH, null, new Incident.Cause(first, "", 1, null), null));
-        Incident.Cause loop = new Incident.Cause("restart_loop", "", 0, null);
+        Incident.Cause loop = new Incident.Cause(series, "", 0, null);
 
         log = log.failing(new Incident(false, Instant.ofEpochSecond(300), null, loop, null));
 
