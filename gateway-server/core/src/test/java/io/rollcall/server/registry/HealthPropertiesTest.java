@@ -81,14 +81,24 @@ class HealthPropertiesTest {
 
         void check() {
             alpha.hasDisk = random.nextInt(4) == 0;
-            for (int i = 0; i < STEPS; i++) {
-                String verb = VERBS.get(random.nextInt(VERBS.size()));
-                int node = anyNode();
-                Optional<Node> before = live(node);
-                if (tryStep(verb, node)) {
-                    account(verb, node, before);
-                    verify(health());
+            // Random commands rarely form a cluster that has a leader, so half of the histories begin with one.
+            if (random.nextBoolean()) {
+                for (int node = 1; node < NODES; node++) {
+                    step("join", node);
+                    step("ready", node);
                 }
+                step("lead", 1);
+            }
+            for (int i = 0; i < STEPS; i++) {
+                step(VERBS.get(random.nextInt(VERBS.size())), anyNode());
+            }
+        }
+
+        private void step(String verb, int node) {
+            Optional<Node> before = live(node);
+            if (tryStep(verb, node)) {
+                account(verb, node, before);
+                verify(health());
             }
         }
 
