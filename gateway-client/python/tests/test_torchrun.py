@@ -261,6 +261,14 @@ class TorchrunTest(GatewayCase):
             self.assertEqual(status, agent.wait(TIMEOUT))
 
     @long_form
+    def test_h2_an_agent_that_torchrun_cannot_set_up_reports_a_failure(self):
+        gateway = self.shared()
+        program = (TORCHRUN, "--monitor-interval=0")  # torchrun refuses this value after the agent has registered.
+        agent = self.torchrun("a", gateway.target, f"credentials={self.node(0)}", program)
+        self.assertEqual(1, agent.wait(TIMEOUT))
+        self.assertEqual(1, self.operator(gateway).stats().failed_nodes)
+
+    @long_form
     def test_bad_settings_are_explained(self):
         cases = {
             "credential=x": "unknown setting credential",

@@ -54,7 +54,7 @@ class RollcallHandler(RendezvousHandler):
             on_failure.pop_all()
         # Deregister the agent when the process exits. After a signal, torchrun stops the workers but does not call
         # shutdown, so the other agents would otherwise have to wait for this agent's lease to expire.
-        atexit.register(self._close, is_job_finished=False)
+        atexit.register(self._close_at_exit)
 
     def get_backend(self) -> str:
         return "rollcall"
@@ -107,14 +107,18 @@ class RollcallHandler(RendezvousHandler):
         # succeed. Mark the job as finished only if there is no exception. The other agents can then continue the job
         # after this agent has failed.
         error = sys.exc_info()[1]
-        # A spare agent exits with RendezvousClosedError when the job has finished without it.
-        is_orderly = isinstance(error, (RendezvousClosedError, SignalException))
-        self._close(is_job_finished=error is None, error=None if is_orderly else error)
+        self._close(is_job_finished=error is None, error=error)
         return True
 
+    def _close_at_exit(self) -> None:
+        # torchrun also skips shutdown if it fails to set up the agent. Python keeps that exception in last_value.
+        self._close(is_job_finished=False, error=getattr(sys, "last_value", None))
+
     def _close(self, is_job_finished: bool, error: Optional[BaseException] = None) -> None:
-        atexit.unregister(self._close)
-        self._rendezvous.close(is_job_finished, error)
+        atexit.unregister(self._close_at_exit)
+        # A spare agent exits with RendezvousClosedError when the job has finished without it.
+        is_orderly = isinstance(error, (RendezvousClosedError, SignalException))
+        self._rendezvous.close(is_job_finished, None if is_orderly else error)
         self._client.close()
 
 

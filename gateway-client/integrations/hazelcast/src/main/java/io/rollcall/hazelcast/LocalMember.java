@@ -6,6 +6,7 @@ import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.config.ConfigAccessor;
 import com.hazelcast.config.InvalidConfigurationException;
 import com.hazelcast.config.JoinConfig;
+import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import com.hazelcast.core.LifecycleService;
 import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.instance.impl.Node;
@@ -106,6 +107,22 @@ final class LocalMember {
             }
         });
         lifecycle().addLifecycleListener(event -> listener.run()); // These events include the end of a merge.
+    }
+
+    /**
+     * Runs the listener before the member stops on request: from the application, from Hazelcast's shutdown hook, or
+     * from an operator who shuts down the member or its cluster.
+     *
+     * <p>Hazelcast also stops a member by itself, in two ways. If the cluster refuses the member, or after an I/O or
+     * out-of-memory error, it stops the member without a lifecycle event. If the member cannot join again during a
+     * split-brain merge, there is an event, but the member is in no cluster at that time.
+     */
+    void addStopRequestListener(Runnable listener) {
+        lifecycle().addLifecycleListener(event -> {
+            if (event.getState() == LifecycleState.SHUTTING_DOWN && node.isRunning() && hasJoined()) {
+                listener.run();
+            }
+        });
     }
 
     LifecycleService lifecycle() {

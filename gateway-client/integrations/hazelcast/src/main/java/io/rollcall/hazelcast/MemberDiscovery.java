@@ -11,6 +11,7 @@ import io.rollcall.client.ClusterStart;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionListener;
+import io.rollcall.client.internal.session.InterruptOnShutdown;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -48,6 +49,9 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
     private final AtomicBoolean isFirstCall = new AtomicBoolean(true);
     private volatile @Nullable LocalMember local;
     private volatile @Nullable ClusterMember member;
+    private volatile @Nullable InterruptOnShutdown interruptOnShutdown;
+    private volatile @Nullable Throwable startFailure;
+    private volatile boolean isStopRequested;
 
     @SuppressWarnings("rawtypes") // Hazelcast's constructor uses the raw type.
     MemberDiscovery(ILogger logger, Map<String, Comparable> properties) {
@@ -80,12 +84,15 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
                         local().address().getHost(), local().address().getPort())
                 .capabilities(CAPABILITY)
                 .metadata(metadata);
+        local().addStopRequestListener(() -> isStopRequested = true);
+        interruptOnShutdown = new InterruptOnShutdown(); // Hazelcast adds its shutdown hook only after this method.
         member = connect().join(description, SessionListener.onEnd(this::shutDown));
         try {
             // Wait for the gateway here, although the join happens later in discoverNodes, so that an error reaches the
             // application. Hazelcast passes on an exception from start(), but not one from discoverNodes().
             member().awaitStart();
         } catch (InterruptedException e) {
+            startFailure = e;
             Thread.currentThread().interrupt();
             throw new HazelcastException("Interrupted while waiting for Rollcall", e);
         }
@@ -96,6 +103,7 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
         if (!isFirstCall.getAndSet(false)) {
             return discover(member().view(), this::peerAddress);
         }
+        removeShutdownHook();
         try {
             member().reportReady(createOrJoin());
             local().addMasterListener(this::reportMaster);
@@ -116,7 +124,7 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
     private void failStart(Throwable cause) {
         if (local().lifecycle().isRunning()) {
             getLogger().severe("Cannot start this member: " + cause.getMessage(), cause);
-            recordFailure(cause);
+            startFailure = cause;
             local().lifecycle().terminate();
         }
     }
@@ -187,6 +195,34 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
         } else {
             member().clearLeaderReport();
         }
+    }
+
+    /**
+     * Deregisters the node, and reports a failure unless the member was asked to stop (H2). Hazelcast calls this method
+     * after the member has left its cluster and has begun to refuse operations.
+     */
+    @Override
+    public void destroy() {
+        try {
+            ClusterMember registered = member;
+            if (registered != null) {
+                failure().ifPresent(registered::fail);
+            }
+            super.destroy();
+        } finally {
+            removeShutdownHook();
+        }
+    }
+
+    private Optional<Throwable> failure() {
+        if (startFailure != null || isStopRequested) {
+            return Optional.ofNullable(startFailure);
+        }
+        return Optional.of(new HazelcastException("Hazelcast has stopped this member"));
+    }
+
+    private void removeShutdownHook() {
+        Optional.ofNullable(interruptOnShutdown).ifPresent(InterruptOnShutdown::close);
     }
 
     /** Shuts the member down when its session ends permanently (B5). */

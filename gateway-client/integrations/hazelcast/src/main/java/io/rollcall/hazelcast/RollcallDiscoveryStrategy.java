@@ -32,7 +32,6 @@ public abstract sealed class RollcallDiscoveryStrategy extends AbstractDiscovery
     static final String CLIENT_PORT = "hazelcast.client-port";
 
     private volatile @Nullable GatewayClient gateway;
-    private volatile @Nullable Throwable failure;
 
     @SuppressWarnings("rawtypes") // Hazelcast's constructor uses the raw type.
     RollcallDiscoveryStrategy(ILogger logger, Map<String, Comparable> properties) {
@@ -48,16 +47,11 @@ public abstract sealed class RollcallDiscoveryStrategy extends AbstractDiscovery
         return client;
     }
 
-    /** Remembers the exception, so that {@link #destroy} reports the node to the gateway as failed (H2). */
-    void recordFailure(Throwable cause) {
-        failure = cause;
-    }
-
     @Override
     public void destroy() {
         GatewayClient client = gateway;
         if (client != null) {
-            Optional.ofNullable(failure).ifPresentOrElse(client::fail, client::close);
+            client.close();
         }
     }
 

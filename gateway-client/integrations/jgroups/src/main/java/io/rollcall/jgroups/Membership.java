@@ -8,6 +8,7 @@ import io.rollcall.client.GatewayClientBuilder;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionListener;
+import io.rollcall.client.internal.session.InterruptOnShutdown;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -25,6 +26,7 @@ final class Membership implements AutoCloseable {
     private final JChannel channel;
     private final boolean exitJvm;
     private final Log log;
+    private final InterruptOnShutdown interruptOnShutdown;
     private final GatewayClient client;
     private final ClusterMember member;
 
@@ -37,7 +39,12 @@ final class Membership implements AutoCloseable {
     /** Written only while holding the lock of {@code this}. */
     private volatile boolean isConnected;
 
-    private volatile @Nullable Throwable connectFailure;
+    /**
+     * The failure that {@link #close} reports (H2), or null once the channel has connected. JGroups never disconnects a
+     * channel by itself, but it stops one that fails to connect. The initial value stands for the exceptions that never
+     * pass through the discovery protocol, such as a refusal by the coordinator.
+     */
+    private volatile @Nullable Throwable connectFailure = new IllegalStateException("the channel has not connected");
 
     Membership(GatewayClientBuilder builder, IpAddress address, JChannel channel, boolean exitJvm, Log log) {
         this.channel = channel;
@@ -47,12 +54,22 @@ final class Membership implements AutoCloseable {
         String host = address.getIpAddress().getHostAddress().replaceFirst("%.*", "");
         NodeDescription description =
                 NodeDescription.of(host, address.getPort()).capabilities(CAPABILITY);
-        this.client = builder.build();
+        this.interruptOnShutdown = new InterruptOnShutdown();
+        try {
+            this.client = builder.build();
+            this.member = join(description);
+        } catch (Throwable e) {
+            interruptOnShutdown.close();
+            throw e;
+        }
+    }
+
+    private ClusterMember join(NodeDescription description) {
         try {
             if (channel.getProtocolStack().getTransport().getSocketFactory() instanceof PeerSockets sockets) {
                 sockets.requireSameNode(client);
             }
-            this.member = client.join(description, SessionListener.onEnd(this::leave));
+            return client.join(description, SessionListener.onEnd(this::leave));
         } catch (Throwable e) {
             client.close();
             throw e;
@@ -106,6 +123,7 @@ final class Membership implements AutoCloseable {
             isConnected = true;
             connectFailure = null;
         }
+        interruptOnShutdown.close();
     }
 
     void setCoordinator(boolean isCoordinator) {
@@ -153,8 +171,8 @@ final class Membership implements AutoCloseable {
     }
 
     /**
-     * Remembers an exception that has prevented the channel from connecting, so that {@link #close} reports the node to
-     * the gateway as failed (H2). Does nothing if the channel is connected.
+     * Remembers an exception that has prevented the channel from connecting, so that {@link #close} reports its type to
+     * the gateway (H2). An interrupt is reported as an orderly stop. Does nothing if the channel is connected.
      */
     void recordFailure(Throwable cause) {
         if (!isConnected) {
@@ -178,5 +196,6 @@ final class Membership implements AutoCloseable {
             isConnected = false;
         }
         Optional.ofNullable(connectFailure).ifPresentOrElse(client::fail, client::close);
+        interruptOnShutdown.close();
     }
 }

@@ -18,6 +18,7 @@ import org.jgroups.BytesMessage;
 import org.jgroups.Event;
 import org.jgroups.Message;
 import org.jgroups.PhysicalAddress;
+import org.jgroups.Version;
 import org.jgroups.View;
 import org.jgroups.annotations.MBean;
 import org.jgroups.annotations.Property;
@@ -176,6 +177,7 @@ public final class ROLLCALL_PING extends Discovery {
             }
             return result;
         } catch (InterruptedException e) {
+            Optional.ofNullable(membership).ifPresent(current -> current.recordFailure(e));
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while connecting to the cluster " + cluster_name, e);
         } catch (RuntimeException | Error e) {
@@ -220,10 +222,12 @@ public final class ROLLCALL_PING extends Discovery {
                 lastWarning = System.nanoTime();
                 log.warn(
                         "%s: still waiting for the coordinator of the cluster %s; check that the ready nodes %s are"
-                                + " reachable, and that they run JGroups with this cluster name",
+                                + " reachable, and that they use this cluster name and JGroups %d.%d, as this node does",
                         local_addr,
                         cluster_name,
-                        start.members().stream().map(Node::id).toList());
+                        start.members().stream().map(Node::id).toList(),
+                        Version.major,
+                        Version.minor);
             }
             wait = Math.max(MIN_WAIT_MILLIS, Math.min(2 * wait, joinTimeoutMillis));
         }

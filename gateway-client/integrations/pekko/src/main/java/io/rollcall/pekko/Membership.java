@@ -8,6 +8,7 @@ import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionListener;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.ConfigurationException;
@@ -27,6 +28,12 @@ import org.jspecify.annotations.Nullable;
  * and the actor system is shut down when the session ends.
  */
 final class Membership implements Extension {
+    /** The reasons with which Pekko shuts down an actor system although nobody has asked it to. */
+    private static final Set<CoordinatedShutdown.Reason> FAILURE_REASONS = Set.of(
+            CoordinatedShutdown.clusterDowningReason(),
+            CoordinatedShutdown.clusterJoinUnsuccessfulReason(),
+            CoordinatedShutdown.incompatibleConfigurationDetectedReason());
+
     private final ExtendedActorSystem system;
     private final Cluster cluster;
     private final CoordinatedShutdown shutdown;
@@ -115,11 +122,13 @@ final class Membership implements Extension {
      * could create the next cluster while that member still runs its singletons (B4).
      */
     private void closeAfterLeaving(GatewayClient client) {
-        CompletionStage<Done> closed = left.thenApplyAsync(
-                done -> {
-                    Optional.ofNullable(failure).ifPresentOrElse(client::fail, client::close);
+        // Look for the cause at once, before the application can react to the end by terminating the actor system.
+        CompletionStage<Optional<Throwable>> ended = left.thenApply(done -> findFailure());
+        CompletionStage<Done> closed = ended.thenApplyAsync(
+                cause -> {
+                    cause.ifPresentOrElse(client::fail, client::close);
                     ready.completeExceptionally(new IllegalStateException("the node stopped before it was ready"));
-                    return done;
+                    return Done.done();
                 },
                 this::startThread);
         // Detect that the node has left the cluster even if CoordinatedShutdown does not run. Pekko calls this callback
@@ -129,6 +138,20 @@ final class Membership implements Extension {
             left.complete(Done.done());
             return closed;
         });
+    }
+
+    /** Returns the failure that has made the node leave its cluster, or empty if the node was asked to leave (H2). */
+    private Optional<Throwable> findFailure() {
+        if (failure != null) {
+            return Optional.of(failure);
+        }
+        // If a member is downed, or its cluster actors or its guardian fail, Pekko stops the member first, and runs
+        // CoordinatedShutdown later or never. A requested stop has a reason by now, unless the application has
+        // configured ActorSystem.terminate to skip CoordinatedShutdown.
+        boolean isRequested = shutdown.getShutdownReason()
+                .map(reason -> !FAILURE_REASONS.contains(reason))
+                .orElseGet(system::isTerminating);
+        return isRequested ? Optional.empty() : Optional.of(new IllegalStateException("Pekko has stopped this member"));
     }
 
     private void join(ClusterMember member) {

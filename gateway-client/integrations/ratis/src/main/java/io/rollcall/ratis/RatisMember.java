@@ -7,6 +7,7 @@ import io.rollcall.client.NodeList;
 import io.rollcall.client.PeerTls;
 import io.rollcall.client.internal.credentials.PeerTlsSetting;
 import io.rollcall.client.internal.session.Crashes;
+import io.rollcall.client.internal.session.InterruptOnShutdown;
 import java.io.Closeable;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -76,8 +77,17 @@ public final class RatisMember implements Closeable {
      * @throws EpochEndedException if the storage holds the group of an ended epoch. The storage is kept.
      * @throws GatewayException if the gateway refuses a new member, for example because of its credentials
      */
-    @SuppressWarnings("try") // The resources are declared only to close all of them after a failure.
+    @SuppressWarnings("try") // The resource is declared only to close it.
     public static RatisMember start(
+            RaftProperties properties, Parameters parameters, StateMachine.Registry stateMachines)
+            throws IOException, InterruptedException {
+        try (InterruptOnShutdown hook = new InterruptOnShutdown()) {
+            return startOrCleanUp(properties, parameters, stateMachines);
+        }
+    }
+
+    @SuppressWarnings("try") // The resources are declared only to close all of them after a failure.
+    private static RatisMember startOrCleanUp(
             RaftProperties properties, Parameters parameters, StateMachine.Registry stateMachines)
             throws IOException, InterruptedException {
         ServerSettings settings = new ServerSettings(new RaftProperties(properties), parameters, stateMachines);

@@ -6,6 +6,13 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Splitter;
+import io.rollcall.client.ClusterMember;
+import io.rollcall.client.ClusterStart;
+import io.rollcall.client.EpochFile;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.Node;
+import io.rollcall.client.NodeDescription;
+import io.rollcall.client.SessionListener;
 import io.rollcall.client.internal.session.HealthCalls;
 import io.rollcall.systemtests.frameworks.Programs.Program;
 import io.rollcall.systemtests.harness.ChildProcess;
@@ -84,6 +91,43 @@ class EndingsIT {
 
         assertThat(cluster.get("health").asText()).isEqualTo("down");
         assertThat(cluster.at("/not_ready/0/message").asText()).isEqualTo(program.failure());
+    }
+
+    /** The node waits either for node 2 to create the cluster, or for node 2's cluster to admit it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"Apache Ratis", "JGroups", "Hazelcast", "Apache Pekko"})
+    @Tag("long")
+    void h2_sigtermWhileJoining_isAnOrderlyStop(String row) throws Exception {
+        Program program = programs.prepare(row);
+        for (boolean clusterExists : List.of(false, true)) {
+            ManagedNamespace namespace = newNamespace(program);
+            try (GatewayClient client = GatewayClient.builder()
+                    .settings(Map.of("credentials", namespace.credentials(2).toString())::get)
+                    .build()) {
+                NodeDescription unreachable = NodeDescription.of("127.0.0.1", InMemoryScenarios.CLOSED_PORT)
+                        .capabilities("jgroups", "hazelcast");
+                ClusterMember creator = program.policy().equals("once")
+                        ? client.join(unreachable, EpochFile.in(namespace.dir), new SessionListener() {})
+                        : client.join(unreachable);
+                ClusterStart start = creator.awaitStart();
+                if (clusterExists) {
+                    creator.reportReady(start);
+                }
+
+                try (ChildProcess joiner = program.launcher().start(namespace)) {
+                    // Give the node time to get past its registration, and to contact node 2.
+                    await().during(Duration.ofSeconds(2))
+                            .until(() -> namespace.nodes().size() == 2);
+                    joiner.terminate();
+
+                    assertThat(namespace.nodes())
+                            .as("%s", joiner.lines())
+                            .extracting(Node::id)
+                            .containsExactly(2);
+                    assertThat(summary(namespace).findValuesAsText("state")).doesNotContain("failed");
+                }
+            }
+        }
     }
 
     @Test

@@ -8,11 +8,14 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
+import io.rollcall.client.internal.session.HealthCalls;
 import io.rollcall.systemtests.frameworks.MemberProcess.Status;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayProcess;
@@ -326,6 +329,26 @@ abstract class FrameworkScenarios {
                                 .findFirst()),
                         Optional::isPresent)
                 .orElseThrow();
+    }
+
+    /** Waits until the node has deregistered, and checks that it has reported an exception of the given type. */
+    void assertReportsFailure(int id, Class<? extends Throwable> type, String health) {
+        JsonNode cluster = summaryAfterTheEndOf(id);
+        assertThat(cluster.get("health").asText()).as("%s", cluster).isEqualTo(health);
+        assertThat(cluster.get("not_ready")).singleElement().satisfies(node -> {
+            assertThat(node.path("reason").asText()).isEqualTo("reported_failure");
+            assertThat(node.path("message").asText()).isEqualTo(type.getName());
+        });
+    }
+
+    /** Waits until the node has deregistered, and checks that the gateway has recorded an orderly stop. */
+    void assertStopsQuietly(int id) {
+        assertThat(summaryAfterTheEndOf(id).path("not_ready")).isEmpty();
+    }
+
+    private JsonNode summaryAfterTheEndOf(int id) {
+        await().until(() -> operator.nodes().nodes().stream().noneMatch(node -> node.id() == id));
+        return new ObjectMapper().valueToTree(HealthCalls.summary(operator));
     }
 
     Optional<Integer> leaderId() {

@@ -11,7 +11,11 @@ import com.hazelcast.config.Config;
 import com.hazelcast.config.DiscoveryConfig;
 import com.hazelcast.config.InvalidConfigurationException;
 import com.hazelcast.config.ServerSocketEndpointConfig;
+import com.hazelcast.core.HazelcastException;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.instance.impl.HazelcastInstanceImpl;
+import com.hazelcast.instance.impl.HazelcastInstanceProxy;
+import com.hazelcast.instance.impl.OutOfMemoryHandlerHelper;
 import com.hazelcast.spi.discovery.impl.DefaultDiscoveryService;
 import com.hazelcast.spi.discovery.impl.PredefinedDiscoveryService;
 import io.rollcall.client.ClusterMember;
@@ -25,6 +29,7 @@ import io.rollcall.systemtests.harness.DiscoveryNode;
 import io.rollcall.systemtests.harness.JvmSetup;
 import io.rollcall.systemtests.harness.Relay;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,6 +44,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the Hazelcast discovery strategy with real members and clients. */
 class HazelcastIT extends InMemoryScenarios {
@@ -137,6 +144,57 @@ class HazelcastIT extends InMemoryScenarios {
                 .asString()
                 .contains("same cluster-name");
         assertThat(nodeIds()).containsExactly(1);
+    }
+
+    @Test
+    @Tag("long")
+    void h2_aMemberThatTheClusterRefuses_reportsAFailure() {
+        start(config(settings(1)));
+
+        assertThatThrownBy(() -> start(config(settings(2)).setProperty("hazelcast.partition.count", "7")))
+                .hasMessage("Node failed to start!");
+
+        assertReportsFailure(2, HazelcastException.class, "degraded");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"out of memory", "I/O error", "failed merge"})
+    @Tag("long")
+    void h2_aMemberThatHazelcastStops_reportsAFailure(String cause) {
+        Instance member = start(config(settings(1)));
+        HazelcastInstanceImpl instance = ((HazelcastInstanceProxy) member.hazelcast()).getOriginal();
+
+        switch (cause) {
+            case "out of memory" -> OutOfMemoryHandlerHelper.tryShutdown(instance);
+            case "I/O error" -> instance.node.getServer().getContext().onFatalError(new IOException("a test"));
+            default -> {
+                // A merge resets the member, and Node.join terminates it if it then fails to join.
+                instance.node.reset();
+                instance.getLifecycleService().terminate();
+            }
+        }
+
+        assertReportsFailure(1, HazelcastException.class, "down");
+        assertThat(member.isRunning()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shutdown", "terminate", "cluster shutdown"})
+    @Tag("long")
+    void h2_aRequestedStop_isQuiet(String request) {
+        start(config(settings(1)));
+        HazelcastInstance second = start(config(settings(2))).hazelcast();
+
+        switch (request) {
+            case "shutdown" -> second.shutdown();
+            case "terminate" -> second.getLifecycleService().terminate();
+            default -> {
+                second.getCluster().shutdown();
+                assertStopsQuietly(1);
+            }
+        }
+
+        assertStopsQuietly(2);
     }
 
     @Test

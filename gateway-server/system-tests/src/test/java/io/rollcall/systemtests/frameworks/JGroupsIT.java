@@ -1,6 +1,7 @@
 package io.rollcall.systemtests.frameworks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.client.Node;
@@ -16,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jgroups.Event;
 import org.jgroups.Message;
+import org.jgroups.Version;
 import org.jgroups.protocols.DISCARD;
 import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.stack.Protocol;
@@ -183,6 +185,32 @@ class JGroupsIT extends InMemoryScenarios {
 
         await().until(joiner.channel::isClosed);
         assertThat(operator.nodes().nodes()).extracting(Node::id).containsExactly(1);
+        assertStopsQuietly(2);
+    }
+
+    @Test
+    @Tag("long")
+    void h2_aNodeThatTheCoordinatorRefuses_reportsAFailure() throws Exception {
+        String refuseAll = """
+                <AUTH auth_class="org.jgroups.auth.FixedMembershipToken" auth_coord="false"
+                      auth_token.fixed_members_value="192.0.2.1"/>
+                """;
+        closedAfterTest(new ChannelMember(JGroups.rollcallPing(settings(1), "") + refuseAll))
+                .connect();
+        ChannelMember refused = closedAfterTest(new ChannelMember(JGroups.rollcallPing(settings(2), "") + refuseAll));
+
+        assertThatThrownBy(refused::connect).isInstanceOf(SecurityException.class);
+
+        assertReportsFailure(2, IllegalStateException.class, "degraded");
+    }
+
+    /** A member with another minor version of JGroups ignores the node, as this coordinator does. */
+    @Test
+    @Tag("long")
+    void theWarningOfAWaitingNode_namesItsVersion() throws Exception {
+        discard(member(settings(1), "").connect()).discardAll(true);
+
+        startProcesses(2).get(0).process().awaitText("and JGroups " + Version.major + "." + Version.minor + ",");
     }
 
     @Override

@@ -39,6 +39,8 @@ import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 class PekkoIT extends InMemoryScenarios {
@@ -105,15 +107,66 @@ class PekkoIT extends InMemoryScenarios {
         assertThat(operator.nodes().nodes()).isEmpty();
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"on", "off"})
     @Tag("long")
-    void aMemberThatIsDownedWithoutCoordinatedShutdown_deregisters() throws Exception {
-        ActorSystem system = create(1, "pekko.cluster.run-coordinated-shutdown-when-down = off");
+    void h2_aMemberThatIsDowned_reportsAFailure_withOrWithoutCoordinatedShutdown(String setting) throws Exception {
+        ActorSystem system = create(1, "pekko.cluster.run-coordinated-shutdown-when-down = " + setting);
         PekkoFramework.awaitReady(system);
 
         Cluster.get(system).down(addressOf(system));
 
-        await().until(() -> operator.nodes().nodes().isEmpty());
+        assertReportsFailure(1, IllegalStateException.class, "down");
+        assertThat(Cluster.get(system).isTerminated()).isTrue();
+    }
+
+    /** A node is refused if its downing provider differs, and gives up if its only seed node does not respond. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("long")
+    void h2_aNodeThatIsRefusedOrGivesUp_reportsAFailure(boolean isRefused) throws Exception {
+        ActorSystem joiner;
+        if (isRefused) {
+            PekkoFramework.awaitReady(create(1, ""));
+            joiner = create(2, "pekko.cluster.downing-provider-class = \"\"");
+        } else {
+            lostMember(1, new Address("pekko", "test", "127.0.0.1", CLOSED_PORT));
+            joiner = create(2, "pekko.cluster.shutdown-after-unsuccessful-join-seed-nodes = 1s");
+        }
+
+        assertThat(joiner.getWhenTerminated()).succeedsWithin(JvmSetup.TIMEOUT);
+        assertReportsFailure(2, IllegalStateException.class, "degraded");
+    }
+
+    @Test
+    @Tag("long")
+    void h2_aFailureOfTheClassicGuardian_isReported() throws Exception {
+        ActorSystem system = create(1, "");
+        PekkoFramework.awaitReady(system);
+
+        system.actorOf(Props.create(EscalatingActor.class, EscalatingActor::new))
+                .tell("fail", ActorRef.noSender());
+
+        assertReportsFailure(1, IllegalStateException.class, "down");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"leave", "terminate", "terminate directly", "coordinated shutdown"})
+    @Tag("long")
+    void h2_aRequestedStop_isQuiet(String request) throws Exception {
+        PekkoFramework.awaitReady(create(1, ""));
+        ActorSystem system = create(
+                2,
+                "pekko.coordinated-shutdown.run-by-actor-system-terminate = " + !request.equals("terminate directly"));
+        PekkoFramework.awaitReady(system);
+
+        switch (request) {
+            case "leave" -> Cluster.get(system).leave(addressOf(system));
+            case "coordinated shutdown" -> CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.unknownReason());
+            default -> system.terminate();
+        }
+
+        assertStopsQuietly(2);
     }
 
     @Test
@@ -362,6 +415,18 @@ class PekkoIT extends InMemoryScenarios {
         ActorRef collector = system.actorOf(Props.create(LogCollector.class, () -> new LogCollector(lines)));
         system.getEventStream().subscribe(collector, Logging.LogEvent.class);
         return lines;
+    }
+
+    /** Throws an error that the default supervisor strategy escalates. */
+    private static final class EscalatingActor extends AbstractActor {
+        @Override
+        public Receive createReceive() {
+            return receiveBuilder()
+                    .matchAny(message -> {
+                        throw new AssertionError("a test");
+                    })
+                    .build();
+        }
     }
 
     private static final class LogCollector extends AbstractActor {

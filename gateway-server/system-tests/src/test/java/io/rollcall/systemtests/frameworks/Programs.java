@@ -141,10 +141,7 @@ final class Programs {
         String source = replace(find("```java\n(.*?)```", page), wait, replacement);
         String main = find("public class (\\w+)", source);
         Path file = Files.writeString(classes.resolve(main + ".java"), source);
-        assertThat(ToolProvider.getSystemJavaCompiler()
-                        .run(null, null, null, "-proc:none", "-cp", CLASS_PATH, file.toString()))
-                .as("the compiler's exit code")
-                .isZero();
+        compile(file, CLASS_PATH);
         for (MatchResult resource : RESOURCE.matcher(page).results().toList()) {
             Files.writeString(classes.resolve(resource.group(1)), resource.group(2));
         }
@@ -161,6 +158,14 @@ final class Programs {
                         main,
                         List.of(),
                         Map.of()));
+    }
+
+    /** Writes the classes into the directory of the source file. */
+    static void compile(Path file, String classPath) {
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, null, "-proc:none", "-cp", classPath, file.toString()))
+                .as("the compiler's exit code")
+                .isZero();
     }
 
     private Program python(String source) throws IOException, InterruptedException {

@@ -553,6 +553,18 @@ class RatisIT extends FrameworkScenarios {
         return members;
     }
 
+    /** Ratis closes the division after an error in its state machine or its log, and after a long pause of the JVM. */
+    @Test
+    @Tag("long")
+    void h2_aPeerThatRatisCloses_reportsAFailure() throws Exception {
+        formGroup(1);
+
+        running.get(1).ratis().division().close();
+
+        assertStops(1, "Ratis has closed the peer");
+        assertReportsFailure(1, IOException.class, "down");
+    }
+
     private void loseRegistry() throws IOException {
         gateway.close();
         MoreFiles.deleteRecursively(gateway.dataDir(), RecursiveDeleteOption.ALLOW_INSECURE);

@@ -1,6 +1,6 @@
 package io.rollcall.systemtests.interop;
 
-import static io.rollcall.systemtests.interop.ExternalMaven.find;
+import static io.rollcall.systemtests.harness.ExternalMaven.find;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,6 +9,7 @@ import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.distribution.Distribution;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.EnrollingGateway;
+import io.rollcall.systemtests.harness.ExternalMaven;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;

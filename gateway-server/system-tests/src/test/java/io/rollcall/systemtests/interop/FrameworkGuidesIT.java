@@ -1,6 +1,6 @@
 package io.rollcall.systemtests.interop;
 
-import static io.rollcall.systemtests.interop.ExternalMaven.find;
+import static io.rollcall.systemtests.harness.ExternalMaven.find;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.client.GatewayClient;
@@ -8,6 +8,7 @@ import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.Revision;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.ExternalMaven;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.testing.TestPorts;
 import java.io.IOException;

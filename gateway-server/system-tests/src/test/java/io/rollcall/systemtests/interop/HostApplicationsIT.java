@@ -1,6 +1,6 @@
 package io.rollcall.systemtests.interop;
 
-import static io.rollcall.systemtests.interop.ExternalMaven.find;
+import static io.rollcall.systemtests.harness.ExternalMaven.find;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.client.GatewayClient;
@@ -11,6 +11,7 @@ import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.distribution.Distribution;
 import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.ExternalMaven;
 import io.rollcall.systemtests.harness.GatewayExtension;
 import io.rollcall.systemtests.harness.JvmSetup;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.rollcall.systemtests.interop;
 
-import static io.rollcall.systemtests.interop.ExternalMaven.find;
+import static io.rollcall.systemtests.harness.ExternalMaven.find;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

@@ -9,6 +9,7 @@ import io.rollcall.client.Node;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.ExternalMaven;
 import io.rollcall.systemtests.harness.GatewayExtension;
 import io.rollcall.testing.TestPorts;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.rollcall.systemtests.interop;
+package io.rollcall.systemtests.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,13 +19,13 @@ import java.util.regex.Pattern;
  * Runs Maven as a user of Rollcall would. It works on a temporary copy of the local Maven repository, without
  * Rollcall's own artifacts, so the real repository is not modified.
  */
-final class ExternalMaven {
+public final class ExternalMaven {
     private static final Pattern INSTALL = Pattern.compile("(?m)^mvn (-pl .* install .*)$");
 
     private final Path dir;
     private final Path repository;
 
-    ExternalMaven(Path dir) throws IOException, InterruptedException, URISyntaxException {
+    public ExternalMaven(Path dir) throws IOException, InterruptedException, URISyntaxException {
         this.dir = dir;
         this.repository = dir.resolve("repository");
         run(dir, "cp", "-rl", localRepository().toString(), repository.toString());
@@ -46,7 +46,7 @@ final class ExternalMaven {
     }
 
     /** Runs the guide's install command in a copy of the checkout. */
-    void install(String guide) throws IOException, InterruptedException {
+    public void install(String guide) throws IOException, InterruptedException {
         Path sources = Files.createDirectory(dir.resolve("rollcall"));
         run(
                 Checkout.path(""),
@@ -58,12 +58,12 @@ final class ExternalMaven {
     }
 
     /** Writes a POM with the given elements, compiles the project, and returns its class path. */
-    String build(Path project, String pomElements) throws IOException, InterruptedException {
+    public String build(Path project, String pomElements) throws IOException, InterruptedException {
         return build(project, pomElements, "", List.of());
     }
 
     /** Also adds plugins to the POM. The options may include a later phase, such as {@code package}. */
-    String build(Path project, String pomElements, String plugins, List<String> options)
+    public String build(Path project, String pomElements, String plugins, List<String> options)
             throws IOException, InterruptedException {
         Files.writeString(project.resolve("pom.xml"), """
                 <project xmlns="http://maven.apache.org/POM/4.0.0">
@@ -91,7 +91,7 @@ final class ExternalMaven {
     }
 
     /** Returns the POM element for the repository that {@code scripts/package} has built. */
-    static String releasedRepository() {
+    public static String releasedRepository() {
         return """
                 <repositories><repository>
                   <id>release</id><url>%s</url>
@@ -101,7 +101,7 @@ final class ExternalMaven {
                 """.formatted(Distribution.released("maven").toUri());
     }
 
-    static Matcher find(Pattern pattern, String text) {
+    public static Matcher find(Pattern pattern, String text) {
         Matcher matcher = pattern.matcher(text);
         assertThat(matcher.find()).as("%s", pattern).isTrue();
         return matcher;
@@ -133,7 +133,7 @@ final class ExternalMaven {
      * Returns the POM element for a Maven plugin, with the same version that Rollcall's own build uses. The default
      * version differs between releases of Maven.
      */
-    static String plugin(String name) throws IOException {
+    public static String plugin(String name) throws IOException {
         Pattern pinned =
                 Pattern.compile("<artifactId>maven-" + name + "-plugin</artifactId>\\s*<version>[^<]*</version>");
         return "<plugin>"
