@@ -380,7 +380,7 @@ tests:
           - labels: '{alertname="RollcallClusterStillForming", severity="warning", namespace="orders"}'
             value: 1
 
-  - name: muted and throwaway namespaces skip every health alert, while other namespaces do not
+  - name: muted and throwaway namespaces are not reported as down or degraded, but as still forming
     interval: 1m
     input_series:
       - *a-is-up
@@ -417,6 +417,8 @@ tests:
           - labels: '{alertname="RollcallClusterDegraded", severity="warning", namespace="degraded"}'
             value: 1
           - labels: '{alertname="RollcallClusterStillForming", severity="warning", namespace="forming"}'
+            value: 1
+          - labels: '{alertname="RollcallClusterStillForming", severity="warning", namespace="muted-forming"}'
             value: 1
 
   - name: a muted namespace still raises the alerts that are not about its health

@@ -148,7 +148,7 @@ groups:
           summary: Every CA in {{ $labels.setting }} ({{ $labels.namespace }}) has expired.
           runbook: docs/reference/metrics.md#rollcallallcasexpired
 
-  # The three health alerts skip muted and throwaway namespaces. A time window that overlaps a mute is ignored too,
+  # The alerts for down and degraded clusters skip muted and throwaway namespaces. A time window that overlaps a mute is ignored too,
   # because it still contains the faults of the planned work. Health and mute are always taken from the same gateway, so
   # a gateway that has missed the end of a mute cannot suppress the alert.
   - name: rollcall-tenants
@@ -189,11 +189,7 @@ groups:
           runbook: docs/reference/metrics.md#rollcallclusterdegraded
 
       - alert: RollcallClusterStillForming
-        expr: |
-          max by (job, namespace) (
-            rollcall_health{job="rollcall", health="forming"}
-              unless ignoring (health) rollcall_health_muted{job="rollcall"} == 1
-          )
+        expr: max by (job, namespace) (rollcall_health{job="rollcall", health="forming"})
         for: 1h
         labels:
           severity: warning

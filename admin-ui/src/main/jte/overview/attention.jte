@@ -20,7 +20,11 @@
         <li class="issue is-muted">
             <span class="sign" aria-hidden="true">–</span>
             <p class="subject"><a class="clip" id="muted-${namespace.name()}" href="/namespaces/${namespace.name()}" title="${namespace.name()}">${namespace.name()}</a> @template.part.health(cluster = namespace.cluster())</p>
-            @template.part.mute(mute = namespace.mute().get())
+            @if(namespace.mute().isPresent())
+                @template.part.mute(mute = namespace.mute().get())
+            @else
+                <span>A throwaway namespace always counts as muted.</span>
+            @endif
         </li>
         @endfor
     </ul>

@@ -23,7 +23,7 @@ public record NamespaceQuery(String text, Show show, NamespaceOrder order, int p
     public enum Show {
         ALL("All", namespace -> true),
         ATTENTION("Needs attention", namespace -> !namespace.unmutedIssues().isEmpty()),
-        MUTED("Muted", namespace -> namespace.mute().isPresent() || namespace.isThrowaway()),
+        MUTED("Muted", NamespaceSummary::areFaultsMuted),
         /** Namespaces that have nodes but no leader. This is normal for a gossip cluster. */
         LEADERLESS(
                 "No leader",

@@ -16,17 +16,13 @@ import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
-import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.NodeStatus;
-import io.rollcall.server.registry.advice.ClusterIssues;
-import io.rollcall.server.registry.advice.DuplicateAddresses;
 import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.health.NodeHealth;
 import io.rollcall.server.tenant.state.CertificateBlock;
 import io.rollcall.text.Printable;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -38,6 +34,7 @@ import java.util.TreeMap;
  * @param isManaged whether the gateway issues the namespace's credentials
  * @param row the node's entry in the node list, or empty if the node is neither registered nor enrolled
  * @param problem the reason why the node is not working, if any
+ * @param issues the cluster's issues that concern this node
  * @param isClustered whether this gateway is part of a gateway cluster. If so, the page notes that it does not show the
  *     node's refusals at other gateways.
  * @param events the node's events, newest first
@@ -53,6 +50,7 @@ public record NodeModel(
         boolean isManaged,
         Optional<NodeRow> row,
         Optional<Problem> problem,
+        List<Issue> issues,
         boolean isClustered,
         FoldedEvents events,
         List<CertificateBlock> blocks,
@@ -121,55 +119,6 @@ public record NodeModel(
     /** Returns a phrase such as "token expired" if the node's credentials explain why it is not active. */
     public Optional<String> likelyCause() {
         return report.flatMap(details -> details.node().likelyCause()).map(LikelyCause::label);
-    }
-
-    /**
-     * Returns the issues that concern this node. Most issues are returned only while the node is not ready, but the
-     * warning that another node has the same address is always included.
-     */
-    public List<Issue> issues() {
-        List<Issue> others = cluster.issues().stream()
-                .filter(issue -> !issue.cause().equals(DuplicateAddresses.CAUSE))
-                .toList();
-        List<Issue> issues = new ArrayList<>(explain(others));
-        if (others.size() < cluster.issues().size()) {
-            // The namespace has a warning about nodes with duplicate addresses, but the warning names only a few of
-            // them. Check separately whether this node shares its address with another.
-            DuplicateAddresses.findFor(id, cluster.cluster().state()).ifPresent(issues::add);
-        }
-        return issues;
-    }
-
-    /**
-     * Returns the issues that explain why this node is not ready. An issue qualifies if it names the node, or if its
-     * cause matches the reason why the node is not ready. If no issue qualifies, this method returns the issues about
-     * other nodes, because this node may be waiting for those nodes.
-     */
-    private List<Issue> explain(List<Issue> candidates) {
-        Optional<NodeHealth> health = row.flatMap(NodeRow::notReady);
-        List<Issue> all = health.isEmpty() ? List.of() : candidates;
-        List<Issue> own = all.stream()
-                .filter(issue -> issue.nodes().contains(id)
-                        || issue.cause().equals(health.orElseThrow().reason().code()))
-                .map(issue -> forThisNode(issue, health.orElseThrow()))
-                .toList();
-        return (own.isEmpty() ? all : own)
-                .stream()
-                        .filter(issue ->
-                                !issue.nodes().isEmpty() && !(issue.cause().equals("refused") && problem.isPresent()))
-                        .toList();
-    }
-
-    /** Narrows an issue of several nodes to this one, so that its advice names no other node. */
-    private Issue forThisNode(Issue issue, NodeHealth health) {
-        // Nodes that find no ready member share one cause, and the advice names the node that they wait for.
-        if (issue.nodes().equals(List.of(id))
-                || !issue.cause().equals(health.reason().code())
-                || health.reason() == NodeHealth.Reason.NO_READY_MEMBER) {
-            return issue;
-        }
-        return new ClusterIssues(new NamespaceName(namespace), cluster.cluster(), cluster.policy(), node -> now, now)
-                .ofNode(health);
     }
 
     /**

@@ -7,6 +7,7 @@ import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.Part;
 import io.rollcall.server.admin.page.View;
 import io.rollcall.server.admin.view.Diagnosis;
+import io.rollcall.server.admin.view.Diagnosis.Problem;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.FoldedEvents;
@@ -64,6 +65,8 @@ public record NodePage(Pages pages, boolean isClustered, Clock clock) {
             }
         }
         Diagnosis diagnosis = facade.reports().diagnosis(namespace, id);
+        // The page says each thing once. An issue reports missing heartbeats, and the problem explains a refusal.
+        Optional<Problem> problem = diagnosis.problem().filter(it -> diagnosis.stage() != Diagnosis.Stage.HEARTBEAT);
         NodeModel model = new NodeModel(
                 namespace,
                 viewer.summary(namespace),
@@ -71,9 +74,10 @@ public record NodePage(Pages pages, boolean isClustered, Clock clock) {
                 report,
                 managed.isPresent(),
                 row,
-                // If the diagnosed problem is that heartbeats are missing, omit it. The page also shows the cluster's
-                // issues, which already report that.
-                diagnosis.problem().filter(problem -> diagnosis.stage() != Diagnosis.Stage.HEARTBEAT),
+                problem,
+                facade.issuesOfNode(namespace, id).stream()
+                        .filter(issue -> problem.isEmpty() || !issue.cause().equals("refused"))
+                        .toList(),
                 isClustered,
                 events,
                 facade.admission().blocks().stream()

@@ -21,7 +21,7 @@ import java.util.Map;
  *
  * @param now the time of rendering
  * @param rows the first {@value #MAX_ROWS} issues
- * @param muted the muted namespaces, ordered by name
+ * @param muted the muted and throwaway namespaces, ordered by name
  * @param isKnown whether the gateway knows the health of the clusters (H3)
  */
 public record Alerts(Instant now, List<IssueRow> rows, int total, List<NamespaceSummary> muted, boolean isKnown) {
@@ -47,9 +47,8 @@ public record Alerts(Instant now, List<IssueRow> rows, int total, List<Namespace
                 .thenComparing(row -> row.namespaces().size() == 1)
                 .thenComparing(row -> row.issue().since(), Comparator.reverseOrder()));
         boolean isKnown = namespaces.stream().noneMatch(namespace -> namespace.health() == Health.UNKNOWN);
-        List<NamespaceSummary> muted = namespaces.stream()
-                .filter(namespace -> namespace.mute().isPresent())
-                .toList();
+        List<NamespaceSummary> muted =
+                namespaces.stream().filter(NamespaceSummary::areFaultsMuted).toList();
         return new Alerts(now, rows.stream().limit(MAX_ROWS).toList(), rows.size(), muted, isKnown);
     }
 

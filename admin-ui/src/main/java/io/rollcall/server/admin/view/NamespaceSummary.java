@@ -44,7 +44,9 @@ public record NamespaceSummary(
         List<Issue> issues) {
     /** The causes that a mute hides, because planned work or a canceled job explains them. */
     private static final Set<String> MUTED_CAUSES = Stream.concat(
-                    Stream.of(NodeHealth.Reason.values()).map(NodeHealth.Reason::code),
+                    Stream.of(NodeHealth.Reason.values())
+                            .filter(NodeHealth.Reason::isFault)
+                            .map(NodeHealth.Reason::code),
                     Stream.of("refused", "restart_loop", "flapping", "no_leader"))
             .collect(Collectors.toUnmodifiableSet());
 
@@ -77,7 +79,8 @@ public record NamespaceSummary(
     /** Returns the issues that need attention, most severe first. */
     public List<Issue> unmutedIssues() {
         return issues.stream()
-                .filter(issue -> !(areFaultsMuted && MUTED_CAUSES.contains(issue.cause())))
+                .filter(issue ->
+                        !areFaultsMuted || !MUTED_CAUSES.contains(issue.cause()) || issue.isRefusalOfStrangers(cluster))
                 .toList();
     }
 

@@ -332,6 +332,13 @@ public final class AdminFacade {
         return List.copyOf(rows.values());
     }
 
+    /** Returns the issues that concern one node. */
+    public List<Issue> issuesOfNode(String name, int id) {
+        return find(name)
+                .map(found -> backend.issues().ofNode(found.name(), ClusterHealth.of(backend.registry(), found), id))
+                .orElse(List.of());
+    }
+
     /** Returns one entry of the node list, or empty if the identity has none. */
     public Optional<NodeRow> row(String name, IdentityName identity) {
         return find(name).flatMap(found -> {

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -228,6 +229,19 @@ class NodePagesTest extends GatewayConsoleTest {
     }
 
     @Test
+    void aRefusedNodesPage_showsNoAdviceForOtherNodes() throws IOException {
+        fixture.register(
+                "alpha",
+                1,
+                IntStream.rangeClosed(1, 6).mapToObj(TestNode::failed).toList());
+        IntStream.rangeClosed(1, 5).forEach(id -> fixture.callWithExpiredToken("alpha", id));
+
+        assertThat(browser.get("/namespaces/alpha/nodes/5").body())
+                .contains("TOKEN_EXPIRED")
+                .doesNotContain("evict alpha 6");
+    }
+
+    @Test
     void conflictingLeaderClaims_appearInDiagramListNodePageAndJson() throws IOException {
         String refusal = "term: 91 (expected: > 92; the current term was won by node 1)";
         fixture.register("alpha", 1, List.of(TestNode.leader(1)));
@@ -390,10 +404,7 @@ class NodePagesTest extends GatewayConsoleTest {
                             HandshakeFailure.Reason.KEY_NOT_ENROLLED, "10.0.0.1:4000", "", certificate));
         }
 
-        assertThat(issues())
-                .singleElement()
-                .asString()
-                .contains("create alpha --node-id NODE", "the affected IDs are 18, 44");
+        assertThat(issues()).singleElement().asString().contains("create alpha --node-id NODE", "18", "44");
         assertThat(browser.get("/namespaces/alpha/nodes/44").body())
                 .contains("create alpha --node-id 44")
                 .doesNotContain("--node-id 18", "--node-id NODE");

@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasDisk whether the node was a member of a cluster that keeps its state on disk
  * @param failure the message with which the node reported its failure, or an empty string unless the kind is
  *     {@code FAILED}
- * @param crashes the number of crashes in a row. The count starts over when a session lasts for
- *     {@link Lapses#MIN_STABLE_RUN}. A crash counts only if the node had become ready.
+ * @param lapses the series that the node continues if it restarts after a crash, or null
  */
 public record Departure(
         Kind kind,
@@ -27,9 +26,10 @@ public record Departure(
         String address,
         Software software,
         String failure,
-        int crashes) {
+        @Nullable Lapses lapses) {
 
     private static final int OVERHEAD_BYTES = 200;
+    private static final int LAPSES_BYTES = 200;
 
     /** How the session ended. The names of the constants are stored, and must not change. */
     public enum Kind {
@@ -56,9 +56,9 @@ public record Departure(
         NodeDetails details = node.details();
         Software software = Software.of(details, bootstrap);
         if (kind == Kind.STOPPED && node.role().isMember() && !isMember && bootstrap.isOpen()) {
-            return new Departure(Kind.RESET, bootstrap.epoch(), now, now, false, details.address(), software, "", 0);
+            return new Departure(Kind.RESET, bootstrap.epoch(), now, now, false, details.address(), software, "", null);
         }
-        boolean isServing = isServing(node);
+        boolean isServing = !node.isInLapse();
         Optional<Departure> previous = state.endedSessions().departureOf(node.id());
         boolean mayHaveDisk = isMember && !node.isLegacy();
         boolean isStillMissing = !mayHaveDisk
@@ -72,7 +72,7 @@ public record Departure(
             // failed nodes, and would report the finished cluster as down.
             boolean hasOutlivedOthers = isMember && isServing && state.failed() + state.suspected() > 0;
             return hasOutlivedOthers
-                    ? new Departure(Kind.RETIRED, bootstrap.epoch(), now, now, false, "", Software.UNKNOWN, "", 0)
+                    ? new Departure(Kind.RETIRED, bootstrap.epoch(), now, now, false, "", Software.UNKNOWN, "", null)
                     : previous.filter(it -> it.kind == Kind.RETIRED).orElse(null);
         }
         boolean isRepeatedCrash = kind.isCrash()
@@ -82,14 +82,20 @@ public record Departure(
         if (isStillMissing || isRepeatedCrash) {
             since = previous.orElseThrow().since;
         }
-        // Count only the crashes of a node that had become ready. The count serves to detect a restart loop, which
-        // keeps the cluster degraded until the node has run for a while. A node that keeps crashing while joining makes
-        // its cluster degraded anyway, so counting its crashes would only keep the cluster degraded after the node had
-        // been repaired.
-        boolean wasReady = !node.role().isJoining();
-        int crashes = (isRepeatedCrash ? previous.orElseThrow().crashes : 0) + (kind.isCrash() && wasReady ? 1 : 0);
+        // A node that keeps crashing while it joins makes its cluster degraded anyway. Counting those crashes would
+        // only
+        // keep the cluster degraded after the node had been repaired.
+        Lapses lapses = node.role().isJoining() ? node.lapses() : node.lapsesAfterOneAt(now);
         return new Departure(
-                kind, bootstrap.epoch(), since, now, hasDisk, details.address(), software, failure, crashes);
+                kind,
+                bootstrap.epoch(),
+                since,
+                now,
+                hasDisk,
+                details.address(),
+                software,
+                failure,
+                kind.isCrash() ? lapses : null);
     }
 
     /**
@@ -122,14 +128,10 @@ public record Departure(
      * cluster expect this member to return.
      */
     static Departure ofRecovery(NamespaceState state, Node node, long newEpoch, Instant now) {
-        Instant since = isServing(node) ? now : node.statusSince();
+        Instant since = node.isInLapse() ? node.statusSince() : now;
         NodeDetails details = node.details();
         Software software = Software.of(details, state.bootstrap());
-        return new Departure(Kind.STOPPED, newEpoch, since, now, true, details.address(), software, "", 0);
-    }
-
-    private static boolean isServing(Node node) {
-        return node.status() == NodeStatus.ACTIVE && !node.role().isUnready();
+        return new Departure(Kind.STOPPED, newEpoch, since, now, true, details.address(), software, "", null);
     }
 
     /**
@@ -154,24 +156,17 @@ public record Departure(
     }
 
     /**
-     * Returns the time at which the node will no longer count as being in a restart loop, provided that it keeps
-     * running. Returns empty if the node is not in a restart loop.
-     */
-    public Optional<Instant> restartLoopEnd(Node node) {
-        return crashes > 0 && isFailureBefore(node)
-                ? new Lapses(crashes, since, endedAt).faultEnd(0, node.joinedAt())
-                : Optional.empty();
-    }
-
-    /**
      * Returns a copy of this record for a recovery, in which the cluster forms again from one member's data (S4). The
      * copy marks this node as a stopped member that the cluster expects to return in {@code newEpoch}.
      */
     Departure recoveringIn(long newEpoch) {
-        return new Departure(Kind.STOPPED, newEpoch, since, endedAt, true, address, software, "", 0);
+        return new Departure(Kind.STOPPED, newEpoch, since, endedAt, true, address, software, "", null);
     }
 
     int estimatedBytes() {
-        return OVERHEAD_BYTES + address.length() + Character.BYTES * failure.length();
+        return OVERHEAD_BYTES
+                + (lapses == null ? 0 : LAPSES_BYTES)
+                + address.length()
+                + Character.BYTES * failure.length();
     }
 }

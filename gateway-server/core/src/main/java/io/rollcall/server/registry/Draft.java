@@ -66,9 +66,16 @@ public final class Draft {
 
     /** Adds a node to the node list. If its ID has another live session, that session ends as replaced. */
     void register(Node node, Instant now) {
-        Optional<Node> replaced =
-                state.live(node.id()).filter(live -> !live.session().equals(node.session()));
-        put(node, replaced.flatMap(previous -> interrupt(previous, SessionEnd.Reason.REPLACED, now)));
+        Optional<Node> live = state.live(node.id());
+        Optional<Node> replaced = live.filter(it -> !it.session().equals(node.session()));
+        Optional<SessionEnd> ended = replaced.flatMap(previous -> interrupt(previous, SessionEnd.Reason.REPLACED, now));
+        Optional<Departure> last = replaced.isPresent()
+                ? ended.map(SessionEnd::departure)
+                : state.endedSessions().departureOf(node.id());
+        Optional<Lapses> lapses = live.isPresent() && replaced.isEmpty()
+                ? live.map(Node::lapses)
+                : last.filter(crash -> crash.isFailureBefore(node)).map(Departure::lapses);
+        put(node.continuing(lapses.orElse(null)), ended);
         replaced.ifPresent(previous -> vacateLeaderOf(previous, now));
     }
 

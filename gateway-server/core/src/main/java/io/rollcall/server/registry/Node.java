@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param revision the revision at which this entry last changed
  * @param timing the heartbeat interval and node timeout of the session. They are stored so that a gateway that takes
  *     over the namespace honors the lease that the node was promised, even if its own settings differ (T1)
- * @param lapses the latest series of occasions on which this session became unready or suspected, or null if it never
- *     has
+ * @param lapses the latest series of occasions on which the node stopped serving, or null if there is none
  */
 public record Node(
         Session session,
@@ -62,6 +61,11 @@ public record Node(
         return status.isLive();
     }
 
+    /** Returns whether the node is unready, suspected or failed. */
+    public boolean isInLapse() {
+        return status != NodeStatus.ACTIVE || role.isUnready();
+    }
+
     /**
      * Returns whether the node is a legacy client, which sends no incarnation when it registers. A legacy client does
      * not notice when the epoch changes.
@@ -94,15 +98,18 @@ public record Node(
         return new Node(session, details, status, since, epoch, joinedAt, revision, newRole, timing, counted);
     }
 
-    /** Counts a lapse, unless the node was not serving anyway. */
-    private @Nullable Lapses lapsesAfterOneAt(Instant now) {
-        if (status != NodeStatus.ACTIVE || role.isUnready() || role.isJoining()) {
+    /** Counts a lapse, unless one has already begun. */
+    @Nullable
+    Lapses lapsesAfterOneAt(Instant now) {
+        if (isInLapse()) {
             return lapses;
         }
         boolean wasStable = !now.isBefore(statusSince.plus(Lapses.MIN_STABLE_RUN));
-        return lapses == null || wasStable
-                ? new Lapses(1, now, now)
-                : new Lapses(lapses.count() + 1, lapses.first(), now);
+        return lapses == null || wasStable ? Lapses.beginningAt(now) : lapses.withOneAt(now);
+    }
+
+    Node continuing(@Nullable Lapses earlier) {
+        return new Node(session, details, status, statusSince, epoch, joinedAt, revision, role, timing, earlier);
     }
 
     Node with(NodeDetails newDetails) {

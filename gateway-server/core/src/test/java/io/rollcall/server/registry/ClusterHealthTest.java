@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterHealthTest extends HealthHistory {
     private static final String NEXT_RUN = "run 3, join 1, request 1, memory 2";
@@ -476,6 +477,26 @@ class ClusterHealthTest extends HealthHistory {
     }
 
     @Test
+    void h1_newWorkers_excuseNoFlapping() {
+        play("memory 2");
+        for (int worker = 10; worker < 15; worker++) {
+            play("unready 2, wait 45, ready 2, join %d, ready %<d".formatted(worker));
+        }
+
+        assertThat(issues()).extracting(Issue::summary).containsExactly("node 2 keeps failing and recovering");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "run 2, memory 2, service 9, crash 9, stop 1 2, run 3, join 1, request 1, wait 200",
+                "memory 2, join 3, crash 3, stop 1 2, reset 1, join 1 2"
+            })
+    void h1_aServiceOrAJoinerThatFailedInAnEarlierEpoch_doesNotMakeTheNextClusterDown(String history) {
+        assertThat(play(history).health()).isEqualTo(Health.DEGRADED);
+    }
+
+    @Test
     void h2_aMemberThatIsKilledBeforeItIsReady_isOneFault() {
         Instant first = play("memory 3, join 3").since().orElseThrow();
 
@@ -547,8 +568,8 @@ class ClusterHealthTest extends HealthHistory {
     void theAdviceForSeveralNodes_listsThem_butItsCommandHasAPlaceholder() {
         play("memory 6, expire 2 3 4 5 6");
 
-        assertThat(issues().get(0).lastResort())
-                .contains("'rollcall node evict alpha ID'", "if it is still running", "are 2, 3, 4, 5, 6");
+        assertThat(issues().get(0).lastResort()).contains("'rollcall node evict alpha ID'", "if it is still running");
+        assertThat(issues().get(0).remedy()).endsWith("the affected IDs are 2, 3, 4, 5, 6");
     }
 
     @Test

@@ -70,7 +70,7 @@ class HealthPropertiesTest {
     private static final class AnyHistory extends RandomHistory {
         private static final List<String> VERBS = List.of(
                 "join", "join", "join", "ready", "ready", "ready", "request", "request", "unready", "elect", "lead",
-                "stop", "crash", "suspect", "expire", "forget", "evict", "remove", "run", "wait", "reset");
+                "stop", "crash", "suspect", "expire", "forget", "evict", "remove", "run", "wait", "reset", "service");
 
         private final Set<Integer> failed = new HashSet<>();
         private final Set<Integer> withDisk = new HashSet<>();
@@ -123,7 +123,7 @@ class HealthPropertiesTest {
                     && before.map(it -> it.details().run()).isPresent();
             if (hasEnded && !alpha.hasDisk && (verb.equals("crash") || isSilentInRun)) {
                 failed.add(node);
-            } else if (List.of("join", "evict", "remove").contains(verb)
+            } else if (List.of("join", "service", "evict", "remove").contains(verb)
                     || (verb.equals("forget") && before.isEmpty())) {
                 failed.remove(node);
             }
@@ -133,7 +133,9 @@ class HealthPropertiesTest {
                 withDisk.remove(node);
             } else if (verb.equals("ready")
                     && alpha.hasDisk
-                    && live(node).filter(alpha.state()::isReady).isPresent()) {
+                    && live(node)
+                            .filter(it -> it.role().isMember() && alpha.state().isReady(it))
+                            .isPresent()) {
                 withDisk.add(node);
             }
         }
@@ -155,6 +157,21 @@ class HealthPropertiesTest {
                             .allMatch(member -> member.epoch() == epoch))
                     .as("no failure of an earlier epoch counts against the quorum after %s", steps)
                     .isTrue();
+            boolean isPresentClusterWell = !alpha.state().bootstrap().isOpen()
+                    && alpha.state().leader().conflict() == null
+                    && !cluster.isLeaderMissing()
+                    && cluster.flapping().isEmpty()
+                    && cluster.awaited()
+                            .filter(node -> node.reason().isFault())
+                            .allMatch(node -> failed.contains(node.id())
+                                    && alpha.state()
+                                                    .node(NodeId.of(node.id()))
+                                                    .orElseThrow()
+                                                    .epoch()
+                                            != epoch);
+            assertThat(!isPresentClusterWell || cluster.health() != Health.DOWN)
+                    .as("failures of earlier epochs alone do not make a cluster down after %s", steps)
+                    .isTrue();
             boolean isSplit = alpha.state().leader().conflict() != null
                     && (!absent.isEmpty()
                             || alpha.state().activeMembers().findAny().isPresent());
@@ -166,6 +183,9 @@ class HealthPropertiesTest {
 
     /** One member keeps failing and recovering, at irregular times and in varying ways. */
     private static final class FlappingHistory extends RandomHistory {
+        private static final List<String> FAILURES = List.of("unready N", "suspect N", "crash N, join N");
+        private static final List<String> RECOVERIES = List.of("ready N", "recover N", "ready N");
+
         FlappingHistory(int seed) {
             super(seed);
         }
@@ -173,25 +193,27 @@ class HealthPropertiesTest {
         void check() {
             perform((random.nextBoolean() ? "etcd " : "memory ") + NODES);
             int node = anyNode();
-            int up = 1 + random.nextInt(500);
-            int down = 1 + random.nextInt(400);
+            int up = 1 + random.nextInt(390);
+            int down = 1 + random.nextInt(200);
             Instant first = alpha.now.plusSeconds(1);
             for (int lapse = 1; lapse <= 8; lapse++) {
-                boolean isSilent = random.nextBoolean();
-                ClusterHealth failing = perform((isSilent ? "suspect " : "unready ") + node + ", wait " + down);
+                int way = random.nextInt(FAILURES.size());
+                ClusterHealth failing = perform(FAILURES.get(way).replace("N", "" + node) + ", wait " + down);
                 int pause = up - random.nextInt(1 + up / 3);
-                ClusterHealth serving = perform((isSilent ? "recover " : "ready ") + node + ", wait " + pause);
+                ClusterHealth serving = perform(RECOVERIES.get(way).replace("N", "" + node) + ", wait " + pause);
                 assertThat(lapse < 5
                                 || Stream.of(failing, serving)
                                         .allMatch(it -> it.since().equals(Optional.of(first))))
                         .as("the fault has lasted since the first lapse after %s", steps)
                         .isTrue();
             }
-            assertThat(perform("elect " + node + ", wait 600").health()).as("%s", steps).isEqualTo(Health.HEALTHY);
+            assertThat(perform("elect " + node + ", wait 600").health())
+                    .as("%s", steps)
+                    .isEqualTo(Health.HEALTHY);
         }
     }
 
-    /** The members restart in turn, for several rounds. Each stop and each return may interrupt one other member. */
+    /** The members restart in turn, for several rounds. With disks, each stop and return may interrupt a donor. */
     private static final class RollingRestart extends RandomHistory {
         RollingRestart(int seed) {
             super(seed);
@@ -205,7 +227,7 @@ class HealthPropertiesTest {
                 int node = 1 + restart % size;
                 for (String verb : List.of("stop ", "join ")) {
                     perform(verb + node + ", wait " + random.nextInt(200));
-                    if (donor != node && random.nextInt(4) > 0) {
+                    if (alpha.hasDisk && donor != node && random.nextInt(4) > 0) {
                         perform("unready " + donor + ", ready " + donor);
                     }
                 }

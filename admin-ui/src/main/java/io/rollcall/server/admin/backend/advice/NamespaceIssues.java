@@ -18,6 +18,7 @@ import io.rollcall.server.registry.advice.DuplicateAddresses;
 import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.advice.Severity;
 import io.rollcall.server.registry.health.ClusterHealth;
+import io.rollcall.server.registry.health.NodeHealth;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -94,12 +95,55 @@ public final class NamespaceIssues {
     public List<Issue> causesOf(NamespaceName name, ClusterHealth cluster) {
         return ofCluster(name, cluster, views.clock().instant()).stream()
                 .filter(issue -> !issue.cause().equals(DuplicateAddresses.CAUSE))
-                // A refused node affects the cluster's health only if the cluster expects that node.
-                .filter(issue -> !issue.cause().equals("refused")
-                        || issue.nodes().stream()
-                                .anyMatch(id -> cluster.node(id).isPresent()))
+                .filter(issue -> !issue.isRefusalOfStrangers(cluster))
                 .map(issue -> diagnoser.names().addTo(issue, name.value()))
                 .toList();
+    }
+
+    /** Returns the issues for a node's page, whose commands name this node. The result is not cached. */
+    public List<Issue> ofNode(NamespaceName name, ClusterHealth cluster, int id) {
+        ClusterIssues rules = rules(name, cluster, views.clock().instant());
+        List<Issue> issues = new ArrayList<>();
+        cluster.awaited().filter(node -> node.id() == id).forEach(node -> issues.addAll(explain(node, rules)));
+        issues.addAll(rules.ofFlapping(
+                cluster.flapping().stream().filter(node -> node.id() == id).toList()));
+        DuplicateAddresses.findFor(id, cluster.state()).ifPresent(issues::add);
+        return issues.stream()
+                .distinct()
+                .map(issue -> diagnoser.names().addTo(issue, name.value()))
+                .toList();
+    }
+
+    /** Explains why a node is not ready. If the node only waits for others, the result describes those. */
+    private List<Issue> explain(NodeHealth node, ClusterIssues rules) {
+        Optional<Issue> refusal =
+                refusedNodes(rules.namespace(), rules.cluster()).issueOf(node.id(), rules.severity());
+        if (refusal.isPresent() && node.reason() != NodeHealth.Reason.REPORTED_FAILURE) {
+            return List.of(refusal.get());
+        }
+        List<Issue> all = ofCluster(rules.namespace(), rules.cluster(), rules.now()).stream()
+                .filter(issue -> !issue.nodes().isEmpty() && !issue.cause().equals(DuplicateAddresses.CAUSE))
+                .toList();
+        List<Issue> own = all.stream()
+                .filter(issue -> issue.cause().equals(node.reason().code()))
+                .toList();
+        if (node.reason() == NodeHealth.Reason.NO_READY_MEMBER) {
+            return own.isEmpty() ? all : own; // The advice names the node that this one waits for.
+        }
+        return node.reason().isAbsence() || !own.isEmpty() ? List.of(rules.ofNode(node)) : all;
+    }
+
+    private ClusterIssues rules(NamespaceName name, ClusterHealth cluster, Instant now) {
+        return new ClusterIssues(
+                name,
+                cluster,
+                views.policies().apply(name),
+                node -> views.leases().lastSeen(name, node, now),
+                now);
+    }
+
+    private RefusedNodes refusedNodes(NamespaceName name, ClusterHealth cluster) {
+        return new RefusedNodes(diagnoser, name, cluster, diagnoser.refusals().nodesOf(name));
     }
 
     /**
@@ -107,14 +151,8 @@ public final class NamespaceIssues {
      * refused node also misses its heartbeats, but no second issue is reported for that.
      */
     private List<Issue> ofCluster(NamespaceName name, ClusterHealth cluster, Instant now) {
-        var rules = new ClusterIssues(
-                name,
-                cluster,
-                views.policies().apply(name),
-                node -> views.leases().lastSeen(name, node, now),
-                now);
-        RefusedNodes refused =
-                new RefusedNodes(diagnoser, name, cluster, diagnoser.refusals().nodesOf(name));
+        ClusterIssues rules = rules(name, cluster, now);
+        RefusedNodes refused = refusedNodes(name, cluster);
         List<Issue> issues = new ArrayList<>(refused.issues(rules.severity()));
         issues.addAll(rules.find(refused.ids()));
         return issues;

@@ -123,6 +123,10 @@ final class RefusedNodes {
                 .toList();
     }
 
+    Optional<Issue> issueOf(int id, Severity severity) {
+        return Optional.ofNullable(byNode.get(id)).map(finding -> issue(severity, List.of(finding)));
+    }
+
     /** Creates one issue from findings that all have the same summary. */
     private Issue issue(Severity severity, List<Finding> findings) {
         List<Integer> ids = findings.stream().map(Finding::node).toList();
@@ -157,7 +161,6 @@ final class RefusedNodes {
                     .orElse(RefusalAdvice.DOCTOR);
         }
         String remedy = diagnoser.remedyWithPlaceholders(new NodeCaller(namespace, first), cause);
-        return RefusalAdvice.forCaller(remedy, namespace.value(), OptionalInt.empty())
-                + (remedy.contains("NODE") ? "; " + Issue.listing(ids) : "");
+        return RefusalAdvice.forCaller(remedy, namespace.value(), OptionalInt.empty()) + Issue.listing(ids);
     }
 }

@@ -1,14 +1,15 @@
 package io.rollcall.server.registry.advice;
 
+import io.rollcall.protocol.NodeState;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.BootstrapPolicy;
-import io.rollcall.server.registry.Departure;
 import io.rollcall.server.registry.EpochWait;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.health.ClusterHealth;
+import io.rollcall.server.registry.health.FlappingNode;
 import io.rollcall.server.registry.health.Health;
 import io.rollcall.server.registry.health.NodeHealth;
 import io.rollcall.server.registry.health.NodeHealth.Reason;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -92,12 +92,7 @@ public record ClusterIssues(
         if (cluster.isLeaderMissing() && isUnexplained && !cluster.hasSilentMember()) {
             issues.add(ofMissingLeader());
         }
-        if (!cluster.restartLoops().isEmpty()) {
-            issues.add(ofRestartLoops());
-        }
-        if (!cluster.flappingSince().isEmpty()) {
-            issues.add(ofFlapping(cluster.flappingSince()));
-        }
+        issues.addAll(ofFlapping(cluster.flapping()));
         DuplicateAddresses.find(cluster.state()).ifPresent(issues::add);
         return issues;
     }
@@ -105,6 +100,26 @@ public record ClusterIssues(
     /** Returns the issue of one node that is not ready, with commands that name this node. */
     public Issue ofNode(NodeHealth node) {
         return of(node.reason(), List.of(node));
+    }
+
+    /** Returns one issue for the restart loops among the given nodes, and one for the others. */
+    public List<Issue> ofFlapping(List<FlappingNode> nodes) {
+        return nodes.stream()
+                .filter(node -> !isRejoining(node.id()))
+                .collect(Collectors.partitioningBy(FlappingNode::isRestartLoop))
+                .values()
+                .stream()
+                .filter(group -> !group.isEmpty())
+                .map(this::ofFlappingGroup)
+                .toList();
+    }
+
+    /** A node that is joining after a crash has an issue of its own. */
+    private boolean isRejoining(int id) {
+        return cluster.node(id)
+                .filter(node ->
+                        node.state() == NodeState.JOINING && node.reason().isFault())
+                .isPresent();
     }
 
     private Issue of(Reason reason, List<NodeHealth> nodes) {
@@ -133,7 +148,8 @@ public record ClusterIssues(
                 consequence(reason, ids.size()),
                 advice.remedy(reason)
                         + (reason == Reason.REPORTED_FAILURE ? warningAboutRestart() : "")
-                        + (cluster.hasLostQuorum() ? advice.orderOfRepair() : ""),
+                        + (cluster.hasLostQuorum() ? advice.orderOfRepair() : "")
+                        + Issue.listing(ids),
                 (mayPredateRecovery(reason) ? advice.forOutdatedMember() + "; " : "") + lastResort(reason, advice),
                 ids,
                 nodes.get(0).message());
@@ -306,33 +322,22 @@ public record ClusterIssues(
                         + clearLeader());
     }
 
-    private Issue ofFlapping(SortedMap<Integer, Instant> since) {
-        List<Integer> ids = List.copyOf(since.keySet());
+    private Issue ofFlappingGroup(List<FlappingNode> nodes) {
+        List<Integer> ids = nodes.stream().map(FlappingNode::id).toList();
+        boolean isLoop = nodes.get(0).isRestartLoop();
+        String problem = isLoop
+                ? (ids.size() == 1 ? " is" : " are") + " in a restart loop"
+                : (ids.size() == 1 ? " keeps" : " keep") + " failing and recovering";
         return new Issue(
                 severity(),
-                "flapping",
-                Issue.naming(ids) + (ids.size() == 1 ? " keeps" : " keep") + " failing and recovering",
-                Collections.min(since.values()),
+                isLoop ? "restart_loop" : "flapping",
+                Issue.naming(ids) + problem,
+                Collections.min(nodes.stream().map(FlappingNode::since).toList()),
                 "the cluster repeatedly has fewer nodes than it should",
-                adviceFor(ids).forFlapping(),
+                (isLoop ? adviceFor(ids).forRestartLoop() : adviceFor(ids).forFlapping()) + Issue.listing(ids),
                 "",
                 ids,
-                "");
-    }
-
-    private Issue ofRestartLoops() {
-        List<Integer> ids = List.copyOf(cluster.restartLoops().keySet());
-        Departure first = Collections.min(cluster.restartLoops().values(), Comparator.comparing(Departure::since));
-        return new Issue(
-                severity(),
-                "restart_loop",
-                Issue.naming(ids) + (ids.size() == 1 ? " is" : " are") + " in a restart loop",
-                first.since(),
-                "the cluster has fewer nodes than it should during each restart",
-                adviceFor(ids).forRestartLoop(),
-                "",
-                ids,
-                first.failure());
+                nodes.get(0).failure());
     }
 
     private Issue ofMissingLeader() {

@@ -2,6 +2,7 @@ package io.rollcall.server.registry.advice;
 
 import com.google.common.base.Joiner;
 import com.google.common.collect.Iterables;
+import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.NodeHealth;
 import java.time.Instant;
 import java.util.List;
@@ -58,11 +59,23 @@ public record Issue(
                 : "nodes " + Joiner.on(", ").join(ids.subList(0, last)) + " and " + ids.get(last);
     }
 
-    /** Returns the clause that follows a command with a placeholder for a node ID. */
+    /**
+     * Returns a clause to append to a remedy, with the IDs that {@link #naming} only counts. Returns an empty string if
+     * there are so few that it names them.
+     */
     public static String listing(List<Integer> ids) {
+        if (ids.size() <= MAX_NODES) {
+            return "";
+        }
         int more = ids.size() - MAX_LISTED_NODES;
-        return "the affected IDs are " + Joiner.on(", ").join(Iterables.limit(ids, MAX_LISTED_NODES))
+        return "; the affected IDs are " + Joiner.on(", ").join(Iterables.limit(ids, MAX_LISTED_NODES))
                 + (more > 0 ? " and " + more + " more" : "");
+    }
+
+    /** Returns whether the issue is about refused callers that the cluster does not know, and so does not miss. */
+    public boolean isRefusalOfStrangers(ClusterHealth cluster) {
+        return cause.equals("refused")
+                && nodes.stream().allMatch(id -> cluster.node(id).isEmpty());
     }
 
     /** Returns a copy in which the function has been applied to the summary, the consequence and the remedy. */

@@ -113,7 +113,7 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, List<Integer> nodes
                 ? "'rollcall node revoke " + namespace + " " + node() + " --reason TEXT', which ends its access"
                 : "'rollcall node remove " + namespace + " " + node() + "'";
         return replaceMember() + "; to retire the member instead, delete it from the cluster's own membership,"
-                + " and then run " + retire + explainPlaceholder();
+                + " and then run " + retire;
     }
 
     /** Returns advice for a supervised member whose data may predate a recovery, and would then be refused (S4). */
@@ -125,7 +125,7 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, List<Integer> nodes
     /** Returns advice on how to remove a node that has no disk and is permanently gone. */
     String forMissingNode() {
         return "if a node is permanently gone, run 'rollcall node evict " + namespace + " " + node()
-                + "', which stops it if it is still running" + explainPlaceholder();
+                + "', which stops it if it is still running";
     }
 
     private String replaceMember() {
@@ -140,10 +140,6 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, List<Integer> nodes
 
     private String node() {
         return nodes.size() == 1 ? nodes.get(0).toString() : "ID";
-    }
-
-    private String explainPlaceholder() {
-        return nodes.size() == 1 ? "" : "; " + Issue.listing(nodes);
     }
 
     private boolean isPod() {

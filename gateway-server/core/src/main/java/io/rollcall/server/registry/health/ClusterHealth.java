@@ -2,7 +2,6 @@ package io.rollcall.server.registry.health;
 
 import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Multiset;
-import com.google.common.collect.Streams;
 import io.rollcall.protocol.NodeState;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Bootstrap;
@@ -16,7 +15,6 @@ import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.Software;
 import io.rollcall.server.registry.health.ExpectationRule.Expected;
 import io.rollcall.server.registry.health.ExpectationRule.Standing;
-import io.rollcall.server.registry.health.FlappingRule.Flapping;
 import java.lang.ref.SoftReference;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -65,17 +62,14 @@ public final class ClusterHealth {
     private final Software software;
     private final Members members;
 
-    /** The latest crash of each node that is in a restart loop, by node ID. */
-    private final SortedMap<Integer, Departure> restartLoops;
-
-    private final List<Flapping> flapping;
+    private final List<FlappingNode> flapping;
     private final List<Fault> faults;
     private final Health health;
 
     /**
      * The time at which this result becomes outdated even if the namespace does not change. Two things depend on time
-     * alone: a node stops counting as flapping or as being in a restart loop, and the cluster stops expecting an ephemeral node that
-     * sends no heartbeats.
+     * alone: a node stops counting as flapping, and the cluster stops expecting an ephemeral node that sends no
+     * heartbeats.
      */
     private final Instant validUntil;
 
@@ -135,9 +129,8 @@ public final class ClusterHealth {
         awaited = new ExpectationRule(state, machines, now).select(notReady.values());
         software = softwareOf(state, notReady);
         members = new Members(state, software.kind(), readyMembers, membersAmong(awaited, state));
-        restartLoops = restartLoopsIn(state, now);
         flapping = FlappingRule.select(state, idsOf(awaited), now);
-        faults = faultsOf(state, awaited, members, restartLoops, flapping);
+        faults = faultsOf(state, awaited, members, flapping);
         health = isCurrent
                 ? decide(
                         ready(),
@@ -146,10 +139,8 @@ public final class ClusterHealth {
                         faults,
                         !waitingForAnotherRun().isEmpty())
                 : Health.UNKNOWN;
-        validUntil = Streams.concat(
-                        awaited.stream().map(Expected::until),
-                        flapping.stream().map(Flapping::until),
-                        endsOf(restartLoops, state))
+        validUntil = Stream.concat(
+                        awaited.stream().map(Expected::until), flapping.stream().map(FlappingNode::until))
                 .min(Comparator.naturalOrder())
                 .orElse(Instant.MAX);
     }
@@ -157,9 +148,10 @@ public final class ClusterHealth {
     /** Applies the rules that name the health. The first that matches decides. */
     private static Health decide(
             int ready, List<Expected> awaited, Members members, List<Fault> faults, boolean isNextRunWaiting) {
-        long failedElsewhere = awaited.stream()
-                .filter(it -> it.standing() == Standing.FAILED_ELSEWHERE)
-                .count();
+        boolean areAllFaultsElsewhere = faults.size()
+                == awaited.stream()
+                        .filter(it -> it.standing() == Standing.FAILED_ELSEWHERE)
+                        .count();
         boolean needsMember = awaited.stream().anyMatch(it -> it.standing() == Standing.ELIGIBLE);
         boolean isServing = needsMember ? members.ready() > 0 : ready > 0;
 
@@ -167,7 +159,7 @@ public final class ClusterHealth {
             return isNextRunWaiting ? Health.FORMING : Health.EMPTY;
         } else if (faults.isEmpty()) {
             return awaited.isEmpty() && !members.isBetweenRounds() ? Health.HEALTHY : Health.FORMING;
-        } else if (faults.size() == failedElsewhere) {
+        } else if (areAllFaultsElsewhere) {
             return Health.DEGRADED;
         } else if (!isServing || members.isRaftGroupWithoutLeader()) {
             return Health.DOWN;
@@ -176,17 +168,12 @@ public final class ClusterHealth {
     }
 
     private static List<Fault> faultsOf(
-            NamespaceState state,
-            List<Expected> awaited,
-            Members members,
-            Map<Integer, Departure> restartLoops,
-            List<Flapping> flapping) {
+            NamespaceState state, List<Expected> awaited, Members members, List<FlappingNode> flapping) {
         List<Fault> faults = new ArrayList<>();
         awaited.stream()
                 .map(Expected::node)
                 .filter(node -> node.reason().isFault())
                 .forEach(node -> faults.add(Fault.ofNode(state, node)));
-        restartLoops.values().forEach(crash -> faults.add(Fault.beganAt(crash.since())));
         flapping.forEach(node -> faults.add(Fault.beganAt(node.since())));
         Optional.ofNullable(state.leader().conflict()).ifPresent(it -> faults.add(Fault.beganAt(it.since())));
         if (members.isLeaderMissing()) {
@@ -238,26 +225,6 @@ public final class ClusterHealth {
 
     private static Optional<Software> softwareOfFirst(Stream<Node> nodes, NamespaceState state) {
         return nodes.findFirst().map(node -> Software.of(node.details(), state.bootstrap()));
-    }
-
-    /**
-     * Finds the nodes that keep crashing. Such a node may be ready between its crashes, so its present state alone
-     * would make the cluster look healthy most of the time.
-     */
-    private static SortedMap<Integer, Departure> restartLoopsIn(NamespaceState state, Instant now) {
-        SortedMap<Integer, Departure> loops = new TreeMap<>();
-        state.liveNodes().filter(node -> !node.role().isJoining()).forEach(node -> state.endedSessions()
-                .departureOf(node.id())
-                .filter(crash ->
-                        crash.restartLoopEnd(node).filter(now::isBefore).isPresent())
-                .ifPresent(crash -> loops.put(node.id().value(), crash)));
-        return loops;
-    }
-
-    private static Stream<Instant> endsOf(Map<Integer, Departure> restartLoops, NamespaceState state) {
-        return restartLoops.entrySet().stream()
-                .flatMap(
-                        loop -> state.live(NodeId.of(loop.getKey())).flatMap(loop.getValue()::restartLoopEnd).stream());
     }
 
     /** Returns the snapshot that this result describes. */
@@ -391,19 +358,9 @@ public final class ClusterHealth {
         return awaited.stream().map(Expected::node);
     }
 
-    /**
-     * Returns the latest crash of each node in a restart loop, by node ID. Omits the nodes that are joining right now,
-     * because {@link NodeHealth#reason} already describes their problem.
-     */
-    public SortedMap<Integer, Departure> restartLoops() {
-        return restartLoops;
-    }
-
-    /** Returns the nodes that keep failing and recovering, by node ID, with the time of each one's first failure. */
-    public SortedMap<Integer, Instant> flappingSince() {
-        SortedMap<Integer, Instant> since = new TreeMap<>();
-        flapping.forEach(node -> since.put(node.id(), node.since()));
-        return since;
+    /** Returns the nodes that keep failing and recovering, ordered by ID. */
+    public List<FlappingNode> flapping() {
+        return flapping;
     }
 
     /** Returns the nodes that wait for the end of the current run, ordered by ID (B10). */

@@ -1,6 +1,7 @@
 package io.rollcall.server.registry.health;
 
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Departure;
 import io.rollcall.server.registry.Machine;
 import io.rollcall.server.registry.NamespaceState;
@@ -70,8 +71,7 @@ final class ExpectationRule {
         }
         Node node = state.node(id).orElseThrow();
         if (!isOfAnotherCluster(node)) {
-            Standing standing = node.role().isLeaderEligible() ? Standing.ELIGIBLE : Standing.SERVICE;
-            return Optional.of(new Expected(health, standing, ephemeral.expectedUntil(health)));
+            return Optional.of(new Expected(health, standingOf(node), ephemeral.expectedUntil(health)));
         } else if (node.isLive() || hadDisk(state, id)) {
             return Optional.empty(); // The node waits for its run, or an operator has given up its data.
         } else if (health.reason() == Reason.REPORTED_FAILURE) {
@@ -80,6 +80,15 @@ final class ExpectationRule {
             return Optional.of(new Expected(health, Standing.FAILED_ELSEWHERE, ephemeral.deadline(health)));
         }
         return Optional.empty();
+    }
+
+    /** A service or a joining node belongs to no epoch's cluster, so it stays expected when the next one begins. */
+    private Standing standingOf(Node node) {
+        Bootstrap bootstrap = state.bootstrap();
+        if (!node.isLive() && node.epoch() != bootstrap.epoch() && !bootstrap.isOpen()) {
+            return Standing.FAILED_ELSEWHERE;
+        }
+        return node.role().isLeaderEligible() ? Standing.ELIGIBLE : Standing.SERVICE;
     }
 
     /** Returns whether the node failed as a member of an earlier epoch, or registered for another run (B10). */
@@ -117,8 +126,9 @@ final class ExpectationRule {
                 || NodeHealth.missingMember(state, id).isPresent()) {
             return false;
         }
-        boolean hasNamedRun = state.node(id).orElseThrow().details().run() != null;
-        return ephemeral.contains(health) || (expected.standing() == Standing.ELIGIBLE && !hasNamedRun);
+        Node node = state.node(id).orElseThrow();
+        return ephemeral.contains(health)
+                || (node.role().isLeaderEligible() && node.details().run() == null);
     }
 
     /**

@@ -11,6 +11,7 @@ import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.ClusterKind;
 import io.rollcall.server.registry.Departure;
+import io.rollcall.server.registry.Lapses;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;
@@ -119,7 +120,15 @@ class StoredFormatTest {
         Software etcd = new Software("etcd", ClusterKind.SUPERVISED);
         for (String kind : List.of("STOPPED", "SILENT", "FAILED", "RESET", "RETIRED")) {
             Departure departure = new Departure(
-                    Departure.Kind.valueOf(kind), 2, AT, Instant.EPOCH, true, "10.0.0.7:5000", etcd, "status 1", 2);
+                    Departure.Kind.valueOf(kind),
+                    2,
+                    AT,
+                    Instant.EPOCH,
+                    true,
+                    "10.0.0.7:5000",
+                    etcd,
+                    "status 1",
+                    new Lapses(Instant.EPOCH, List.of(AT)));
             SessionEnd end = new SessionEnd(ENDING.incarnation(), SessionEnd.Reason.REMOVED, null, departure, true);
             String text =
                     "{\"incarnation\":{\"number\":5,\"implicit\":true},\"reason\":\"REMOVED\",\"departure\":{\"kind\":\""
@@ -127,7 +136,8 @@ class StoredFormatTest {
                             + "\",\"epoch\":2,\"since\":\"2026-11-01T12:00:00.000000001Z\","
                             + "\"endedAt\":\"1970-01-01T00:00:00Z\",\"hasDisk\":true,"
                             + "\"address\":\"10.0.0.7:5000\",\"software\":{\"name\":\"etcd\",\"kind\":\"SUPERVISED\"},"
-                            + "\"failure\":\"status 1\",\"crashes\":2},\"hasBeenMember\":true}";
+                            + "\"failure\":\"status 1\",\"lapses\":{\"first\":\"1970-01-01T00:00:00Z\","
+                            + "\"latest\":[\"2026-11-01T12:00:00.000000001Z\"]}},\"hasBeenMember\":true}";
             assertRoundTrip(Row.ENDED, new SessionEnd[] {end}, "[" + text + "]");
             assertEntryRoundTrip(
                     new Change.NodeRemoved(9, NodeId.of(7), Optional.of(end)),
