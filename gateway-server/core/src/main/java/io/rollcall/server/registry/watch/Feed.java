@@ -1,19 +1,15 @@
 package io.rollcall.server.registry.watch;
 
 import com.github.benmanes.caffeine.cache.Ticker;
-import com.google.common.collect.ConcurrentHashMultiset;
-import com.google.common.collect.Multiset;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
-import io.rollcall.server.base.identity.Tenant;
 import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.RegistryListener;
 import io.rollcall.server.registry.RegistryStore;
-import io.rollcall.server.registry.RetainedHistory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,15 +29,7 @@ public final class Feed implements RegistryListener, AutoCloseable {
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(15);
 
     private final Map<NamespaceName, History> histories = new ConcurrentHashMap<>();
-    private final Tenants tenants;
-
-    /**
-     * Maps each namespace to the tenant that is charged for the memory of the namespace's {@link History}. Updates of
-     * this field and of {@link #historiesByTenant} are guarded by {@code this}.
-     */
-    private final Map<NamespaceName, Tenant> charged = new ConcurrentHashMap<>();
-
-    private final Multiset<Tenant> historiesByTenant = ConcurrentHashMultiset.create();
+    private final HistoryShares shares;
     private final int maxEntries;
     private final long maxBytes;
     private final ToIntFunction<NamespaceName> maxWatchers;
@@ -75,7 +63,7 @@ public final class Feed implements RegistryListener, AutoCloseable {
         this.maxEntries = maxEntries;
         this.maxBytes = maxBytes;
         this.maxWatchers = maxWatchers;
-        this.tenants = tenants;
+        this.shares = new HistoryShares(tenants, () -> histories.values().forEach(History::trim));
         this.idleNanos = idle.toNanos();
         this.threads = threads;
         this.scheduler = new SendScheduler(tenants, threads.pool());
@@ -96,54 +84,21 @@ public final class Feed implements RegistryListener, AutoCloseable {
 
     @Override
     public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> entries) {
-        charge(namespace);
+        shares.charge(namespace);
         histories.put(
                 namespace,
                 new History(
                         namespace,
                         state,
                         entries,
-                        current -> new HistorySize(maxEntries, Math.min(maxBytes, shareOf(namespace, current))),
+                        current -> new HistorySize(maxEntries, Math.min(maxBytes, shares.maxBytes(namespace, current))),
                         () -> maxWatchers.applyAsInt(namespace),
                         new WatchThreads(scheduler.newExecutor(namespace), threads.timers(), threads.ticker())));
     }
 
-    private long shareOf(NamespaceName namespace, NamespaceState state) {
-        Tenant tenant = charged.get(namespace);
-        return RetainedHistory.maxBytes(
-                historiesByTenant.elementSet().size(), tenant == null ? 1 : historiesByTenant.count(tenant), state);
-    }
-
-    /**
-     * Looks up each namespace's tenant again, and charges that tenant for the memory of the namespace's
-     * {@link History}. The tenant changes when a newly created team takes over an existing namespace. Should be called
-     * every few seconds.
-     */
-    public synchronized void updateShares() {
-        charged.keySet().forEach(this::charge);
-    }
-
-    private synchronized void charge(NamespaceName namespace) {
-        Tenant tenant = tenants.of(namespace);
-        Tenant before = charged.put(namespace, tenant);
-        if (tenant.equals(before)) {
-            return;
-        }
-        if (before != null) {
-            historiesByTenant.remove(before);
-        }
-        int siblings = historiesByTenant.add(tenant, 1);
-        int others = siblings > 0 ? siblings : historiesByTenant.elementSet().size() - 1;
-        if (before != null || Integer.bitCount(others) == 1) {
-            histories.values().forEach(History::trim);
-        }
-    }
-
-    private synchronized void release(NamespaceName namespace) {
-        Tenant tenant = charged.remove(namespace);
-        if (tenant != null) {
-            historiesByTenant.remove(tenant);
-        }
+    /** See {@link HistoryShares#update}. Should be called every few seconds. */
+    public void updateShares() {
+        shares.update();
     }
 
     /**
@@ -160,7 +115,7 @@ public final class Feed implements RegistryListener, AutoCloseable {
     @Override
     public void end(NamespaceName namespace) {
         History history = histories.remove(namespace);
-        release(namespace);
+        shares.release(namespace);
         if (history != null) {
             history.close(RefusedException.namespaceNotServed());
         }
