@@ -59,6 +59,8 @@ record Decision(
                         pending.identity(),
                         command.name(),
                         command.parametersIn(before),
+                        before,
+                        draft.state(),
                         draft.entries(),
                         rejection,
                         command.isAggregated(reply)));

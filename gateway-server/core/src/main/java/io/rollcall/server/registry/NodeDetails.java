@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
@@ -130,15 +129,6 @@ public record NodeDetails(
     /** Returns the node's own explanation of why it is not ready, limited in length, or an empty string (H2). */
     public String explanation() {
         return SupervisorStatus.of(metadata).message();
-    }
-
-    /**
-     * Returns the public key with which this node requests its supervised cluster's CA, or empty if it is not
-     * requesting the CA. A new node under {@code rollcall run} does not have that CA yet. It publishes a public key in
-     * its metadata to ask the existing members for the CA (S5).
-     */
-    Optional<String> caRequest() {
-        return Optional.ofNullable(metadata.get(SupervisorStatus.CA_REQUEST_KEY));
     }
 
     /**

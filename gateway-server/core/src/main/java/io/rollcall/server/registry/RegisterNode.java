@@ -1,6 +1,5 @@
 package io.rollcall.server.registry;
 
-import com.google.common.hash.Hashing;
 import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
@@ -8,7 +7,6 @@ import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.BootstrapDecision.Outcome;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -80,31 +78,18 @@ public record RegisterNode(
     }
 
     /**
-     * Returns the command's parameters for the audit log, with three additions that the logged changes do not show. One
-     * is whether the session already existed. The other two come from the node's metadata: its explanation of why it is
-     * not ready, and its request for the supervised cluster's CA.
+     * Returns the command's parameters for the audit log, with two additions that the logged changes do not show:
+     * whether the session already existed, and the node's explanation of why it is not ready.
      */
     @Override
     public Map<String, Object> parametersIn(NamespaceState before) {
         Map<String, Object> parameters = new HashMap<>(parameters());
-        Optional<Node> existing = before.live(id);
-        if (existing.filter(this::isSameSession).isPresent()) {
+        if (before.live(id).filter(this::isSameSession).isPresent()) {
             parameters.put("repeated", true);
         }
         String explanation = details.explanation();
         if (!explanation.isEmpty()) {
             parameters.put("explanation", explanation);
-        }
-        // A request for the cluster's CA stays in the node's metadata until it is answered, so it is logged only when
-        // it changes. The node can put any text into it, so only its hash is logged.
-        Optional<String> request = details.caRequest();
-        if (request.isPresent()
-                && !request.equals(existing.flatMap(node -> node.details().caRequest()))) {
-            parameters.put(
-                    "ca_request",
-                    Hashing.sha256()
-                            .hashString(request.get(), StandardCharsets.UTF_8)
-                            .toString());
         }
         return parameters;
     }

@@ -163,7 +163,9 @@ final class ChangeAudit implements AuditSink, RegistryListener {
         outcome.rejection()
                 .ifPresentOrElse(
                         message -> event.refused("REQUEST_REJECTED").with("message", message), event::accepted);
-        return outcome.parameters().isEmpty() ? event : event.with("request", new TreeMap<>(outcome.parameters()));
+        Map<String, Object> request = new TreeMap<>(outcome.parameters());
+        CaRequestAudit.hashOfNewRequest(outcome).ifPresent(hash -> request.put("ca_request", hash));
+        return request.isEmpty() ? event : event.with("request", request);
     }
 
     @Override
