@@ -160,6 +160,14 @@ class IdleCollectorTest extends AuditTrailFixture {
     }
 
     @Test
+    void e7_aNamespaceThatIsNotIdle_isNeverMarked() throws Exception {
+        enrollANode();
+        nextCatchUp = () -> false; // If the sweep marks the namespace, this failure leaves the mark in place.
+
+        assertThat(sweep()).isEqualTo(Stage.OPEN);
+    }
+
+    @Test
     void e7_aClosingNamespace_refusesRegistrations() throws Exception {
         hasPeers = true;
         assertThat(sweep()).isEqualTo(Stage.CLOSING);

@@ -103,6 +103,35 @@ class TeamsTest {
     }
 
     @Test
+    void i5_anAdministratorWhoseAccountHasChanged_cannotChangeATeam() throws Exception {
+        Teams teams = gateway().teams();
+        Team team = teams.create(ADMIN, "ml", 1, false, new SecureRandom());
+        Administrator former = ADMIN.requiring(RecordStore.Change.check(RecordStore.Kind.ACCOUNT, "admin", "{}"));
+
+        assertThatThrownBy(() -> teams.create(former, "web", 1, false, new SecureRandom()))
+                .isInstanceOf(WriteConflictException.class);
+        assertThatThrownBy(() -> teams.setMaxNamespaces(former, team, 2)).isInstanceOf(WriteConflictException.class);
+        assertThatThrownBy(() -> teams.delete(former, team)).isInstanceOf(WriteConflictException.class);
+
+        assertThat(gateway().teams().all()).containsExactly(team);
+    }
+
+    @Test
+    void i5_aDeletedTeam_isNotTakenForANewTeamOfTheSameName() throws IOException {
+        Namespaces gateway = gateway();
+        Teams teams = gateway.teams();
+        assertThat(run(gateway, "team 1")).isEqualTo("ok");
+        Team deleted = teams.find("ml").orElseThrow();
+        assertThat(run(gateway, "end, team 1, max 2")).isEqualTo("ok");
+        Team current = teams.find("ml").orElseThrow();
+
+        assertThat(store.commit(List.of(teams.condition(deleted)))).isFalse();
+        assertThat(store.commit(List.of(teams.condition(current)))).isTrue();
+        assertThat(teams.findById(deleted.id())).isEmpty();
+        assertThat(teams.findById(current.id())).contains(current);
+    }
+
+    @Test
     void i5_aFile_cannotUseOrTakeOverANameOfATeam() throws IOException {
         Namespaces gateway = gateway();
         assertThat(run(gateway, "team 5, add ml-a, file other-a, file ml")).isEqualTo("ok");
