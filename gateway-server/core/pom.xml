@@ -321,5 +321,42 @@
         </plugins>
       </build>
     </profile>
+    <profile>
+      <!-- Mutation testing of the deletion of idle namespaces, and of the teams' write conditions. Run it manually with
+           scripts/mutate. The patterns omit the packages, so that they still match after a class has moved. -->
+      <id>mutate-safeguards</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <configuration>
+              <targetClasses>
+                <param>io.rollcall.server.*.IdleCollector</param>
+                <param>io.rollcall.server.*.IdleRule</param>
+                <param>io.rollcall.server.*.PrefixIndex</param>
+                <param>io.rollcall.server.*.Teams</param>
+              </targetClasses>
+              <targetTests>
+                <param>io.rollcall.server.*.IdleCollectorTest</param>
+                <param>io.rollcall.server.*.IdleRuleTest</param>
+                <param>io.rollcall.server.*.TeamsTest</param>
+              </targetTests>
+              <mutators>
+                <mutator>DEFAULTS</mutator>
+                <!-- Also replace each condition with true, and with false. -->
+                <mutator>REMOVE_CONDITIONALS</mutator>
+                <!-- Also replace a call with its argument, which drops the write conditions that the call adds. -->
+                <mutator>EXPERIMENTAL_ARGUMENT_PROPAGATION</mutator>
+              </mutators>
+              <avoidCallsTo>
+                <avoidCallsTo>org.slf4j</avoidCallsTo>
+              </avoidCallsTo>
+              <reportsDirectory>${project.build.directory}/pit-reports/safeguards</reportsDirectory>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>
