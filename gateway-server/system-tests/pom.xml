@@ -202,8 +202,8 @@
 
   <profiles>
     <profile>
-      <!-- Downloads Keycloak for KeycloakIT, a long-running test that needs a real OIDC provider. -->
-      <id>keycloak</id>
+      <!-- Downloads the programs that long tests need: Keycloak for KeycloakIT, and OpenAPI Generator for OpenApiIT. -->
+      <id>long-tests</id>
       <activation>
         <property>
           <name>rollcall.all</name>
@@ -232,6 +232,30 @@
                       <version>26.7.3</version>
                       <type>tar.gz</type>
                       <outputDirectory>${project.build.directory}/keycloak</outputDirectory>
+                    </artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
+              <execution>
+                <id>openapi-generator</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/openapi-generator</outputDirectory>
+                  <stripVersion>true</stripVersion>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.openapitools</groupId>
+                      <artifactId>openapi-generator-cli</artifactId>
+                      <version>7.27.0</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <!-- The generated client needs these annotations to compile. -->
+                      <groupId>jakarta.annotation</groupId>
+                      <artifactId>jakarta.annotation-api</artifactId>
+                      <version>2.1.1</version>
                     </artifactItem>
                   </artifactItems>
                 </configuration>

@@ -199,7 +199,7 @@ class EnrollmentTest(GatewayCase):
         self.assertTrue(enroll(token, directory, timeout=TIMEOUT)._read().identity.is_ephemeral)
 
     def test_each_refusal_has_its_own_message(self):
-        expired = self.token(lifetime=1)
+        expired = self.token(lifetime="1s")
         expired_by = time.time() + 1
         used, revoked, exhausted, valid = self.token(), self.token(), self.token(node_ids="1-1"), self.token()
         self.enroll(used, "first")

@@ -3,6 +3,7 @@ package io.rollcall.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.file.FileErrors;
 import io.rollcall.file.RootGuard;
+import io.rollcall.text.Durations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -58,9 +59,8 @@ final class ApiTokenCommand {
         @Option(
                 names = "--lifetime",
                 paramLabel = "DURATION",
-                converter = SecondsConverter.class,
                 description = "How long the token can be used, 1d to 366d. Default: 90d.")
-        private long lifetime = Duration.ofDays(90).toSeconds();
+        private Duration lifetime = Duration.ofDays(90);
 
         @Option(names = "--output", required = true, paramLabel = "FILE", description = "File to create.")
         private Path file = Path.of("");
@@ -95,7 +95,7 @@ final class ApiTokenCommand {
                     "all_namespaces",
                     isGlobal,
                     "lifetime",
-                    lifetime);
+                    Durations.format(lifetime));
             try {
                 // The gateway reveals the new token only once. Create the file before the request, so that an
                 // unwritable directory cannot cause the token to be lost. The token stays private, because

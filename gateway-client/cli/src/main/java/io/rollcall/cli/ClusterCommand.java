@@ -2,6 +2,7 @@ package io.rollcall.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.text.ActionWarnings;
+import io.rollcall.text.Durations;
 import java.time.Duration;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -66,10 +67,8 @@ final class ClusterCommand {
 
         @Override
         void run(AdminClient api) {
-            // The API expects the duration as a 32-bit number of seconds. Cap a larger value, so that the gateway
-            // refuses it as too long instead of as malformed.
-            int seconds = (int) Math.min(duration.toSeconds(), Integer.MAX_VALUE);
-            JsonNode mute = api.send("POST", path("mute"), Map.of("duration", seconds, "reason", reason));
+            JsonNode mute =
+                    api.send("POST", path("mute"), Map.of("duration", Durations.format(duration), "reason", reason));
             output.print(
                     Json.fields(Json.object().put("namespace", namespace).set("mute", mute)),
                     namespace + " is " + Formats.mute(mute));

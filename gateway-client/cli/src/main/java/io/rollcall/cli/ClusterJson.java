@@ -10,6 +10,7 @@ import io.rollcall.client.Leadership;
 import io.rollcall.client.Node;
 import io.rollcall.client.Stats;
 import io.rollcall.client.internal.session.HealthCalls;
+import io.rollcall.text.Durations;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -29,7 +30,7 @@ final class ClusterJson {
     static ObjectNode status(String namespace, ClusterView view, Stats stats, ObjectNode summary) {
         ObjectNode json = cluster(namespace, view)
                 .put("bootstrap_policy", stats.bootstrapPolicy())
-                .put("gateway_uptime", stats.uptime().toSeconds());
+                .put("gateway_uptime", Durations.format(stats.uptime().withNanos(0)));
         json.setAll(summary);
         return json.without("not_ready");
     }

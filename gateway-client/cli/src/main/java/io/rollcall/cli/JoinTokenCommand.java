@@ -2,6 +2,8 @@ package io.rollcall.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.protocol.JoinToken;
+import io.rollcall.text.Durations;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,9 +39,8 @@ final class JoinTokenCommand {
         @Option(
                 names = "--lifetime",
                 paramLabel = "DURATION",
-                converter = SecondsConverter.class,
                 description = "How long the token can be used, 1s to 366d. Default: 1h.")
-        private @Nullable Long lifetime;
+        private @Nullable Duration lifetime;
 
         @Option(
                 names = "--uses",
@@ -89,7 +90,7 @@ final class JoinTokenCommand {
             body.put("identity", identity());
             body.put("node_ids", nodeIds);
             body.put("max_uses", uses);
-            body.put("lifetime", lifetime);
+            body.put("lifetime", lifetime == null ? null : Durations.format(lifetime));
             body.put("ephemeral", ephemeral);
             body.put("description", description);
             body.values().removeIf(Objects::isNull);

@@ -4,7 +4,7 @@ import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Converts an argument such as {@code 30d} to the whole seconds that the administration API uses. */
+/** Converts an argument such as {@code 30d} to whole seconds. */
 final class SecondsConverter implements ITypeConverter<Long> {
     @Override
     public Long convert(String text) {

@@ -124,7 +124,7 @@ final class StatusCommand extends EitherPortCommand.OnCluster {
             return super.call();
         }
         AdminClient api = client();
-        JsonNode all = await(() -> api.get("/namespaces?sort=severity"), this::areHealthy);
+        JsonNode all = await(() -> api.get("/namespaces?order=severity"), this::areHealthy);
         if (output.isJson()) {
             all.path("namespaces").forEach(cluster -> output.json(Formats.withAge(cluster, api.age())));
         } else {

@@ -107,7 +107,7 @@ record StatusText(Output output) {
                 clockTime(incident.path("start")),
                 incident.hasNonNull("end") ? clockTime(incident.path("end")) : "now",
                 text(incident, "summary")
-                        + Formats.quotation(incident, "; node " + text(incident, "node") + " reports ")
+                        + Formats.quotation(incident, "; node " + text(incident, "node_id") + " reports ")
                         + (incident.hasNonNull("mute_reason")
                                 ? " (muted: " + text(incident, "mute_reason") + ")"
                                 : ""));

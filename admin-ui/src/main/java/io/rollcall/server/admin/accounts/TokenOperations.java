@@ -30,8 +30,8 @@ import java.util.regex.Pattern;
 public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions actions, Clock clock) {
 
     public static final Duration DEFAULT_LIFETIME = Duration.ofDays(90);
-    public static final Duration MIN_LIFETIME = Duration.ofDays(1);
-    public static final Duration MAX_LIFETIME = Duration.ofDays(366);
+    private static final Duration MIN_LIFETIME = Duration.ofDays(1);
+    private static final Duration MAX_LIFETIME = Duration.ofDays(366);
 
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9._-]{0,63}");
 
@@ -49,7 +49,8 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
             throw refuseTeam(ctx);
         }
         Instant now = clock.instant();
-        ApiToken token = new ApiToken(name, owner, access, Viewer.of(ctx).name(), now, end(now, lifetime));
+        ApiToken token =
+                new ApiToken(name, owner, access, Viewer.of(ctx).name(), now, now.plus(requireValidLifetime(lifetime)));
         return issue(ctx, token, access, List.of());
     }
 
@@ -69,16 +70,17 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
         SignIns.SignIn signIn = signIns.of(ctx);
         Viewer viewer = Viewer.of(ctx);
         Instant now = clock.instant();
-        Instant end = signIn.end().orElseGet(() -> end(now, lifetime));
+        Instant end = signIn.end().orElseGet(() -> now.plus(requireValidLifetime(lifetime)));
         ApiToken token = new ApiToken(name, signIn.owner(), signIn.access(), viewer.name(), now, end);
         return issue(ctx, token, viewer.facade().granted(), List.of(signIn.condition()));
     }
 
-    private static Instant end(Instant now, Duration lifetime) {
+    /** Returns {@code lifetime} if a token can last that long, and throws {@link IllegalArgumentException} otherwise. */
+    public static Duration requireValidLifetime(Duration lifetime) {
         checkArgument(
                 lifetime.compareTo(MIN_LIFETIME) >= 0 && lifetime.compareTo(MAX_LIFETIME) <= 0,
                 "The token lifetime must be 1d to 366d.");
-        return now.plus(lifetime);
+        return lifetime;
     }
 
     /** Returns {@code name} if it is a valid token name, and throws {@link IllegalArgumentException} otherwise. */

@@ -16,6 +16,7 @@ import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
+import io.rollcall.text.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -95,9 +96,7 @@ public record AccountApi(AccountOperations accountOperations, TokenOperations to
         JsonBody body = JsonBody.of(ctx, "name", ROLE, TEAMS, NAMESPACES, ALL_NAMESPACES, ADDITIONAL_ROLES, "lifetime");
         String name = body.requiredText("name").toLowerCase(Locale.ROOT);
         RoleBindings access = access(ctx, body);
-        Duration lifetime = body.number(
-                        "lifetime", TokenOperations.MIN_LIFETIME.toSeconds(), TokenOperations.MAX_LIFETIME.toSeconds())
-                .map(Duration::ofSeconds)
+        Duration lifetime = body.parsed("lifetime", text -> TokenOperations.requireValidLifetime(Durations.parse(text)))
                 .orElse(TokenOperations.DEFAULT_LIFETIME);
         body.validated("name", () -> TokenOperations.requireValidName(name));
         ctx.status(HttpStatus.CREATED).json(tokenOperations.create(ctx, name, access, lifetime));

@@ -3,15 +3,17 @@ package io.rollcall.server.admin.api;
 import io.javalin.config.RoutesConfig;
 import io.rollcall.server.admin.view.GatewayMemberView;
 import io.rollcall.server.admin.viewer.Viewer;
+import java.util.List;
+import java.util.Map;
 
 /** Serves {@code /api/v1/gateways}, which lists the members of the gateway cluster. */
 public final class GatewaysApi {
     public void register(RoutesConfig routes) {
-        routes.get(
-                "/api/v1/gateways",
-                ctx -> ctx.json(Viewer.of(ctx).facade().reports().gatewayCluster().gateways().stream()
-                        .map(GatewaysApi::json)
-                        .toList()));
+        routes.get("/api/v1/gateways", ctx -> {
+            List<GatewayMemberView> gateways =
+                    Viewer.of(ctx).facade().reports().gatewayCluster().gateways();
+            ctx.json(Map.of("gateways", gateways.stream().map(GatewaysApi::json).toList()));
+        });
     }
 
     private static JsonObject json(GatewayMemberView member) {

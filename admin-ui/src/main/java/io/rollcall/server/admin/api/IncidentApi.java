@@ -57,7 +57,7 @@ public final class IncidentApi {
                 .put("end", period.end())
                 .put("cause", period.cause())
                 .put("summary", period.summary())
-                .put("node", period.quotation().map(Incident.Quotation::node))
+                .put("node_id", period.quotation().map(Incident.Quotation::node))
                 .put(
                         "message",
                         period.quotation().map(Incident.Quotation::message).orElse(""))

@@ -13,6 +13,7 @@ import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.NodeIdRange;
+import io.rollcall.text.Durations;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
@@ -64,7 +65,7 @@ public record JoinTokenApi(AuditedActions actions, Clock clock) {
                     identity,
                     nodeIds,
                     uses,
-                    body.seconds("lifetime").orElse(defaults.lifetime()),
+                    body.parsed("lifetime", Durations::parse).orElse(defaults.lifetime()),
                     body.flag("ephemeral"),
                     body.text("description").orElse(""));
         } catch (IllegalArgumentException e) {

@@ -29,7 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Serves {@code /api/v1/namespaces} and each namespace's details, nodes and history. Durations are in seconds. Lists
+ * Serves {@code /api/v1/namespaces} and each namespace's details, nodes and history. Lists
  * accept the same filter and sort parameters as the corresponding pages. Only node lists are paginated, and only if the
  * request has a {@code page} parameter.
  */

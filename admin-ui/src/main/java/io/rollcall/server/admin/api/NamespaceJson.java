@@ -24,13 +24,12 @@ import io.rollcall.server.tenant.state.NamespaceRecord;
 import io.rollcall.server.tenant.state.Team;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Converts a namespace to JSON. Durations are in seconds. */
+/** Converts a namespace to JSON. */
 final class NamespaceJson {
     static final String BOTH = "both";
     static final String CERTIFICATE = "certificate";
@@ -61,7 +60,7 @@ final class NamespaceJson {
     static JsonObject status(NamespaceSummary namespace, AdminFacade facade) {
         return withCluster(new JsonObject().put("namespace", namespace.name()), namespace)
                 .put("registry_id", facade.registryId())
-                .put("gateway_uptime", facade.gateway().uptime().toSeconds());
+                .put("gateway_uptime", facade.gateway().uptime().withNanos(0));
     }
 
     private static JsonObject withCluster(JsonObject json, NamespaceSummary namespace) {
@@ -150,23 +149,21 @@ final class NamespaceJson {
 
     static JsonObject history(NamespaceHistory history, Duration interval) {
         return new JsonObject()
-                .put("interval", interval.toMillis() / 1_000.0)
+                .put("interval", interval)
                 .put("sampled_at", history.sampledAt())
                 .put(
                         "leaders",
                         history.leaders().stream().map(NamespaceJson::leader).toList())
                 .put("heartbeats", history.heartbeats().stream().toArray())
-                .put("heartbeat_age", seconds(history.heartbeatAgeMillis()))
+                .put("heartbeat_age", durations(history.heartbeatAgeMillis()))
                 .put("joined", history.joined().stream().toArray())
                 .put("left", history.left().stream().toArray());
     }
 
-    private static List<@Nullable Double> seconds(Samples millis) {
-        List<@Nullable Double> seconds = new ArrayList<>();
-        for (int i = 0; i < millis.size(); i++) {
-            seconds.add(millis.get(i) < 0 ? null : millis.get(i) / 1_000.0);
-        }
-        return seconds;
+    private static List<@Nullable Duration> durations(Samples millis) {
+        return millis.stream()
+                .<@Nullable Duration>mapToObj(sample -> sample < 0 ? null : Duration.ofMillis(sample))
+                .toList();
     }
 
     private static JsonObject leader(LeaderSpan span) {

@@ -110,7 +110,7 @@ public record NodeApi(NodeActions actions) {
 
     private static void addDetails(JsonObject json, NodeReport report) {
         addRegistration(json, report.node());
-        json.put("heartbeat_age", report.node().heartbeatAge().toMillis() / 1_000.0);
+        json.put("heartbeat_age", report.node().heartbeatAge());
         json.put("revision", report.node().entry().revision());
         json.put("incarnation", report.incarnationText()); // JavaScript numbers cannot hold 64-bit integers.
         json.put(

@@ -15,6 +15,7 @@ import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.MemberCertificate;
 import io.rollcall.server.tenant.state.Mute;
 import io.rollcall.server.tenant.state.NamespaceRecord;
+import io.rollcall.text.Durations;
 import java.time.Duration;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
@@ -83,7 +84,7 @@ public record OperationApi(AuditedActions actions, boolean isClustered) {
     private void mute(Context ctx) throws ChangeRefusedException {
         JsonBody body = JsonBody.of(ctx, "duration", JsonBody.REASON);
         NamespaceRecord namespace = Viewer.of(ctx).record(ctx.pathParam("name"));
-        Duration duration = body.seconds("duration").orElseThrow(() -> body.missing("duration"));
+        Duration duration = body.parsed("duration", Durations::parse).orElseThrow(() -> body.missing("duration"));
         Operation<Mute> operation = body.validated("duration", () -> MuteOperations.mute(namespace, duration));
         ctx.json(NamespaceJson.mute(actions.perform(ctx, operation, body.reason())));
     }

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 
 /**
  * The filter, sort order and page of the namespace list, as given in a query string such as
- * {@code ?q=raft&show=attention&sort=name&page=2}.
+ * {@code ?text=raft&show=attention&order=name&page=2}.
  *
  * @param text the search text, in lower case. A namespace matches if its name contains this text, or if it has a node
  *     on a machine with exactly this name. An empty text matches all namespaces.
@@ -51,9 +51,9 @@ public record NamespaceQuery(String text, Show show, NamespaceOrder order, int p
      */
     public static NamespaceQuery of(Parameters parameters, NamespaceOrder defaultOrder) {
         return new NamespaceQuery(
-                parameters.text("q").toLowerCase(Locale.ROOT),
+                parameters.text("text").toLowerCase(Locale.ROOT),
                 parameters.enumValue("show", Show.class).orElse(Show.ALL),
-                parameters.enumValue("sort", NamespaceOrder.class).orElse(defaultOrder),
+                parameters.enumValue("order", NamespaceOrder.class).orElse(defaultOrder),
                 parameters.number("page", 1, 1, Integer.MAX_VALUE));
     }
 
@@ -85,9 +85,9 @@ public record NamespaceQuery(String text, Show show, NamespaceOrder order, int p
     /** Returns the query string, including the leading question mark. */
     public String queryString() {
         return new QueryString()
-                .with("sort", Parameters.enumValue(order))
+                .with("order", Parameters.enumValue(order))
                 .with("show", show == Show.ALL ? "" : Parameters.enumValue(show))
-                .with("q", text)
+                .with("text", text)
                 .with("page", page == 1 ? "" : Integer.toString(page))
                 .toString();
     }

@@ -50,7 +50,7 @@ public final class SearchPage {
         Set<String> namespaces = facade.namespacesOfMachine(text);
         return namespaces.size() == 1
                 ? nodeList(namespaces.iterator().next(), text)
-                : "/namespaces?q=" + URLEncoder.encode(text, StandardCharsets.UTF_8);
+                : "/namespaces?text=" + URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 
     static String nodeList(String namespace, String text) {

@@ -28,7 +28,7 @@ public record XdsReport(
      *
      * @param reason a short phrase, such as "registered by host name"
      */
-    public record ExcludedNode(int node, String reason) {}
+    public record ExcludedNode(int nodeId, String reason) {}
 
     /**
      * An xDS client's rejection of a response.

@@ -5,8 +5,11 @@ info:
   description: |
     Reads and changes everything that the console does, with the same roles, limits and audit records.
 
-    A namespace in which the caller has no role appears not to exist. Durations are in seconds. A request body is a JSON
-    object of at most 16 KiB, in which an unknown field is an error. Responses can gain fields in later versions.
+    A namespace in which the caller has no role appears not to exist. A request body is a JSON object of at most 16 KiB,
+    in which an unknown field is an error and an omitted flag is false. Responses can gain fields in later versions.
+
+    Names are in snake_case, durations are strings such as `30s`, and instants follow RFC 3339. A list is an object with
+    an array that is named after its items, except for the targets of Prometheus. Every error has the schema `Error`.
 servers:
   - url: /api/v1
 security:
@@ -27,9 +30,9 @@ paths:
       tags: [namespaces]
       summary: List the namespaces
       parameters:
-        - {name: q, in: query, schema: {type: string}, description: "Text that the name must contain, or the whole name or advertised host of a node's machine."}
+        - {name: text, in: query, schema: {type: string}, description: "Text that the name must contain, or the whole name or advertised host of a node's machine."}
         - {name: show, in: query, schema: {type: string, enum: [all, attention, muted, leaderless, empty]}}
-        - {name: sort, in: query, schema: {type: string, enum: [name, severity, nodes]}}
+        - {name: order, in: query, schema: {type: string, enum: [name, severity, nodes]}}
       responses:
         "200":
           description: OK
@@ -771,7 +774,7 @@ paths:
       responses:
         "200":
           description: OK
-          content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/Gateway"}}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/GatewayList"}}}
         default: {$ref: "#/components/responses/Error"}
 
   /gateways/{id}/dismiss:
@@ -857,7 +860,15 @@ components:
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
 
   schemas:
+    Duration:
+      type: string
+      pattern: '^[0-9]+(\.[0-9]{1,3})?(ms|s|m|h|d)$'
+      description: A number and one unit, as in the configuration file, such as 250ms, 30s, 5m, 12h or 7d.
+
     # Requests
+    #
+    # Their fields state a default only in the description. A generated client sends the value of the keyword "default"
+    # as if the user had chosen it, which can conflict with another field or with an existing object.
 
     Reason:
       type: object
@@ -954,11 +965,9 @@ components:
       properties:
         force:
           type: boolean
-          default: false
           description: Whether to take the next step of the current rotation now, instead of starting a rotation.
         immediately:
           type: boolean
-          default: false
           description: >-
             Whether the new CA signs without waiting until all nodes trust it. Requires an administrator of all
             namespaces.
@@ -974,17 +983,15 @@ components:
             identity is already enrolled, its key is replaced. Cannot be combined with node_ids.
         node_ids:
           type: string
-          default: 1-2147483647
-          description: The range from which each node gets the lowest free id.
-        max_uses: {type: integer, minimum: 1, maximum: 10000, default: 1}
-        lifetime: {type: integer, minimum: 1, maximum: 31622400, default: 3600}
+          description: The range from which each node gets the lowest free id. Without identity, the default is 1-2147483647.
+        max_uses: {type: integer, minimum: 1, maximum: 10000, description: The default is 1.}
+        lifetime: {$ref: "#/components/schemas/Duration", description: From 1s to 366d. The default is 1h.}
         ephemeral:
           type: boolean
-          default: false
           description: >-
             Whether each identity is forgotten once its node is gone and its last certificate has expired. Cannot be
             combined with identity.
-        description: {type: string, maxLength: 200, default: ""}
+        description: {type: string, maxLength: 200}
     ClusterReset:
       type: object
       additionalProperties: false
@@ -995,14 +1002,14 @@ components:
           format: int64
           minimum: 1
           description: The current epoch, so that a repeated request cannot reset the namespace twice.
-        force: {type: boolean, default: false, description: Whether to reset even though nodes are running.}
+        force: {type: boolean, description: Whether to reset even though nodes are running.}
         reason: {type: string, minLength: 1, maxLength: 200}
     NewMute:
       type: object
       additionalProperties: false
       required: [duration, reason]
       properties:
-        duration: {type: integer, minimum: 1, maximum: 604800, description: "How long the mute lasts, from now."}
+        duration: {$ref: "#/components/schemas/Duration", description: "How long the mute lasts, from 1s to 7d."}
         reason: {type: string, minLength: 1, maxLength: 200}
     NamespaceDefinition:
       type: object
@@ -1060,7 +1067,7 @@ components:
         role: {$ref: "#/components/schemas/Role"}
         teams: {type: array, items: {type: string}, description: The names of existing teams.}
         namespaces: {type: array, items: {type: string}, description: Required unless teams or all_namespaces is set.}
-        all_namespaces: {type: boolean, default: false}
+        all_namespaces: {type: boolean}
     NewAccess:
       type: object
       additionalProperties: false
@@ -1069,7 +1076,7 @@ components:
         role: {$ref: "#/components/schemas/Role"}
         teams: {type: array, items: {type: string}, description: The names of existing teams.}
         namespaces: {type: array, items: {type: string}, description: Required unless teams or all_namespaces is set.}
-        all_namespaces: {type: boolean, default: false}
+        all_namespaces: {type: boolean}
         additional_roles: {type: array, items: {$ref: "#/components/schemas/NewRole"}}
     NewAccount:
       type: object
@@ -1080,7 +1087,7 @@ components:
         role: {$ref: "#/components/schemas/Role"}
         teams: {type: array, items: {type: string}, description: The names of existing teams.}
         namespaces: {type: array, items: {type: string}, description: Required unless teams or all_namespaces is set.}
-        all_namespaces: {type: boolean, default: false}
+        all_namespaces: {type: boolean}
         additional_roles: {type: array, items: {$ref: "#/components/schemas/NewRole"}}
     TokenRevocation:
       type: object
@@ -1096,9 +1103,9 @@ components:
         role: {$ref: "#/components/schemas/Role"}
         teams: {type: array, items: {type: string}, description: The names of existing teams.}
         namespaces: {type: array, items: {type: string}, description: Required unless teams or all_namespaces is set.}
-        all_namespaces: {type: boolean, default: false}
+        all_namespaces: {type: boolean}
         additional_roles: {type: array, items: {$ref: "#/components/schemas/NewRole"}}
-        lifetime: {type: integer, minimum: 86400, maximum: 31622400, default: 7776000}
+        lifetime: {$ref: "#/components/schemas/Duration", description: From 1d to 366d. The default is 90d.}
     Role: {type: string, enum: [viewer, operator, administrator]}
 
     # Responses
@@ -1145,7 +1152,7 @@ components:
       properties:
         namespace: {type: string}
         registry_id: {type: string, description: Revisions are comparable only if they have the same registry id.}
-        gateway_uptime: {type: integer, format: int64}
+        gateway_uptime: {$ref: "#/components/schemas/Duration"}
     Cluster:
       type: object
       required: [health, since, expected, software, revision, epoch, run, bootstrap, bootstrap_policy, term, leader, conflict,
@@ -1210,7 +1217,7 @@ components:
       required: [name]
       properties:
         name: {type: string, pattern: "^[a-z0-9]{1,32}$"}
-        max_namespaces: {type: integer, minimum: 0, maximum: 1000, default: 10}
+        max_namespaces: {type: integer, minimum: 0, maximum: 1000, description: The default for a new team is 10.}
         adopt: {type: boolean, description: "Gives the team the existing namespaces with its prefix, with their keys and history."}
     TeamSettings:
       type: object
@@ -1339,9 +1346,9 @@ components:
         last_nack: {oneOf: [{$ref: "#/components/schemas/XdsNack"}, {type: "null"}]}
     ExcludedNode:
       type: object
-      required: [node, reason]
+      required: [node_id, reason]
       properties:
-        node: {type: integer}
+        node_id: {type: integer}
         reason: {type: string}
     XdsNack:
       type: object
@@ -1461,7 +1468,7 @@ components:
           maxItems: 100
           items: {type: string, description: "A node id, node/ID, operator/NAME or reader/NAME."}
         reason: {type: string, minLength: 1, maxLength: 200, description: The reason for the audit log.}
-        dry_run: {type: boolean, default: false, description: Whether to only check and describe the change.}
+        dry_run: {type: boolean, description: Whether to only check and describe the change.}
         version: {type: string, description: The version of a dry run. The request is refused if a node has changed since.}
     ChangedNodes:
       type: object
@@ -1493,7 +1500,7 @@ components:
         incidents: {type: array, items: {$ref: "#/components/schemas/Incident"}}
     Incident:
       type: object
-      required: [namespace, health, start, end, cause, summary, node, message, mute_reason]
+      required: [namespace, health, start, end, cause, summary, node_id, message, mute_reason]
       properties:
         namespace: {type: [string, "null"], description: "Null if the health is unknown, which applies to all namespaces."}
         health:
@@ -1504,20 +1511,20 @@ components:
         end: {type: [string, "null"], format: date-time, description: Null while the incident lasts.}
         cause: {type: string, description: "The cause of the first issue, or not_observed."}
         summary: {type: string}
-        node: {type: [integer, "null"], description: The node from which the message comes.}
+        node_id: {type: [integer, "null"], description: The node from which the message comes.}
         message: {type: string, description: "A node's own text, or empty. Show it only as a quotation."}
         mute_reason: {type: [string, "null"], description: Set if the incident began during a mute.}
     History:
       type: object
       required: [interval, sampled_at, leaders, heartbeats, heartbeat_age, joined, left]
       properties:
-        interval: {type: number, description: The time between two samples.}
+        interval: {$ref: "#/components/schemas/Duration", description: The time between two samples.}
         sampled_at: {type: string, format: date-time, description: The time of the last sample in each list.}
         leaders: {type: array, items: {$ref: "#/components/schemas/LeaderSpan"}}
         heartbeats: {type: array, items: {type: integer}}
         heartbeat_age:
           type: array
-          items: {type: [number, "null"]}
+          items: {oneOf: [{$ref: "#/components/schemas/Duration"}, {type: "null"}]}
           description: The 99th percentile of the time since each node's last heartbeat.
         joined: {type: array, items: {type: integer}}
         left: {type: array, items: {type: integer}}
@@ -1634,7 +1641,7 @@ components:
       required: [namespace]
       properties:
         namespace: {type: string}
-        heartbeat_age: {type: number}
+        heartbeat_age: {$ref: "#/components/schemas/Duration"}
         revision: {type: integer, format: int64}
         incarnation: {type: string, description: An unsigned 64-bit number.}
         connections: {type: array, items: {$ref: "#/components/schemas/Connection"}}
@@ -1810,6 +1817,11 @@ components:
       properties:
         name: {type: string, description: The name of the account or API token.}
         secret: {type: string, description: "The password or token, which cannot be retrieved again."}
+    GatewayList:
+      type: object
+      required: [gateways]
+      properties:
+        gateways: {type: array, items: {$ref: "#/components/schemas/Gateway"}}
     Gateway:
       type: object
       required: [id, state, node_address, console_url, version, started_at, owned_namespaces, is_self, lag, reported_at]
@@ -1825,5 +1837,7 @@ components:
         lag:
           type: [integer, "null"]
           format: int64
-          description: Null unless the gateway is running and the token has a role in all namespaces.
+          description: >-
+            The number of changes in the store that the gateway had not yet applied. Null unless the gateway is running
+            and the token has a role in all namespaces.
         reported_at: {type: string, format: date-time}

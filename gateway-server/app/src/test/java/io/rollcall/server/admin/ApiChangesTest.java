@@ -57,6 +57,9 @@ class ApiChangesTest extends GatewayConsoleTest {
             {"/api-tokens", "{'name': 'a', 'role': 'root', 'all_namespaces': true}", "role: unknown role"},
             {"/api-tokens", "{'name': 'a', 'role': 'viewer', 'namespaces': []}", "namespaces: either list"},
             {"/api-tokens", "{'name': 'a', 'role': 'viewer', 'namespaces': [1]}", "namespaces: invalid value"},
+            {"/api-tokens", "{'name': 'a', 'role': 'viewer', 'namespaces': ['a'], 'lifetime': '23h'}", "1d to 366d"},
+            {"/api-tokens", "{'name': 'a', 'role': 'viewer', 'namespaces': ['a'], 'lifetime': '367d'}", "1d to 366d"},
+            {"/api-tokens", "{'name': 'a', 'role': 'viewer', 'namespaces': ['a'], 'lifetime': 86400}", "a string"},
             {"/accounts", "{'user': 'a', 'role': 'viewer', 'namespaces': ['a'], 'all_namespaces': true}", "either list"}
         }) {
             assertRefused(post(admin, example[0], example[1]), 400, example[2]);

@@ -36,7 +36,7 @@ class MachineSearchTest extends GatewayConsoleTest {
         assertThat(found(admin, "fd00::1")).containsExactlyInAnyOrder("beta", "stock");
         assertThat(found(admin, "host")).isEmpty();
         assertThat(admin.get(target(admin, "host-1")).body()).contains("href=\"/namespaces/stock?text=host-1\"");
-        assertThat(admin.get("/api/v1/namespaces?q=host-1").body())
+        assertThat(admin.get("/api/v1/namespaces?text=host-1").body())
                 .contains("\"alpha\"", "\"orders\"", "\"stock\"")
                 .doesNotContain("\"other\"");
 

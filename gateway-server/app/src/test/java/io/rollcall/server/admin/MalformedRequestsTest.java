@@ -67,7 +67,7 @@ class MalformedRequestsTest extends GatewayConsoleTest {
         expect(404, "GET /events/-1", "", "");
         expect(404, "GET /namespaces/alpha/nodes/" + HUGE, "", "");
         expect(400, "GET /namespaces/alpha/remove-nodes?node=-1", "", "");
-        expect(200, "GET /namespaces?page=2147483647&q=%00", "", "");
+        expect(200, "GET /namespaces?page=2147483647&text=%00", "", "");
         expect(200, "GET /namespaces/alpha?page=2147483647", "", "");
         expect(303, "GET /search?q=%0d%0a&q=%ff", "", "");
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests mutes in the console, the API and the metrics. {@code alerts.test.yaml} tests their effect on the alerts. */
 class MuteTest extends GatewayConsoleTest {
-    private static final String FOR_AN_HOUR = "{'duration': 3600, 'reason': 'upgrade'}";
+    private static final String FOR_AN_HOUR = "{'duration': '1h', 'reason': 'upgrade'}";
 
     private TeamSetup setup;
 
@@ -127,13 +127,22 @@ class MuteTest extends GatewayConsoleTest {
     @Test
     void anUnboundedOrUnexplainedMute_isRefused() throws IOException {
         Map.of(
-                        "{'reason': 'test'}", "duration: this field is required",
-                        "{'reason': 'test', 'duration': 0}", "from 1s to 7d",
-                        "{'reason': 'test', 'duration': -60}", "from 1s to 7d",
-                        "{'reason': 'test', 'duration': 604801}", "from 1s to 7d",
-                        "{'reason': 'test', 'duration': '1h'}", "a whole number of seconds",
-                        "{'duration': 60}", "reason: this field is required",
-                        "{'reason': ' ', 'duration': 60}", "Enter a reason")
+                        "{'reason': 'test'}",
+                        "duration: this field is required",
+                        "{'reason': 'test', 'duration': '0s'}",
+                        "from 1s to 7d",
+                        "{'reason': 'test', 'duration': '-60s'}",
+                        "duration: expected a duration",
+                        "{'reason': 'test', 'duration': '604801s'}",
+                        "from 1s to 7d",
+                        "{'reason': 'test', 'duration': '60'}",
+                        "duration: expected a duration",
+                        "{'reason': 'test', 'duration': 3600}",
+                        "duration: invalid value (expected: a string)",
+                        "{'duration': '1m'}",
+                        "reason: this field is required",
+                        "{'reason': ' ', 'duration': '1m'}",
+                        "Enter a reason")
                 .forEach((body, message) ->
                         assertRefused(setup.send("POST", "/namespaces/alpha/mute", body), 400, message));
         for (String duration : List.of("", "60", "0s", "8d", "999999999d", "forever")) {
@@ -144,7 +153,7 @@ class MuteTest extends GatewayConsoleTest {
         }
         assertThat(isMuted("alpha")).isFalse();
 
-        setup.call("POST", "/namespaces/alpha/mute", "{'reason': 'test', 'duration': 604800}");
+        setup.call("POST", "/namespaces/alpha/mute", "{'reason': 'test', 'duration': '7d'}");
         assertThat(isMuted("alpha")).isTrue();
     }
 

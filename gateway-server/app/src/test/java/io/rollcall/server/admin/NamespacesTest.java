@@ -46,13 +46,13 @@ class NamespacesTest extends GatewayConsoleTest {
     @Test
     void queryParameters_filterAndSortTheList() {
         assertThat(rows("/namespaces")).containsExactly("omega", "gamma", "alpha", "beta");
-        assertThat(rows("/namespaces?sort=name")).containsExactly("alpha", "beta", "gamma", "omega");
-        assertThat(rows("/namespaces?sort=nodes")).containsExactly("beta", "alpha", "omega", "gamma");
-        assertThat(rows("/namespaces?q=ME")).containsExactly("omega");
+        assertThat(rows("/namespaces?order=name")).containsExactly("alpha", "beta", "gamma", "omega");
+        assertThat(rows("/namespaces?order=nodes")).containsExactly("beta", "alpha", "omega", "gamma");
+        assertThat(rows("/namespaces?text=ME")).containsExactly("omega");
         assertThat(rows("/namespaces?show=attention")).containsExactly("omega", "gamma");
         assertThat(rows("/namespaces?show=leaderless")).containsExactly("beta");
-        assertThat(rows("/namespaces?show=empty&sort=")).containsExactly("gamma");
-        assertThat(browser.get("/namespaces?q=%3Cb%3E").body())
+        assertThat(rows("/namespaces?show=empty&order=")).containsExactly("gamma");
+        assertThat(browser.get("/namespaces?text=%3Cb%3E").body())
                 .contains("No namespaces match this filter", "value=\"&lt;b>\"")
                 .doesNotContain("<b>");
     }
@@ -61,7 +61,7 @@ class NamespacesTest extends GatewayConsoleTest {
     void jsonApi_acceptsTheSameQueryParameters() throws IOException {
         List<String> names = new ArrayList<>();
         new ObjectMapper()
-                .readTree(browser.get("/api/v1/namespaces?show=attention&sort=severity")
+                .readTree(browser.get("/api/v1/namespaces?show=attention&order=severity")
                         .body())
                 .get("namespaces")
                 .forEach(namespace -> names.add(namespace.get("name").asText()));
@@ -71,9 +71,9 @@ class NamespacesTest extends GatewayConsoleTest {
     @Test
     @Tag("long")
     void refresh_isCachedPerQuery() {
-        assertThat(browser.get("/namespaces?q=alpha", "HX-Request", "true").body())
+        assertThat(browser.get("/namespaces?text=alpha", "HX-Request", "true").body())
                 .contains("ns-alpha");
-        assertThat(browser.get("/namespaces?q=beta", "HX-Request", "true").body())
+        assertThat(browser.get("/namespaces?text=beta", "HX-Request", "true").body())
                 .contains("ns-beta")
                 .doesNotContain("ns-alpha");
     }
@@ -87,34 +87,34 @@ class NamespacesTest extends GatewayConsoleTest {
                 IntStream.range(0, 120).mapToObj("team-%03d"::formatted).toList(),
                 Map.of());
         browser = fixture.signedIn();
-        assertThat(rows("/namespaces?q=team&sort=name")).hasSize(50).startsWith("team-000");
-        assertThat(browser.get("/namespaces?q=team&sort=name").body())
-                .contains("1 to 50 of 120", "href=\"/namespaces?sort=name&amp;q=team&amp;page=2\"")
+        assertThat(rows("/namespaces?text=team&order=name")).hasSize(50).startsWith("team-000");
+        assertThat(browser.get("/namespaces?text=team&order=name").body())
+                .contains("1 to 50 of 120", "href=\"/namespaces?order=name&amp;text=team&amp;page=2\"")
                 .doesNotContain("page-previous");
-        assertThat(rows("/namespaces?q=team&sort=name&page=3")).hasSize(20).startsWith("team-100");
+        assertThat(rows("/namespaces?text=team&order=name&page=3")).hasSize(20).startsWith("team-100");
         // A saved URL may point past the end of the list, in which case the last page is shown.
-        assertThat(rows("/namespaces?q=team&sort=name&page=9")).hasSize(20);
+        assertThat(rows("/namespaces?text=team&order=name&page=9")).hasSize(20);
     }
 
     @Test
     void invalidParameter_isRefused_withTheExpectedValues() {
-        for (String query : List.of("sort=age", "show=x", "page=0", "page=-1", "page=99999999999")) {
+        for (String query : List.of("order=age", "show=x", "page=0", "page=-1", "page=99999999999")) {
             HttpResponse<String> response = browser.get("/namespaces?" + query);
             assertThat(response.statusCode()).as(query).isEqualTo(400);
             assertThat(response.body()).contains("expected");
         }
-        assertThat(browser.get("/api/v1/namespaces?sort=age").body())
-                .contains("sort: age (expected: severity, name, nodes)");
+        assertThat(browser.get("/api/v1/namespaces?order=age").body())
+                .contains("order: age (expected: severity, name, nodes)");
     }
 
     @Test
     void search_redirectsToTheMatchingPage() {
         assertThat(searchTarget("Alpha")).isEqualTo("/namespaces/alpha");
         assertThat(searchTarget("alpha/17")).startsWith("/namespaces/alpha");
-        assertThat(searchTarget("delta/17")).isEqualTo("/namespaces?q=delta%2F17");
-        assertThat(searchTarget("a&b")).isEqualTo("/namespaces?q=a%26b");
-        assertThat(searchTarget("//evil.example")).isEqualTo("/namespaces?q=%2F%2Fevil.example");
-        assertThat(searchTarget("")).isEqualTo("/namespaces?q=");
+        assertThat(searchTarget("delta/17")).isEqualTo("/namespaces?text=delta%2F17");
+        assertThat(searchTarget("a&b")).isEqualTo("/namespaces?text=a%26b");
+        assertThat(searchTarget("//evil.example")).isEqualTo("/namespaces?text=%2F%2Fevil.example");
+        assertThat(searchTarget("")).isEqualTo("/namespaces?text=");
     }
 
     /** Verifies that every link in the navigation menu leads to a page that exists. */

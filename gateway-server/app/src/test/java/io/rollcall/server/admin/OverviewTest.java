@@ -190,10 +190,10 @@ class OverviewTest extends GatewayConsoleTest {
         fixture.gateway.sample(360);
         JsonNode history = new ObjectMapper()
                 .readTree(browser.get("/api/v1/namespaces/alpha/history").body());
-        assertThat(history.get("interval").asDouble()).isEqualTo(10);
+        assertThat(history.get("interval").asText()).isEqualTo("10s");
         assertThat(history.get("heartbeats")).hasSize(360);
         assertThat(history.get("heartbeats").get(359).asInt()).isEqualTo(100);
-        assertThat(history.get("heartbeat_age").get(205).asDouble()).isEqualTo(4.1);
+        assertThat(history.get("heartbeat_age").get(205).asText()).isEqualTo("4100ms");
         assertThat(history.get("left").size()).isEqualTo(360);
         assertThat(Instant.parse(history.get("sampled_at").asText())).isBeforeOrEqualTo(Instant.now());
         assertThat(history.get("leaders"))

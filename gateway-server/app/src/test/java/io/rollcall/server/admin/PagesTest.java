@@ -132,7 +132,7 @@ class PagesTest extends GatewayConsoleTest {
 
     @Test
     void refusedInput_isHtmlEscaped() {
-        assertEscaped(browser.get("/namespaces?sort=" + URLEncoder.encode(MARKUP, StandardCharsets.UTF_8)));
+        assertEscaped(browser.get("/namespaces?order=" + URLEncoder.encode(MARKUP, StandardCharsets.UTF_8)));
         assertEscaped(browser.post(
                 "/namespaces/alpha/settings", Map.of("csrf", browser.csrf(), "quota_nodes", MARKUP, "reason", MARKUP)));
     }
@@ -205,7 +205,7 @@ class PagesTest extends GatewayConsoleTest {
         Pattern apiMenu = Pattern.compile("(?s)>API</summary>.*?href=\"([^\"]+)\".*data-copy=\"([^\"]+)\".*<main ");
         for (String path : List.of(
                 "/",
-                "/namespaces?show=attention&q=a",
+                "/namespaces?show=attention&text=a",
                 "/namespaces/alpha",
                 "/namespaces/alpha/nodes/1",
                 "/namespaces/alpha/settings",
@@ -306,8 +306,8 @@ class PagesTest extends GatewayConsoleTest {
         assertThat(node.get("node_id").asInt()).isEqualTo(2);
         assertThat(node.get("host").asText()).isEqualTo("10.0.0.2");
         assertThat(node.get("state").asText()).isEqualTo("suspected");
-        assertThat(json("/api/v1/namespaces/alpha/nodes/2").get("heartbeat_age").asDouble())
-                .isEqualTo(12.0);
+        assertThat(json("/api/v1/namespaces/alpha/nodes/2").get("heartbeat_age").asText())
+                .isEqualTo("12s");
         assertThat(Instant.parse(node.get("last_seen").asText())).isBefore(Instant.now());
         assertThat(node.has("joined_at")).isTrue();
     }

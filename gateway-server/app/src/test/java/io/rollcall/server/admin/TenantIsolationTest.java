@@ -40,7 +40,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
     /** Matches timestamps, durations, chart coordinates, and the hashes of the page sections that contain them. */
     private static final Pattern TIME_DEPENDENT = Pattern.compile(String.join(
             "|",
-            "\"(heartbeat_age|gateway_uptime)\":[\\d.]+",
+            "\"(heartbeat_age|gateway_uptime)\":\"\\w+\"",
             "\\d{4}-\\d\\d-\\d\\d",
             "\\d\\d:\\d\\d(:\\d\\d)?(\\.\\d+)?",
             "( ?[\\d.]+ (ms|s|min|h|days?)\\b)+",
@@ -278,7 +278,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
         String search = "/search?q=host-" + NODE;
         assertThat(globalAdmin.get(search).headers().firstValue("Location"))
                 .hasValue("/namespaces/" + OTHER + "?text=host-" + NODE);
-        assertThat(tenantAdmin.get(search).headers().firstValue("Location")).hasValue("/namespaces?q=host-" + NODE);
+        assertThat(tenantAdmin.get(search).headers().firstValue("Location")).hasValue("/namespaces?text=host-" + NODE);
         String own = fixture.eventId("namespace=alpha");
         for (Browser user : List.of(tenantAdmin, globalAdmin)) {
             assertThat(user.get("/namespaces/alpha/events?namespace=" + OTHER).body())

@@ -52,7 +52,7 @@ class AdminApiIT {
             "POST /namespaces/{name}/reset",
             "{'epoch': {epoch}, 'force': true, 'reason': 'a test'}",
             "POST /namespaces/{name}/mute",
-            "{'duration': 60, 'reason': 'a test'}",
+            "{'duration': '1m', 'reason': 'a test'}",
             "PATCH /namespaces/{name}",
             "{'node_timeout': '3h'}",
             "POST /certificates/block",
@@ -96,7 +96,7 @@ class AdminApiIT {
         assertThat(configured.get("credential_lifetime").asInt()).isEqualTo(600);
         assertThat(configured.at("/kubernetes/node_ids").asText()).isEqualTo("0-4");
         JoinToken token = JoinToken.parse(
-                api.ok("POST /namespaces/schemas/join-tokens", "{'node_ids': '7-9', 'max_uses': 2, 'lifetime': 60}")
+                api.ok("POST /namespaces/schemas/join-tokens", "{'node_ids': '7-9', 'max_uses': 2, 'lifetime': '1m'}")
                         .get("token")
                         .asText());
         assertThat(new EnrollmentClient("schemas").enroll(gateway, token).identity())

@@ -8,6 +8,7 @@ import io.rollcall.cli.Main;
 import io.rollcall.systemtests.harness.AdminCli.Result;
 import io.rollcall.systemtests.harness.GatewayExtension;
 import io.rollcall.systemtests.harness.NodeCalls;
+import io.rollcall.text.Durations;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -193,9 +194,8 @@ class BothFormsIT {
             }
         }
         if (admin.has("gateway_uptime")) {
-            assertThat(operator.remove("gateway_uptime").asLong()
-                            - admin.remove("gateway_uptime").asLong())
-                    .isBetween(-60L, 60L);
+            assertThat(Durations.parse(operator.remove("gateway_uptime").asText()))
+                    .isCloseTo(Durations.parse(admin.remove("gateway_uptime").asText()), Duration.ofMinutes(1));
         }
     }
 

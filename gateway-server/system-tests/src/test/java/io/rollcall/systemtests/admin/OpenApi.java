@@ -1,6 +1,7 @@
 package io.rollcall.systemtests.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
@@ -8,6 +9,7 @@ import io.rollcall.server.admin.api.OpenApiDocument;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -19,7 +21,7 @@ import java.util.stream.Stream;
 final class OpenApi {
 
     private static final Set<String> METHODS = Set.of("get", "post", "put", "patch", "delete");
-    private static final JsonNode DOCUMENT = read();
+    static final JsonNode DOCUMENT = read();
 
     /** The operations by route, such as {@code GET /namespaces/{name}}. */
     static final Map<String, JsonNode> OPERATIONS = operations();
@@ -99,6 +101,12 @@ final class OpenApi {
         if (schema.has("enum")) {
             assertThat(schema.get("enum")).as(where).contains(value);
         }
+        if (value.isTextual() && schema.has("pattern")) {
+            assertThat(value.asText()).as(where).matches(schema.get("pattern").asText());
+        }
+        if (value.isTextual() && schema.path("format").asText().equals("date-time")) {
+            assertThatCode(() -> Instant.parse(value.asText())).as(where).doesNotThrowAnyException();
+        }
         if (value.isArray()) {
             value.forEach(item -> check(where + "[]", item, schema.get("items")));
         } else if (schema.path("additionalProperties").isObject()) {
@@ -130,7 +138,7 @@ final class OpenApi {
                 schema.path("allOf").valueStream().map(OpenApi::resolve).flatMap(OpenApi::withBases));
     }
 
-    private static JsonNode resolve(JsonNode node) {
+    static JsonNode resolve(JsonNode node) {
         return node.has("$ref") ? DOCUMENT.requiredAt(node.get("$ref").asText().substring(1)) : node;
     }
 

@@ -8,7 +8,11 @@ import io.rollcall.server.admin.TestEnrollment;
 import io.rollcall.server.admin.TestNode;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
+import io.rollcall.server.testing.Checkout;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.net.http.HttpClient;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import javax.net.ssl.SSLContext;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -123,6 +129,47 @@ class OpenApiIT {
         assertThat(api.ok("GET /namespaces/large/nodes").get("nodes").size()).isEqualTo(10_000);
     }
 
+    /** Generates a Java client with OpenAPI Generator, and runs the resource {@code GeneratedClientCalls.java} with it. */
+    @Test
+    @Tag("long")
+    void aGeneratedClient_readsAndChangesTheGateway(@TempDir Path dir) throws Exception {
+        new TestEnrollment(fixture).create("generated");
+        fixture.register("generated", 1, List.of(TestNode.leader(1)));
+        Path tools = Checkout.path("gateway-server/system-tests/target/openapi-generator");
+        Path document = Checkout.path("admin-ui/src/main/resources/io/rollcall/server/admin/api/openapi.yaml");
+        Path calls = Checkout.path("gateway-server/system-tests/src/test/resources/GeneratedClientCalls.java");
+        String sources = dir.resolve("src/main/java").toString();
+        String classPath = System.getProperty("java.class.path") + ":" + tools.resolve("jakarta.annotation-api.jar");
+
+        Process generator = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-jar",
+                        tools.resolve("openapi-generator-cli.jar").toString(),
+                        "generate",
+                        "--generator-name=java",
+                        "--library=native",
+                        "--additional-properties=openApiNullable=false,useJakartaEe=true",
+                        "--input-spec=" + document,
+                        "--output=" + dir)
+                .redirectErrorStream(true)
+                .start();
+        String log = new String(generator.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(generator.waitFor()).as(log).isZero();
+        String[] options = {
+            "-proc:none", "-cp", classPath, "-sourcepath", sources, "-d", dir.toString(), calls.toString()
+        };
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, options))
+                .as("the compiler's exit code")
+                .isZero();
+
+        try (URLClassLoader loader =
+                new URLClassLoader(new URL[] {dir.toUri().toURL()}, getClass().getClassLoader())) {
+            loader.loadClass("GeneratedClientCalls")
+                    .getMethod("run", SSLContext.class, int.class, String.class)
+                    .invoke(null, fixture.certificates.tls(), fixture.console.port(), api.token());
+        }
+    }
+
     @Test
     void everyOperation_matchesItsSchemas() throws Exception {
 
@@ -140,9 +187,9 @@ class OpenApiIT {
         api.ok("POST /certificates/block", certificate);
         api.ok("PATCH /namespaces/alpha", "{'quota_nodes': '5', 'reason': 'a test'}");
         api.ok("POST /accounts", "{'user': 'anna', 'role': 'viewer', 'namespaces': ['alpha']}");
-        api.ok("POST /api-tokens", "{'name': 'job', 'role': 'operator', 'all_namespaces': true, 'lifetime': 86400}");
+        api.ok("POST /api-tokens", "{'name': 'job', 'role': 'operator', 'all_namespaces': true, 'lifetime': '1d'}");
 
-        api.ok("POST /namespaces/alpha/mute", "{'duration': 3600, 'reason': 'a test'}");
+        api.ok("POST /namespaces/alpha/mute", "{'duration': '1h', 'reason': 'a test'}");
         api.ok("POST /teams", "{'name': 'ml'}");
         api.ok("PATCH /teams/ml", "{'max_namespaces': 3}");
         String event = api.ok("GET /audit").at("/events/0/id").asText();

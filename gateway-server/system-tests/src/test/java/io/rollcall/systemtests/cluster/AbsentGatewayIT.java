@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,11 +39,10 @@ class AbsentGatewayIT {
     }
 
     private static Optional<JsonNode> row(ConsoleHttp console, RunningGateway gateway) throws Exception {
-        return StreamSupport.stream(
-                        new ObjectMapper()
-                                .readTree(console.page("/api/v1/gateways"))
-                                .spliterator(),
-                        false)
+        return new ObjectMapper()
+                .readTree(console.page("/api/v1/gateways"))
+                .get("gateways")
+                .valueStream()
                 .filter(row -> row.path("node_address").asText().equals(gateway.target()))
                 .findFirst();
     }
