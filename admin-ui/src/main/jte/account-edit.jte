@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.accounts.AccountModel
+@import io.rollcall.server.admin.account.AccountModel
 @param AccountModel model
 !{var name = model.account().name();}
 <div class="page">

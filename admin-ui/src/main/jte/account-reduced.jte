@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.accounts.AccountsPage
+@import io.rollcall.server.admin.account.AccountsPage
 @param AccountsPage.Reduced model
 <div class="page">
 <h1 class="wrap">${model.title()}</h1>

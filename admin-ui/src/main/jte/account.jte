@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.signin.AccountForm
+@import io.rollcall.server.admin.auth.AccountForm
 @param AccountForm model
 <div class="page">
 <h1>Account</h1>

@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.accounts.AccountsModel
+@import io.rollcall.server.admin.account.AccountsModel
 @param AccountsModel model
 <div class="page">
 <h1>Accounts</h1>

@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.actions.ActionModel
+@import io.rollcall.server.admin.web.ActionModel
 @param ActionModel model
 !{var form = model.form();}
 <div class="page">

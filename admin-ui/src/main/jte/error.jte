@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.page.ErrorReport
+@import io.rollcall.server.admin.web.ErrorReport
 @param ErrorReport model
 <section class="card narrow" data-testid="error">
     <h1>${model.heading()}</h1>

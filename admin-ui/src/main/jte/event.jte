@@ -1,6 +1,6 @@
 @import io.rollcall.server.admin.view.EventOrigin
-@import io.rollcall.server.admin.events.EventModel
-@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.event.EventModel
+@import io.rollcall.server.admin.web.Formats
 @param EventModel model
 !{var event = model.event();}
 <div class="page">

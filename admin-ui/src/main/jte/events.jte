@@ -1,9 +1,9 @@
 @import io.rollcall.server.admin.view.EventKind
 @import io.rollcall.server.admin.view.EventOrigin
 @import io.rollcall.server.admin.view.EventPeriod
-@import io.rollcall.server.admin.events.EventsModel
-@import io.rollcall.server.admin.page.Formats
-@import io.rollcall.server.admin.page.Parameters
+@import io.rollcall.server.admin.event.EventsModel
+@import io.rollcall.server.admin.web.Formats
+@import io.rollcall.server.admin.web.Parameters
 @param EventsModel model
 !{var query = model.query();}
 !{var rows = model.page().rows();}

@@ -1,6 +1,6 @@
 @import io.rollcall.server.admin.view.GatewayState
-@import io.rollcall.server.admin.gateways.GatewaysModel
-@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.gateway.GatewaysModel
+@import io.rollcall.server.admin.web.Formats
 @import java.time.Duration
 @param GatewaysModel model
 <div class="page">

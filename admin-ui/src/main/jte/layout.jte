@@ -1,5 +1,5 @@
 @import gg.jte.Content
-@import io.rollcall.server.admin.page.PageLayout
+@import io.rollcall.server.admin.web.PageLayout
 @param PageLayout layout
 @param Content navigation
 @param Content banner

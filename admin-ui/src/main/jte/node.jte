@@ -1,5 +1,5 @@
-@import io.rollcall.server.admin.nodes.NodeModel
-@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.node.NodeModel
+@import io.rollcall.server.admin.web.Formats
 @import io.rollcall.server.admin.view.IssueRow
 @import java.util.List
 @param NodeModel model

@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.signin.PasswordForm
+@import io.rollcall.server.admin.auth.PasswordForm
 @param PasswordForm model
 <section class="card">
     <h1>Choose a password</h1>

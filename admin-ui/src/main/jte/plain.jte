@@ -1,5 +1,5 @@
 @import gg.jte.Content
-@import io.rollcall.server.admin.page.Assets
+@import io.rollcall.server.admin.web.Assets
 @param String title
 @param Assets assets
 @param Content banner

@@ -1,6 +1,6 @@
-@import io.rollcall.server.admin.events.EventsModel
-@import io.rollcall.server.admin.page.CertificateLinks
-@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.event.EventsModel
+@import io.rollcall.server.admin.web.CertificateLinks
+@import io.rollcall.server.admin.web.Formats
 @import io.rollcall.server.admin.security.SecurityModel
 @param SecurityModel model
 <div class="page">

@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.signin.SignInForm
+@import io.rollcall.server.admin.auth.SignInForm
 @param SignInForm model
 <section class="card">
     <h1>Sign in</h1>

@@ -1,5 +1,5 @@
-@import io.rollcall.server.admin.actions.TeamPages
-@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.team.TeamPages
+@import io.rollcall.server.admin.web.Formats
 @import java.util.Map
 @param TeamPages.Model model
 !{var team = model.team();}

@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.actions.TeamPages
+@import io.rollcall.server.admin.team.TeamPages
 @param TeamPages.ListModel model
 !{var form = model.form();}
 <div class="page">

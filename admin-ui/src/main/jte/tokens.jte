@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.accounts.TokensModel
+@import io.rollcall.server.admin.account.TokensModel
 @import io.rollcall.server.admin.viewer.Role
 @param TokensModel model
 !{var isCentral = model.roles().canManageAccounts();}

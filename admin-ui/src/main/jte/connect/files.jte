@@ -1,7 +1,7 @@
-@import io.rollcall.server.admin.connect.ConnectModel
-@import io.rollcall.server.admin.connect.JoinStep
-@import io.rollcall.server.admin.connect.Language
-@import io.rollcall.server.admin.page.Parameters
+@import io.rollcall.server.admin.jointoken.connect.ConnectModel
+@import io.rollcall.server.admin.node.JoinStep
+@import io.rollcall.server.admin.jointoken.connect.Language
+@import io.rollcall.server.admin.web.Parameters
 @param ConnectModel model
 <div class="page">
 @if(model.namespaces().isEmpty())

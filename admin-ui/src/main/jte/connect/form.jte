@@ -1,5 +1,5 @@
-@import io.rollcall.server.admin.connect.TokenFormModel
-@import io.rollcall.server.admin.page.EnrollmentLinks
+@import io.rollcall.server.admin.jointoken.connect.TokenFormModel
+@import io.rollcall.server.admin.web.EnrollmentLinks
 @param TokenFormModel model
 !{var name = model.namespace().name();}
 !{var fields = model.fields();}
@@ -28,6 +28,6 @@
         @else
         <p data-testid="obstacle">A node needs a join token to get its credentials. Creating one requires the administrator role in ${name}. Ask an administrator to open this page, or to run <code>rollcall join-token create ${name}</code>.</p>
         @endif
-        <p class="small">The <a href="${EnrollmentLinks.tokens(name)}">Join tokens</a> tab lists the existing tokens@if(model.namespace().settings().kubernetes() != null), and has the command for pods, which need no secret@endif.</p>
+        <p class="small">The <a href="${EnrollmentLinks.tokens(name)}">Join tokens</a> tab lists the existing tokens@if(model.namespace().kubernetes() != null), and has the command for pods, which need no secret@endif.</p>
     </section>
 </div>

@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.connect.PrivateSection
+@import io.rollcall.server.admin.jointoken.connect.PrivateSection
 @param PrivateSection model
 <%-- The visible controls of this form are in connect/form.jte. They are part of the refreshed content, because they
      appear or disappear when the user selects another namespace. --%>

@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.connect.JoinStep
+@import io.rollcall.server.admin.node.JoinStep
 @import java.time.Instant
 @import java.util.List
 @param List<JoinStep> steps

@@ -1,9 +1,9 @@
-@import io.rollcall.server.admin.connect.Language
-@import io.rollcall.server.admin.connect.JoinTokenModel
-@import io.rollcall.server.admin.page.EnrollmentLinks
-@import io.rollcall.server.admin.page.Formats
-@import io.rollcall.server.admin.page.Parameters
-@import io.rollcall.server.tenant.state.JoinTokenRecord.State
+@import io.rollcall.server.admin.jointoken.connect.Language
+@import io.rollcall.server.admin.jointoken.connect.JoinTokenModel
+@import io.rollcall.server.admin.web.EnrollmentLinks
+@import io.rollcall.server.admin.web.Formats
+@import io.rollcall.server.admin.web.Parameters
+@import io.rollcall.server.tenant.jointoken.JoinTokenRecord.State
 @param JoinTokenModel model
 !{var token = model.token();}
 !{var namespace = token.namespace().name();}

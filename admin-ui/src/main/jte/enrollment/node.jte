@@ -1,5 +1,5 @@
-@import io.rollcall.server.admin.nodes.NodeModel
-@import io.rollcall.server.tenant.state.EnrolledIdentity.State
+@import io.rollcall.server.admin.node.NodeModel
+@import io.rollcall.server.tenant.identity.EnrolledIdentity.State
 @param NodeModel model
 <section class="card" aria-labelledby="h-enrollment" data-testid="enrollment">
     <h2 id="h-enrollment">Enrollment</h2>

@@ -1,5 +1,5 @@
-@import io.rollcall.server.admin.page.Formats
-@import io.rollcall.server.tenant.state.Revocation
+@import io.rollcall.server.admin.web.Formats
+@import io.rollcall.server.tenant.change.Revocation
 @param String label
 @param boolean isValid
 @param Revocation revocation

@@ -1,7 +1,7 @@
-@import io.rollcall.server.admin.enrollment.JoinTokensPage
-@import io.rollcall.server.admin.page.EnrollmentLinks
-@import io.rollcall.server.admin.page.Formats
-@import io.rollcall.server.tenant.state.JoinTokenRecord.State
+@import io.rollcall.server.admin.jointoken.JoinTokensPage
+@import io.rollcall.server.admin.web.EnrollmentLinks
+@import io.rollcall.server.admin.web.Formats
+@import io.rollcall.server.tenant.jointoken.JoinTokenRecord.State
 @param JoinTokensPage.Model model
 <div class="page">
 <section class="card" aria-label="Join tokens" data-testid="tokens">

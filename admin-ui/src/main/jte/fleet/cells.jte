@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.fleet.FleetMap
+@import io.rollcall.server.admin.web.chart.FleetMap
 @param FleetMap model
 @if(!model.groups().isEmpty())
 <pre id="fleet-cells" hidden>${model.json()}</pre>

@@ -1,5 +1,5 @@
-@import io.rollcall.server.admin.actions.NamespaceSettingsPage.Cards
-@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.namespace.NamespaceSettingsPage.Cards
+@import io.rollcall.server.admin.web.Formats
 @param Cards model
 !{var summary = model.summary();}
 <div class="column">
@@ -12,7 +12,7 @@
             @if(model.mayReset() && (summary.term() > 0 || summary.leader().isPresent()))<a class="button" id="clear-leader" href="/namespaces/${summary.name()}/clear-leader">Clear leader…</a>@endif
         </div>
     </section>
-    @if(model.enrollment().isPresent() && model.enrollment().get().mayConfigure())
+    @if(model.enrollment().isPresent() && model.enrollment().get().mayDelete())
     <section class="card" aria-labelledby="h-delete">
         <h2 id="h-delete">Deletion</h2>
         <p class="small">Deleting the namespace disconnects all nodes, and deletes its CA and join tokens.</p>

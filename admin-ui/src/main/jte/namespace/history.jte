@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.namespaces.NamespaceModel
+@import io.rollcall.server.admin.namespace.NamespaceModel
 @param NamespaceModel model
 <div class="column">
 @template.namespace.incidents(namespace = model.summary().name(), report = model.incidents(), now = model.now())

@@ -1,5 +1,5 @@
-@import io.rollcall.server.admin.chart.IncidentStrip
-@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.web.chart.IncidentStrip
+@import io.rollcall.server.admin.web.Formats
 @import io.rollcall.server.admin.view.IncidentReport
 @import java.time.Instant
 @param String namespace

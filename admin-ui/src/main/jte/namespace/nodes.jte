@@ -1,8 +1,8 @@
-@import io.rollcall.server.admin.namespaces.NamespaceModel
-@import io.rollcall.server.admin.nodes.NodeFilter.State
-@import io.rollcall.server.admin.nodes.NodeOrder
-@import io.rollcall.server.admin.page.Formats
-@import io.rollcall.server.admin.page.Parameters
+@import io.rollcall.server.admin.namespace.NamespaceModel
+@import io.rollcall.server.admin.node.NodeFilter.State
+@import io.rollcall.server.admin.node.NodeOrder
+@import io.rollcall.server.admin.web.Formats
+@import io.rollcall.server.admin.web.Parameters
 @param NamespaceModel model
 !{var summary = model.summary();}
 <section class="card${model.nodes().all().size() > 10 ? " many" : ""}" data-huge="${model.total() > 1_500 ? "true" : null}" aria-labelledby="h-nodes">

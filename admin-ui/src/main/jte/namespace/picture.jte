@@ -1,5 +1,5 @@
 @import io.rollcall.protocol.NodeState
-@import io.rollcall.server.admin.namespaces.NamespaceModel
+@import io.rollcall.server.admin.namespace.NamespaceModel
 @import java.util.List
 @import java.util.Map
 @param NamespaceModel model

@@ -1,6 +1,6 @@
-@import io.rollcall.server.admin.namespaces.NamespaceModel
-@import io.rollcall.server.admin.namespaces.NodeExcerpt
-@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.namespace.NamespaceModel
+@import io.rollcall.server.admin.namespace.NodeExcerpt
+@import io.rollcall.server.admin.web.Formats
 @import io.rollcall.server.admin.view.NodeRow
 @import io.rollcall.text.Printable
 @param NamespaceModel model

@@ -1,12 +1,18 @@
-@import io.rollcall.server.admin.actions.NamespaceSettingsPage
-@import io.rollcall.server.admin.page.Formats
-@import io.rollcall.server.base.config.Setting
-@param NamespaceSettingsPage.Model model
-@param Setting<?> setting
-@param String label
-@param String hint = null
+@import io.rollcall.server.admin.web.Formats
+@import io.rollcall.server.admin.namespace.NamespaceForm
+@import io.rollcall.server.base.config.NamespaceKey
+@param NamespaceForm form
+@param NamespaceKey<?> key
+!{var name = key.name();}
 <div class="setting">
-    <label for="${setting.field()}">${label} <code>${setting.name()}</code></label>
-    <input id="${setting.field()}" name="${setting.field()}" value="${model.values().get(setting.field())}" disabled="${!model.mayChange(setting)}" maxlength="300" placeholder="${model.defaults().text(setting)}" autocomplete="off" autocapitalize="none" spellcheck="false" aria-describedby="${setting.field()}-hint" aria-invalid="${model.refusal().contains(setting.name()) ? "true" : null}">
-    <span class="small" id="${setting.field()}-hint">@for(var quota : model.quotas())@if(quota.setting().equals(setting.name()) && quota.used().isPresent())<strong>${Formats.capitalized(quota.resource())}: ${Formats.amount(quota.used().getAsLong(), quota.isBytes())} of ${Formats.amount(quota.limit(), quota.isBytes())}.</strong> @endif@endfor${hint == null ? setting.help() : hint} Default: ${model.defaults().text(setting)}.</span>
+    <label for="${name}">${name}</label>
+    @if(key.choices().isEmpty())
+    <input id="${name}" name="${name}" value="${form.value(key)}" disabled="${!form.editable().test(key)}" maxlength="300" placeholder="${form.defaultText(key)}" autocomplete="off" autocapitalize="none" spellcheck="false" aria-describedby="${name}-hint" aria-invalid="${form.refusal().contains(name + ":") ? "true" : null}">
+    @else
+    <select id="${name}" name="${name}" disabled="${!form.editable().test(key)}" aria-describedby="${name}-hint">
+        <option value="">default</option>
+        @for(var choice : key.choices())<option selected="${choice.equals(form.value(key))}">${choice}</option>@endfor
+    </select>
+    @endif
+    <span class="small" id="${name}-hint">@for(var quota : form.quotas())@if(quota.setting().equals(name) && quota.used().isPresent())<strong>${Formats.capitalized(quota.resource())}: ${Formats.amount(quota.used().getAsLong(), quota.isBytes())} of ${Formats.amount(quota.limit(), quota.isBytes())}.</strong> @endif@endfor${key.description()}@if(key.isFixed()) It cannot be changed after the namespace is created.@endif Default: ${form.defaultText(key)}.</span>
 </div>

@@ -1,5 +1,5 @@
-@import io.rollcall.server.admin.namespaces.NamespaceModel
-@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.namespace.NamespaceModel
+@import io.rollcall.server.admin.web.Formats
 @param NamespaceModel model
 !{var summary = model.summary();}
 !{var differing = model.differingClaims();}

@@ -1,7 +1,7 @@
 @import io.rollcall.protocol.NodeState
-@import io.rollcall.server.admin.namespaces.NamespaceModel
-@import io.rollcall.server.admin.nodes.NodeFilter.State
-@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.namespace.NamespaceModel
+@import io.rollcall.server.admin.node.NodeFilter.State
+@import io.rollcall.server.admin.web.Formats
 @import io.rollcall.server.admin.view.IssueRow
 @import java.time.Duration
 @import java.util.List

@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.page.NamespaceTabs
+@import io.rollcall.server.admin.web.NamespaceTabs
 @import java.util.List
 @import java.util.Map
 @param NamespaceTabs model

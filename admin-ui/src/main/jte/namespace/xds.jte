@@ -1,5 +1,5 @@
 @import io.rollcall.server.admin.view.XdsReport
-@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.web.Formats
 @param XdsReport xds
 !{int maxListed = 8;}
 @if(xds.streams() > 0 || xds.lastNack() != null)

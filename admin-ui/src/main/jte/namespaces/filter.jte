@@ -1,6 +1,6 @@
-@import io.rollcall.server.admin.namespaces.NamespaceQuery
-@import io.rollcall.server.admin.namespaces.NamespacesHeading
-@import io.rollcall.server.admin.page.Parameters
+@import io.rollcall.server.admin.namespace.NamespaceQuery
+@import io.rollcall.server.admin.namespace.NamespacesHeading
+@import io.rollcall.server.admin.web.Parameters
 @param NamespacesHeading model
 !{var query = model.query();}
 <div class="heading">

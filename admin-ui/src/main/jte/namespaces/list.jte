@@ -1,6 +1,6 @@
-@import io.rollcall.server.admin.namespaces.NamespaceOrder
-@import io.rollcall.server.admin.namespaces.NamespacesModel
-@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.namespace.NamespaceOrder
+@import io.rollcall.server.admin.namespace.NamespacesModel
+@import io.rollcall.server.admin.web.Formats
 @import io.rollcall.server.registry.health.Health
 @param NamespacesModel model
 !{var query = model.query();}

@@ -1,6 +1,6 @@
 @import io.rollcall.server.tenant.deletion.NamespaceDeleter.Cause
-@import io.rollcall.server.admin.namespaces.UnservedModel
-@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.namespace.UnservedModel
+@import io.rollcall.server.admin.web.Formats
 @param UnservedModel model
 @if(!model.rows().isEmpty())
 <section class="card" aria-labelledby="h-unserved" data-testid="unserved">

@@ -1,5 +1,5 @@
 @import io.rollcall.server.admin.overview.Alerts
-@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.web.Formats
 @param Alerts model
 <h1 class="sr">Overview</h1>
 <section class="card attention" aria-labelledby="h-attention" data-testid="attention">

@@ -1,5 +1,5 @@
 @import io.rollcall.server.admin.overview.RecentIncidents
-@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.web.Formats
 @param RecentIncidents model
 @if(!model.report().periods().isEmpty())
 <section class="card" aria-labelledby="h-incidents" data-testid="incidents">

@@ -1,5 +1,5 @@
 @import io.rollcall.server.admin.overview.LeaderTimeline
-@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.web.Formats
 @param LeaderTimeline model
 @if(!model.rows().isEmpty())
 <section class="card" aria-labelledby="h-leaders" data-testid="leaders">

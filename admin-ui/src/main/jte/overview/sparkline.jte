@@ -1,5 +1,5 @@
-@import io.rollcall.server.admin.chart.Sparkline
-@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.web.chart.Sparkline
+@import io.rollcall.server.admin.web.Formats
 @import java.time.Duration
 @param Sparkline line
 @param Duration window

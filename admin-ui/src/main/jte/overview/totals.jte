@@ -1,5 +1,5 @@
 @import io.rollcall.server.admin.overview.Totals
-@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.web.Formats
 @import io.rollcall.server.registry.health.Health
 @param Totals model
 <section class="tiles" aria-label="Totals">

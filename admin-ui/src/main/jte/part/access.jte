@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.accounts.AccessFields
+@import io.rollcall.server.admin.account.AccessFields
 @param AccessFields access
 @template.part.role(row = access.rows().get(0), suffix = "")
 @for(int i = 1; i < access.rows().size(); i++)

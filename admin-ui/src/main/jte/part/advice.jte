@@ -1,3 +1,3 @@
-@import io.rollcall.server.admin.page.QuotedCommands
+@import io.rollcall.server.admin.web.QuotedCommands
 @param String text
 @for(var span : QuotedCommands.spans(text))@if(span.isCommand())<code class="command">${span.text()}</code>@else${span.text()}@endif@endfor

@@ -1,6 +1,6 @@
 @import io.rollcall.server.admin.view.GatewayView
-@import io.rollcall.server.admin.page.ApiEquivalent
-@import io.rollcall.server.admin.page.ShellCommand
+@import io.rollcall.server.admin.web.ApiEquivalent
+@import io.rollcall.server.admin.web.ShellCommand
 @param ApiEquivalent api
 @param GatewayView gateway
 <p><strong>JSON</strong> <a class="mono wrap" href="${api.path()}">${api.path()}</a></p>

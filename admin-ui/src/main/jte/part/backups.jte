@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.web.Formats
 @import io.rollcall.server.admin.view.BackupView
 @param BackupView backup
 <section class="card backups" id="backups" aria-labelledby="h-backups" data-testid="backups">

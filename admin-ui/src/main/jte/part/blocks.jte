@@ -1,6 +1,6 @@
-@import io.rollcall.server.tenant.state.CertificateBlock
-@import io.rollcall.server.admin.page.CertificateLinks
-@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.tenant.blocklist.CertificateBlock
+@import io.rollcall.server.admin.web.CertificateLinks
+@import io.rollcall.server.admin.web.Formats
 @import io.rollcall.server.admin.viewer.RoleBindings
 @import io.rollcall.server.admin.viewer.Role
 @import java.util.List

@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.accounts.IssuedCredential
+@import io.rollcall.server.admin.account.IssuedCredential
 @import java.util.List
 @param List<IssuedCredential> credentials
 <%-- The links open new tabs, so that this list stays on screen. It depends on the roles that the user has just lost,

@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.page.Assets
+@import io.rollcall.server.admin.web.Assets
 @param String title
 @param Assets assets
 <meta charset="utf-8">

@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.web.Formats
 @import io.rollcall.server.admin.view.IncidentReport
 @import java.time.Instant
 @param IncidentReport report

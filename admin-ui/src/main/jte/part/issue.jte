@@ -1,5 +1,5 @@
-@import io.rollcall.server.admin.page.Formats
-@import io.rollcall.server.admin.page.Parameters
+@import io.rollcall.server.admin.web.Formats
+@import io.rollcall.server.admin.web.Parameters
 @import io.rollcall.server.admin.view.IssueRow
 @import java.time.Instant
 @param IssueRow row

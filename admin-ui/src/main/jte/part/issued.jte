@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.accounts.IssuedSecret
+@import io.rollcall.server.admin.account.IssuedSecret
 @param IssuedSecret issued
 @param String title
 @param String note

@@ -1,5 +1,5 @@
-@import io.rollcall.server.admin.page.Formats
-@import io.rollcall.server.admin.page.NavigationModel
+@import io.rollcall.server.admin.web.Formats
+@import io.rollcall.server.admin.web.NavigationModel
 @param NavigationModel model
 <nav class="nav" aria-label="Pages">
 @for(var entry : model.entries())

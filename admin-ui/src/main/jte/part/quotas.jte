@@ -1,5 +1,5 @@
 @import io.rollcall.server.admin.view.QuotaReport
-@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.web.Formats
 @import java.util.List
 @param List<QuotaReport> quotas
 <dl class="quotas">

@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.namespaces.RingDiagram
+@import io.rollcall.server.admin.namespace.RingDiagram
 @import io.rollcall.text.Printable
 @param RingDiagram ring
 @param String namespace

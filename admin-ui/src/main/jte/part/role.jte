@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.accounts.AccessFields
+@import io.rollcall.server.admin.account.AccessFields
 @import io.rollcall.server.admin.viewer.Role
 @param AccessFields.Row row
 @param String suffix

@@ -1,6 +1,6 @@
-@import io.rollcall.server.admin.page.Parameters
-@import io.rollcall.server.admin.nodes.NodeOrder
-@import io.rollcall.server.admin.nodes.NodeTableQuery
+@import io.rollcall.server.admin.web.Parameters
+@import io.rollcall.server.admin.node.NodeOrder
+@import io.rollcall.server.admin.node.NodeTableQuery
 @param NodeTableQuery query
 @param NodeOrder column
 @param String name

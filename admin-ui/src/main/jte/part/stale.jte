@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.web.Formats
 @import java.time.Duration
 @param Duration age
 @if(!age.isZero())

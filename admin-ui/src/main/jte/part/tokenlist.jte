@@ -1,5 +1,5 @@
-@import io.rollcall.server.admin.accounts.ApiTokens
-@import io.rollcall.server.admin.accounts.TokensModel
+@import io.rollcall.server.admin.account.ApiTokens
+@import io.rollcall.server.admin.account.TokensModel
 @import java.util.List
 @param TokensModel model
 @param List<ApiTokens.Listed> tokens

@@ -4,9 +4,11 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.access.AccessPart;
 import io.rollcall.server.access.https.ConsoleTls;
-import io.rollcall.server.admin.accounts.ApiToken;
-import io.rollcall.server.admin.accounts.ApiTokens;
-import io.rollcall.server.admin.accounts.InitialPassword;
+import io.rollcall.server.admin.account.ApiToken;
+import io.rollcall.server.admin.account.ApiTokens;
+import io.rollcall.server.admin.account.InitialPassword;
+import io.rollcall.server.admin.auth.ApiTokenAuthenticator;
+import io.rollcall.server.admin.auth.oidc.OidcConfigReader;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.backend.ConsoleChanges;
 import io.rollcall.server.admin.backend.NodeViews;
@@ -17,8 +19,6 @@ import io.rollcall.server.admin.backend.advice.NodeDiagnoser;
 import io.rollcall.server.admin.backend.events.AuditEvents;
 import io.rollcall.server.admin.backend.events.ReplicatedEvents;
 import io.rollcall.server.admin.backend.history.LastHour;
-import io.rollcall.server.admin.oidc.OidcConfigReader;
-import io.rollcall.server.admin.signin.ApiTokenAuthenticator;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.api.ApiPart;
@@ -46,7 +46,7 @@ import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.tenant.TenantPart;
 import io.rollcall.server.tenant.deletion.DeletionService;
 import io.rollcall.server.tenant.incident.IncidentRecorder;
-import io.rollcall.server.tenant.state.NamespaceRecord;
+import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -139,8 +139,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 access.nodeCredentials(),
                 tenants.quotas()::bootstrapPolicy,
                 clock);
-        NodeDiagnoser diagnoser = new NodeDiagnoser(
-                views, audit.lastRefusals(), tenants.enrollment().state(), tenants.blocklist());
+        NodeDiagnoser diagnoser = new NodeDiagnoser(views, audit.lastRefusals(), tenants.state(), tenants.blocklist());
         NamespaceIssues issues = new NamespaceIssues(registry.storeHealth(), base.alarms(), diagnoser);
         base.lifecycle().register(listeners.incidents()).start(registry, issues::causesOf);
         actions = new RegistryActions(
@@ -154,11 +153,8 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 registry,
                 api.readiness,
                 gateways.cluster(),
-                tenants.enrollment(),
+                tenants,
                 deletion.deleter(),
-                tenants.blocklist(),
-                tenants.mutes(),
-                access.policies(),
                 api.nodePort.endpoint(),
                 api.xds,
                 audit,
@@ -175,8 +171,6 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                         api.nodePort.admission()::usage),
                 new AuditEvents(audit, listeners.events(), deletion::deletedUntil, diagnoser.names()),
                 listeners.lastHour(),
-                tenants.incidents(),
-                tenants.observedTime(),
                 Caffeine.newBuilder().weakKeys().build(),
                 new Object(),
                 () -> console()
@@ -234,7 +228,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
         Supplier<String> all = api.metrics::scrape;
         NamespaceSeries series = new NamespaceSeries(
                 all,
-                () -> tenants.enrollment().state().namespaces().records().all().stream()
+                () -> tenants.namespaces().all().stream()
                         .filter(NamespaceRecord::isServed)
                         .collect(Collectors.toMap(NamespaceRecord::name, NamespaceRecord::id)),
                 ticker);

@@ -1,10 +1,10 @@
 package io.rollcall.server.admin;
 
-import io.rollcall.server.admin.page.Formats;
 import io.rollcall.server.admin.view.EventId;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventOrigin;
 import io.rollcall.server.admin.view.GatewayEvent;
+import io.rollcall.server.admin.web.Formats;
 import io.rollcall.server.base.identity.NamespaceName;
 import java.time.Instant;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.devcerts.testing.TestClock;
-import io.rollcall.server.admin.accounts.Accounts;
-import io.rollcall.server.admin.accounts.InitialPassword;
+import io.rollcall.server.admin.account.Accounts;
+import io.rollcall.server.admin.account.InitialPassword;
 import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import java.io.IOException;

@@ -12,6 +12,7 @@ import io.rollcall.client.Stats;
 import io.rollcall.client.internal.session.HealthCalls;
 import io.rollcall.text.Durations;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
@@ -30,7 +31,7 @@ final class ClusterJson {
     static ObjectNode status(String namespace, ClusterView view, Stats stats, ObjectNode summary) {
         ObjectNode json = cluster(namespace, view)
                 .put("bootstrap_policy", stats.bootstrapPolicy())
-                .put("gateway_uptime", Durations.format(stats.uptime().withNanos(0)));
+                .put("gateway_uptime", Durations.format(stats.uptime().truncatedTo(ChronoUnit.SECONDS)));
         json.setAll(summary);
         return json.without("not_ready");
     }

@@ -2,11 +2,13 @@ package io.rollcall.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.rollcall.text.ActionWarnings;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -44,6 +46,7 @@ final class NamespaceCommand {
             })
     static final class Create extends NamespacedCommand {
         private static final int MAX_CREATIONS = 6;
+        private static final String IDLE_TIME = "delete-when-idle";
 
         @Mixin
         private NamespaceOptions options = new NamespaceOptions();
@@ -51,10 +54,9 @@ final class NamespaceCommand {
         @Option(
                 names = "--delete-when-idle",
                 paramLabel = "DURATION",
-                converter = SecondsConverter.class,
                 description = "Deletes the namespace after this time without a lease, enrollment or renewal, 10s to"
                         + " 30d. This cannot be added, changed or removed later.")
-        private @Nullable Long idleTime;
+        private @Nullable String idleTime;
 
         @Option(
                 names = "--join-token",
@@ -78,25 +80,26 @@ final class NamespaceCommand {
             if (!printsToken && (uses != null || ephemeral)) {
                 throw new IllegalArgumentException("--uses and --ephemeral require --join-token");
             }
-            Map<String, @Nullable Object> body = options.fields();
-            body.put("name", namespace);
+            ObjectNode document = options.document();
             if (idleTime != null) {
-                body.put("delete_when_idle", idleTime);
+                document.put(IDLE_TIME, idleTime);
             }
+            Map<String, Object> body = NamespaceFile.request(document, Path::of);
+            body.put("name", namespace);
             JsonNode created = api.send("POST", "/namespaces", body);
-            String result =
-                    "namespace " + namespace + (created.path("changed").asBoolean() ? " created" : " unchanged");
+            JsonNode enrollment = created.path("enrollment");
+            String result = "namespace " + namespace + " " + text(created, "result");
             if (printsToken) {
                 output.note(result);
-                printToken(createToken(api, body), created);
+                printToken(createToken(api, body, document.has(IDLE_TIME)), created);
                 return;
             }
             output.print(Json.fields(created), result);
             output.note(
-                    created.hasNonNull("kubernetes_join_token")
-                            ? "The audience for pods is " + text(created, "kubernetes_audience")
+                    enrollment.hasNonNull("kubernetes_join_token")
+                            ? "The audience for pods is " + text(enrollment, "kubernetes_audience")
                                     + ". Pods enroll with this join token, which contains no secret: "
-                                    + text(created, "kubernetes_join_token")
+                                    + text(enrollment, "kubernetes_join_token")
                             : "To enroll a node, create a join token: rollcall join-token create " + namespace
                                     + adminOption());
         }
@@ -105,13 +108,13 @@ final class NamespaceCommand {
          * Creates the join token. While the request waits for a rate limit, the namespace is idle, and the gateway may
          * delete it. In that case, this method creates the namespace again.
          */
-        private JsonNode createToken(AdminClient api, Map<String, ?> namespaceRequest) {
+        private JsonNode createToken(AdminClient api, Map<String, ?> namespaceRequest, boolean isThrowaway) {
             Map<String, ?> request = Map.of("max_uses", uses == null ? 1 : uses, "ephemeral", ephemeral);
             for (int creations = 1; ; creations++) {
                 try {
                     return api.send("POST", path("join-tokens"), request);
                 } catch (AdminException e) {
-                    if (idleTime == null || e.exitCode() != ExitCode.NOT_FOUND || creations == MAX_CREATIONS) {
+                    if (!isThrowaway || e.exitCode() != ExitCode.NOT_FOUND || creations == MAX_CREATIONS) {
                         throw e;
                     }
                     api.send("POST", "/namespaces", namespaceRequest);
@@ -145,7 +148,7 @@ final class NamespaceCommand {
                     List.of("NAMESPACE", "TYPE", "HEALTH", "READY", "LEADER"),
                     namespace -> List.of(
                             text(namespace, "name"),
-                            namespace.path("cause").asText(ManagedNamespaceFormat.type(namespace)),
+                            namespace.path("cause").asText(NamespaceFormat.type(namespace)),
                             text(namespace, "health"),
                             namespace.has("health") ? Formats.readyCount(namespace) : "-",
                             text(namespace.path("leader"), "node_id")));
@@ -157,11 +160,30 @@ final class NamespaceCommand {
             description = "Shows a namespace's settings and CAs, and the join token for pods.",
             footer = "  rollcall namespace show alpha")
     static final class Show extends NamespacedCommand {
+        @Option(
+                names = "--document",
+                description =
+                        "Prints a managed namespace as a file for 'namespace apply', with the keys that are set and that you may set.")
+        private boolean printsDocument;
+
         @Override
         void run(AdminClient api) {
             JsonNode details = api.get(path());
-            boolean showsEnrollment = details.hasNonNull("enrollment") && !output.isJson();
-            ManagedNamespaceFormat.print(output, showsEnrollment ? details.path("enrollment") : details);
+            if (!printsDocument) {
+                NamespaceFormat.print(output, details);
+                return;
+            }
+            if (!details.hasNonNull("document")) {
+                throw new IllegalArgumentException(
+                        "--document: " + namespace + " has an external CA, whose files the gateway does not return");
+            }
+            ObjectNode file = JsonNodeFactory.instance.objectNode();
+            file.putObject("namespaces").set(namespace, details.get("document"));
+            if (output.isJson()) {
+                output.json(Json.fields(file));
+            } else {
+                NamespaceFile.format(file).lines().forEach(line -> output.print(Map.of(), line));
+            }
         }
     }
 
@@ -172,9 +194,9 @@ final class NamespaceCommand {
                 "It asks before it replaces a Kubernetes rule with one for other pods."
             },
             footer = {
-                "  rollcall namespace configure alpha --credential-lifetime 12h",
+                "  rollcall namespace configure alpha --set credential-lifetime=12h",
                 "  rollcall namespace configure alpha --set heartbeat-interval=10s --set node-timeout=1m",
-                "  rollcall namespace configure alpha --kubernetes none"
+                "  rollcall namespace configure alpha --kubernetes default"
             })
     static final class Configure extends NamespacedCommand {
         @Mixin
@@ -185,15 +207,16 @@ final class NamespaceCommand {
 
         @Override
         void run(AdminClient api) {
-            Map<String, @Nullable Object> body = options.fields();
-            if (body.isEmpty()) {
+            ObjectNode document = options.document();
+            if (document.isEmpty()) {
                 throw new IllegalArgumentException("give at least one setting to change (see --help)");
             }
-            if (body.get("kubernetes") instanceof Map<?, ?> rule) {
-                confirmReplacement(api.get(path()).at("/enrollment/kubernetes"), rule);
+            Map<String, Object> body = NamespaceFile.request(document, Path::of);
+            if (document.path("kubernetes").isObject()) {
+                confirmReplacement(api.get(path()).at("/settings/kubernetes"), document.path("kubernetes"));
             }
-            ManagedNamespaceFormat.print(output, api.send("PATCH", path(), body));
-            if (body.containsKey("kubernetes")) {
+            NamespaceFormat.print(output, api.send("PATCH", path(), body));
+            if (document.has("kubernetes")) {
                 output.warn(ActionWarnings.OF_CHANGING_A_KUBERNETES_RULE, Map.of("namespace", namespace));
             }
             options.warnIfRisky(output);
@@ -203,16 +226,16 @@ final class NamespaceCommand {
          * Prompts for confirmation if the new Kubernetes rule admits other pods than the current one. A namespace has
          * only one rule, so a user who means to add a second StatefulSet would lock out the first one.
          */
-        private void confirmReplacement(JsonNode current, Map<?, ?> next) {
-            boolean hasOtherPods = Stream.of("namespace", "service_account", "stateful_set", "issuer")
-                    .anyMatch(field -> !current.path(field).asText().equals(Objects.toString(next.get(field), "")));
+        private void confirmReplacement(JsonNode current, JsonNode next) {
+            boolean hasOtherPods = Stream.of("namespace", "service-account", "stateful-set", "issuer")
+                    .anyMatch(field -> !current.path(field).equals(next.path(field)));
             if (current.isObject() && hasOtherPods) {
                 confirmation.require(
                         output,
                         "Replace the Kubernetes rule of " + namespace + "?",
                         List.of(
                                 "A namespace has only one Kubernetes rule, so the new one replaces "
-                                        + ManagedNamespaceFormat.rule(current) + ".",
+                                        + NamespaceFormat.rule(current) + ".",
                                 "That rule's pods can then neither enroll nor renew. To admit a second workload, give"
                                         + " it a join token or its own namespace."));
             }
@@ -253,7 +276,7 @@ final class NamespaceCommand {
                                         : "The new CA starts to issue credentials. If it already does, the old CA's certificates stop working.",
                                 ActionWarnings.OF_FORCING_A_ROTATION));
             }
-            ManagedNamespaceFormat.print(
+            NamespaceFormat.print(
                     output, api.send("POST", path("rotate-ca"), Map.of("immediately", immediately, "force", force)));
             output.note("The rotation completes automatically. To follow it, run: rollcall node list " + namespace
                     + adminOption());

@@ -3,6 +3,7 @@ package io.rollcall.cli;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
@@ -12,14 +13,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
- * The namespace definitions in a YAML file, one section for each name under the key {@code namespaces}. This class
+ * The namespace documents in a YAML file, one section for each name under the key {@code namespaces}. This class
  * leaves the validation of their settings to the gateway.
  */
 record NamespaceFile(Path path, Map<String, JsonNode> sections) {
@@ -27,6 +30,8 @@ record NamespaceFile(Path path, Map<String, JsonNode> sections) {
     private static final int MAX_FILE_MIB = 8;
     private static final YAMLMapper YAML = YAMLMapper.builder()
             .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
+            .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
+            .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES, YAMLGenerator.Feature.ALWAYS_QUOTE_NUMBERS_AS_STRINGS)
             .build();
 
     /** @throws IllegalArgumentException if the file is unreadable or malformed */
@@ -55,26 +60,45 @@ record NamespaceFile(Path path, Map<String, JsonNode> sections) {
     void forEachRequest(BiConsumer<String, Map<String, ?>> action, Consumer<String> onError) {
         sections.forEach((name, section) -> {
             try {
-                action.accept(name, request(section));
+                action.accept(name, request(section, this::resolve));
             } catch (IllegalArgumentException e) {
                 onError.accept("namespace " + name + ": " + e.getMessage());
             }
         });
     }
 
-    private Map<String, ?> request(JsonNode section) {
+    /**
+     * Returns the body of the API request for a document, with the content of the files that the document names.
+     *
+     * @throws IllegalArgumentException if a file cannot be read
+     */
+    static Map<String, Object> request(JsonNode section, Function<String, Path> resolve) {
         Map<String, byte[]> files = new TreeMap<>();
         for (String key : FILE_KEYS) {
             String name = section.path(key).asText("");
             if (!name.isBlank() && !(key.equals("jwks") && name.contains("://"))) {
-                files.put(name, bytes(resolve(name)));
+                files.put(name, bytes(resolve.apply(name)));
             }
         }
+        // The gateway stores the certificates of a Kubernetes rule in the rule itself, and 'show' prints them so.
+        JsonNode document = section.deepCopy();
         String podCa = section.at("/kubernetes/jwks-ca").asText("");
         if (!podCa.isBlank()) {
-            files.put(podCa, certificates(podCa, bytes(resolve(podCa))).getBytes(StandardCharsets.UTF_8));
+            boolean isInline = podCa.contains("-----BEGIN ");
+            byte[] pem = isInline ? podCa.getBytes(StandardCharsets.UTF_8) : bytes(resolve.apply(podCa));
+            document.withObjectProperty("kubernetes")
+                    .put("jwks-ca", certificates(isInline ? "the PEM text" : podCa, pem));
         }
-        return Map.of("definition", section, "files", files);
+        return new LinkedHashMap<>(Map.of("document", document, "files", files));
+    }
+
+    /** Returns the text of a file that declares one namespace. */
+    static String format(JsonNode file) {
+        try {
+            return YAML.writeValueAsString(file).strip();
+        } catch (JacksonException e) {
+            throw new IllegalStateException("a JSON tree can always be written as YAML", e);
+        }
     }
 
     /**
@@ -87,7 +111,7 @@ record NamespaceFile(Path path, Map<String, JsonNode> sections) {
     }
 
     /** Returns only the certificates, so that a private key in the same file is not sent to the gateway. */
-    static String certificates(String file, byte[] content) {
+    private static String certificates(String file, byte[] content) {
         try {
             StringBuilder pem = new StringBuilder();
             for (X509Certificate certificate : Pem.certificates(content)) {

@@ -1,56 +1,21 @@
 package io.rollcall.cli;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 
 /** The settings of a namespace, as options of {@code namespace create} and {@code namespace configure}. */
 final class NamespaceOptions {
 
-    /**
-     * The keys that the option {@code --kubernetes} accepts, apart from {@link #CA_KEY}. Each key is a field name of
-     * the administration API, with hyphens in place of underscores.
-     */
-    static final List<String> RULE_KEYS =
-            List.of("namespace", "service-account", "stateful-set", "node-ids", "issuer", "jwks");
-
-    private static final String CA_KEY = "jwks-ca";
-
     private static final String WHEN_EMPTY_RISK =
             "Never use when-empty for a cluster with disks: after an outage, an empty cluster could replace the old one,"
                     + " whose members are then refused.";
-
-    @Option(
-            names = "--credential-lifetime",
-            paramLabel = "DURATION",
-            converter = LifetimeConverter.class,
-            description = "Lifetime of certificates and tokens, 30s to 7d. Ephemeral nodes get at most 1h. The initial"
-                    + " value, 'default', selects 1h for pods and 24h for other nodes.")
-    private @Nullable Lifetime lifetime;
-
-    /** @param seconds the lifetime, or null if the user has passed {@code default} */
-    record Lifetime(@Nullable Long seconds) {}
-
-    static final class LifetimeConverter implements ITypeConverter<Lifetime> {
-        @Override
-        public Lifetime convert(String text) {
-            return new Lifetime(text.equals("default") ? null : new SecondsConverter().convert(text));
-        }
-    }
-
-    @Option(
-            names = "--discovery-credentials",
-            paramLabel = "KIND",
-            description =
-                    "What xDS clients need: 'both' a certificate and a token, or only a 'certificate'. Initially both.")
-    private @Nullable String discovery;
 
     @Option(
             names = "--bootstrap-policy",
@@ -63,10 +28,10 @@ final class NamespaceOptions {
 
     @Option(
             names = "--set",
-            paramLabel = "SETTING=VALUE",
-            description =
-                    "Sets heartbeat-interval, node-timeout or a quota, such as quota-nodes=500. The value 'default'"
-                            + " selects what a new namespace of the same kind gets. Repeatable.")
+            paramLabel = "KEY=VALUE",
+            description = "Sets any key of a namespace, in the notation of its file, such as node-timeout=1m,"
+                    + " credential-lifetime=2h or quota-nodes=500. The value 'default' selects what a new namespace of"
+                    + " the same kind gets. Repeatable.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
     void warnIfRisky(Output output) {
@@ -81,49 +46,30 @@ final class NamespaceOptions {
             description = "Lets the pods of a StatefulSet enroll with their service account's token. The rule is a"
                     + " comma-separated list of KEY=VALUE with the keys namespace, service-account, stateful-set and"
                     + " node-ids. For another Kubernetes cluster than the gateway's, add issuer, jwks (a URL) and"
-                    + " optionally jwks-ca (a file). 'none' removes the rule, but does not revoke its pods.")
+                    + " optionally jwks-ca (a file). 'default' removes the rule, but does not revoke its pods.")
     private @Nullable String kubernetes;
 
-    /** Returns the API's fields for the options that were given. */
-    Map<String, @Nullable Object> fields() {
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        fields.put("discovery_credentials", discovery);
-        fields.put("bootstrap_policy", bootstrapPolicy);
-        fields.values().removeIf(Objects::isNull);
-        if (lifetime != null) {
-            fields.put("credential_lifetime", lifetime.seconds());
-        }
-        settings.forEach((name, value) -> fields.putIfAbsent(field(name), value));
-        if (kubernetes != null) {
-            fields.put("kubernetes", kubernetes.equals("none") ? null : rule(kubernetes));
-        }
-        return fields;
+    /** Returns the document with the keys that the options set. */
+    ObjectNode document() {
+        Map<String, String> all = new LinkedHashMap<>(settings);
+        Optional.ofNullable(bootstrapPolicy).ifPresent(policy -> all.put("bootstrap-policy", policy));
+        Optional.ofNullable(kubernetes).ifPresent(rule -> all.put("kubernetes", rule));
+        ObjectNode document = JsonNodeFactory.instance.objectNode();
+        all.forEach((key, value) -> document.set(
+                key, key.equals("kubernetes") && value.contains("=") ? rule(value) : TextNode.valueOf(value)));
+        return document;
     }
 
-    private static Map<String, String> rule(String text) {
-        Map<String, String> rule = new LinkedHashMap<>();
+    private static JsonNode rule(String text) {
+        ObjectNode rule = JsonNodeFactory.instance.objectNode();
         for (String part : text.split(",", -1)) {
             String[] pair = part.split("=", 2);
-            boolean isKnown = pair.length == 2 && (RULE_KEYS.contains(pair[0]) || pair[0].equals(CA_KEY));
-            if (!isKnown
-                    || rule.put(field(pair[0]), pair[0].equals(CA_KEY) ? certificates(pair[1]) : pair[1]) != null) {
+            if (pair.length < 2 || rule.has(pair[0])) {
                 throw new IllegalArgumentException(
-                        "--kubernetes: '" + part + "' is unknown or repeated (expected: KEY=VALUE with one of the keys "
-                                + String.join(", ", RULE_KEYS) + ", " + CA_KEY + ")");
+                        "--kubernetes: '" + part + "' is malformed or repeated (expected: KEY=VALUE)");
             }
+            rule.put(pair[0], pair[1]);
         }
         return rule;
-    }
-
-    static String field(String key) {
-        return key.replace('-', '_');
-    }
-
-    private static String certificates(String file) {
-        try {
-            return NamespaceFile.certificates(file, Files.readAllBytes(Path.of(file)));
-        } catch (IOException e) {
-            throw new IllegalArgumentException("--kubernetes: cannot read the jwks-ca file " + file, e);
-        }
     }
 }

@@ -2,7 +2,6 @@ package io.rollcall.server.admin.backend;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import io.rollcall.server.access.transport.GrpcEndpoint;
-import io.rollcall.server.access.trust.TrustPolicies;
 import io.rollcall.server.admin.backend.advice.NamespaceIssues;
 import io.rollcall.server.admin.backend.advice.NodeDiagnoser;
 import io.rollcall.server.admin.backend.events.AuditEvents;
@@ -16,12 +15,9 @@ import io.rollcall.server.cluster.Cluster;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.audit.Audit;
+import io.rollcall.server.tenant.TenantPart;
+import io.rollcall.server.tenant.authority.ManagedNamespaces;
 import io.rollcall.server.tenant.deletion.NamespaceDeleter;
-import io.rollcall.server.tenant.enroll.Enrollment;
-import io.rollcall.server.tenant.incident.Incidents;
-import io.rollcall.server.tenant.incident.ObservedTime;
-import io.rollcall.server.tenant.state.CertificateBlocklist;
-import io.rollcall.server.tenant.state.Mutes;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
@@ -41,11 +37,9 @@ public record Backend(
         Registry registry,
         Readiness readiness,
         Cluster cluster,
-        Enrollment enrollment,
+        TenantPart tenants,
         NamespaceDeleter deleter,
-        CertificateBlocklist blocklist,
-        Mutes mutes,
-        TrustPolicies policies,
+
         GrpcEndpoint nodePort,
         XdsApi xds,
         Audit audit,
@@ -57,11 +51,14 @@ public record Backend(
         QuotaUsage quotaUsage,
         AuditEvents events,
         LastHour lastHour,
-        Incidents incidents,
-        ObservedTime observedTime,
+
         Cache<NamespaceState, NodeCells> cells,
         Object blockLock,
         Supplier<ConsoleAddress> consoleAddress,
         Path dataDir,
         Instant startedAt,
-        Clock clock) {}
+        Clock clock) {
+    public ManagedNamespaces managed() {
+        return tenants.state().namespaces();
+    }
+}

@@ -17,7 +17,7 @@ import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RemoveNode;
 import io.rollcall.server.registry.RemoveStoppedNode;
 import io.rollcall.server.registry.ResetBootstrap;
-import io.rollcall.server.tenant.state.ChangeRefusedException;
+import io.rollcall.server.tenant.change.ChangeRefusedException;
 import java.time.Clock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

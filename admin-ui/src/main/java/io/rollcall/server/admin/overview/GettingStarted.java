@@ -2,7 +2,6 @@ package io.rollcall.server.admin.overview;
 
 import io.rollcall.server.admin.view.BackupView;
 import io.rollcall.server.admin.view.NamespaceSummary;
-import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import java.util.List;
 import java.util.Optional;
@@ -44,16 +43,15 @@ public record GettingStarted(Step step, String address, boolean mayCreate, Optio
     }
 
     private static Step nextStep(Viewer viewer, List<NamespaceSummary> namespaces) {
-        EnrollmentFacade enrollment = viewer.facade().enrollment();
         if (namespaces.stream().anyMatch(namespace -> namespace.nodes() > 0)) {
             return Step.NONE;
         }
         if (namespaces.isEmpty()) {
-            return enrollment.isEnabled() ? Step.CREATE_NAMESPACE : Step.DECLARE_NAMESPACE;
+            return viewer.facade().namespaces().canIssueCredentials() ? Step.CREATE_NAMESPACE : Step.DECLARE_NAMESPACE;
         }
         return namespaces.stream()
                         .anyMatch(namespace ->
-                                enrollment.namespace(namespace.name()).isPresent())
+                                viewer.facade().managed(namespace.name()).isPresent())
                 ? Step.ENROLL
                 : Step.ISSUE_CREDENTIALS;
     }

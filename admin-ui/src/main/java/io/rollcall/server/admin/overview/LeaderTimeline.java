@@ -3,11 +3,11 @@ package io.rollcall.server.admin.overview;
 import static java.util.Comparator.comparing;
 import static java.util.Comparator.naturalOrder;
 
-import io.rollcall.server.admin.chart.TimeAxis;
-import io.rollcall.server.admin.page.Formats;
 import io.rollcall.server.admin.view.NamespaceHistory;
 import io.rollcall.server.admin.view.NamespaceHistory.LeaderSpan;
-import io.rollcall.server.admin.viewer.OverviewFacade;
+import io.rollcall.server.admin.web.Formats;
+import io.rollcall.server.admin.web.chart.ChartFacade;
+import io.rollcall.server.admin.web.chart.TimeAxis;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +61,7 @@ public record LeaderTimeline(TimeAxis axis, List<Row> rows, int more) {
         }
     }
 
-    static LeaderTimeline of(Map<String, NamespaceHistory> histories, OverviewFacade facade, Instant now) {
+    static LeaderTimeline of(Map<String, NamespaceHistory> histories, ChartFacade facade, Instant now) {
         Map<String, List<LeaderSpan>> withLeaders = new TreeMap<>();
         histories.forEach((name, history) -> {
             if (history.leaders().stream().anyMatch(span -> span.node().isPresent())) {

@@ -1,19 +1,19 @@
 package io.rollcall.server.admin.overview;
 
 import io.javalin.config.RoutesConfig;
-import io.rollcall.server.admin.fleet.FleetMap;
-import io.rollcall.server.admin.namespaces.NamespaceOrder;
-import io.rollcall.server.admin.page.ApiEquivalent;
-import io.rollcall.server.admin.page.Pages;
-import io.rollcall.server.admin.page.Part;
-import io.rollcall.server.admin.page.View;
+import io.rollcall.server.admin.namespace.NamespaceOrder;
 import io.rollcall.server.admin.view.BackupView;
 import io.rollcall.server.admin.view.GatewayView;
 import io.rollcall.server.admin.view.NamespaceHistory;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.AdminFacade;
-import io.rollcall.server.admin.viewer.OverviewFacade;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.admin.web.ApiEquivalent;
+import io.rollcall.server.admin.web.Pages;
+import io.rollcall.server.admin.web.Part;
+import io.rollcall.server.admin.web.View;
+import io.rollcall.server.admin.web.chart.ChartFacade;
+import io.rollcall.server.admin.web.chart.FleetMap;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
@@ -35,15 +35,15 @@ public record OverviewPage(Pages pages, Clock clock) {
         AdminFacade facade = viewer.facade();
         Instant now = clock.instant();
         GatewayView gateway = facade.gateway();
-        List<NamespaceSummary> namespaces = facade.namespaces();
-        OverviewFacade overview = facade.overview();
-        Map<String, NamespaceHistory> histories = histories(namespaces, overview);
+        List<NamespaceSummary> namespaces = facade.summaries();
+        ChartFacade charts = facade.charts();
+        Map<String, NamespaceHistory> histories = histories(namespaces, charts);
         boolean isEmpty = namespaces.stream().allMatch(namespace -> namespace.nodes() == 0);
-        Optional<BackupView> backup = facade.backup();
+        Optional<BackupView> backup = facade.gateways().backup();
         Totals totals = Totals.of(
                 namespaces,
                 histories.values(),
-                overview.gatewayHistory(),
+                charts.gatewayHistory(),
                 viewer.access().canViewAll(),
                 backup);
         ApiEquivalent api = new ApiEquivalent("/api/v1/namespaces");
@@ -63,19 +63,19 @@ public record OverviewPage(Pages pages, Clock clock) {
                 // replaces. "overview-cells" holds the data, which a refresh does replace, and which fleet.js then
                 // draws into the container.
                 new Part("overview-map", "overview/map.jte", !isEmpty),
-                new Part("overview-cells", "fleet/cells.jte", FleetMap.of(sortedBySeverity(namespaces), overview)),
-                new Part("overview-leaders", "overview/leaders.jte", LeaderTimeline.of(histories, overview, now)),
-                new Part("overview-foot", "overview/foot.jte", new Footer(gateway, overview.gatewayHistory())));
+                new Part("overview-cells", "fleet/cells.jte", FleetMap.of(sortedBySeverity(namespaces), charts)),
+                new Part("overview-leaders", "overview/leaders.jte", LeaderTimeline.of(histories, charts, now)),
+                new Part("overview-foot", "overview/foot.jte", new Footer(gateway, charts.gatewayHistory())));
     }
 
     private static List<NamespaceSummary> sortedBySeverity(List<NamespaceSummary> namespaces) {
         return namespaces.stream().sorted(NamespaceOrder.SEVERITY.comparator()).toList();
     }
 
-    private static Map<String, NamespaceHistory> histories(List<NamespaceSummary> namespaces, OverviewFacade overview) {
+    private static Map<String, NamespaceHistory> histories(List<NamespaceSummary> namespaces, ChartFacade charts) {
         Map<String, NamespaceHistory> histories = new TreeMap<>();
         for (NamespaceSummary namespace : namespaces) {
-            overview.history(namespace.name()).ifPresent(found -> histories.put(namespace.name(), found));
+            charts.history(namespace.name()).ifPresent(found -> histories.put(namespace.name(), found));
         }
         return histories;
     }

@@ -1,8 +1,8 @@
 package io.rollcall.server.admin.overview;
 
-import io.rollcall.server.admin.chart.IncidentStrip;
+import io.rollcall.server.admin.incident.IncidentFacade;
 import io.rollcall.server.admin.view.IncidentReport;
-import io.rollcall.server.admin.viewer.IncidentFacade;
+import io.rollcall.server.admin.web.chart.IncidentStrip;
 import java.time.Instant;
 
 /**

@@ -1,13 +1,13 @@
 package io.rollcall.server.admin.overview;
 
 import io.rollcall.protocol.NodeState;
-import io.rollcall.server.admin.chart.Sparkline;
-import io.rollcall.server.admin.page.Formats;
 import io.rollcall.server.admin.view.BackupView;
 import io.rollcall.server.admin.view.GatewayHistory;
 import io.rollcall.server.admin.view.NamespaceHistory;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.view.Samples;
+import io.rollcall.server.admin.web.Formats;
+import io.rollcall.server.admin.web.chart.Sparkline;
 import io.rollcall.server.registry.health.Health;
 import java.time.Duration;
 import java.util.Collection;

@@ -1,16 +1,16 @@
 package io.rollcall.server.admin.security;
 
-import io.rollcall.server.admin.events.EventsModel;
+import io.rollcall.server.admin.event.EventFacade;
+import io.rollcall.server.admin.event.EventsModel;
 import io.rollcall.server.admin.view.BackupView;
 import io.rollcall.server.admin.view.CertificateValidity;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.GatewayEvent;
-import io.rollcall.server.admin.viewer.ReportsFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
-import io.rollcall.server.tenant.state.CertificateBlock;
+import io.rollcall.server.tenant.blocklist.CertificateBlock;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,14 +43,14 @@ public record SecurityModel(
     private static final int MAX_REFUSALS = 1_000;
 
     static SecurityModel of(Viewer viewer, Instant now) {
-        ReportsFacade reports = viewer.facade().reports();
-        List<CertificateValidity> credentials = reports.credentials();
+        EventFacade log = viewer.facade().events();
+        List<CertificateValidity> credentials = viewer.facade().security().credentials();
         ValidityChart validity =
                 ValidityChart.of(credentials.stream().limit(MAX_BARS).toList(), now);
-        List<CertificateBlock> blocks = viewer.facade().admission().blocks();
-        List<GatewayEvent> reloads = newest(reports, EventKind.CONFIGURATION, MAX_RELOADS);
-        List<GatewayEvent> refusals = newest(reports, EventKind.REFUSAL, MAX_REFUSALS);
-        List<RefusedCallers> refused = reports.refusals().stream()
+        List<CertificateBlock> blocks = viewer.facade().security().blocks();
+        List<GatewayEvent> reloads = newest(log, EventKind.CONFIGURATION, MAX_RELOADS);
+        List<GatewayEvent> refusals = newest(log, EventKind.REFUSAL, MAX_REFUSALS);
+        List<RefusedCallers> refused = log.refusals().stream()
                 .map(reason -> new RefusedCallers(reason, latestByCaller(refusals, reason.reason())))
                 .toList();
         return new SecurityModel(
@@ -60,12 +60,12 @@ public record SecurityModel(
                 viewer.access(),
                 reloads,
                 refused,
-                viewer.facade().backup(),
+                viewer.facade().gateways().backup(),
                 now);
     }
 
-    private static List<GatewayEvent> newest(ReportsFacade reports, EventKind kind, int limit) {
-        return reports.events(EventQuery.newest(limit).ofKind(kind)).events();
+    private static List<GatewayEvent> newest(EventFacade log, EventKind kind, int limit) {
+        return log.find(EventQuery.newest(limit).ofKind(kind)).events();
     }
 
     /** Returns whether the signed-in user may block certificates in at least one namespace. */

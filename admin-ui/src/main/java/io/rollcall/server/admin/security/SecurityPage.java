@@ -1,12 +1,12 @@
 package io.rollcall.server.admin.security;
 
 import io.javalin.config.RoutesConfig;
-import io.rollcall.server.admin.page.ApiEquivalent;
-import io.rollcall.server.admin.page.Pages;
-import io.rollcall.server.admin.page.Part;
-import io.rollcall.server.admin.page.View;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.admin.web.ApiEquivalent;
+import io.rollcall.server.admin.web.Pages;
+import io.rollcall.server.admin.web.Part;
+import io.rollcall.server.admin.web.View;
 import java.time.Clock;
 
 /**
@@ -20,7 +20,7 @@ public record SecurityPage(Pages pages, Clock clock) {
 
     private View view(Viewer viewer) {
         AdminFacade facade = viewer.facade();
-        var namespaces = facade.namespaces();
+        var namespaces = facade.summaries();
         SecurityModel model = SecurityModel.of(viewer, clock.instant());
         ApiEquivalent api = new ApiEquivalent("/api/v1/security");
         return View.ofAll(namespaces, "Security", "security", api, new Part("page", "security.jte", model));

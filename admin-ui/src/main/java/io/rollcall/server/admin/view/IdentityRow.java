@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.view;
 
-import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.identity.EnrolledIdentity;
 
 /**
  * An enrolled identity as the pages show it.

@@ -6,7 +6,7 @@ import io.rollcall.server.registry.advice.Severity;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.Health;
 import io.rollcall.server.registry.health.NodeHealth;
-import io.rollcall.server.tenant.state.Mute;
+import io.rollcall.server.tenant.incident.Mute;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * @param cluster the cluster's health and the states of its nodes
  * @param mute the current mute (a period of planned work without health alerts), or empty if the cluster is not muted
  * @param isThrowaway whether the namespace is deleted when it is idle
- * @param areFaultsMuted the result of {@link io.rollcall.server.tenant.state.Mutes#hidesFaults}
+ * @param areFaultsMuted the result of {@link io.rollcall.server.tenant.incident.Mutes#hidesFaults}
  * @param issues all issues, most severe first
  */
 public record NamespaceSummary(

@@ -1,9 +1,9 @@
 package io.rollcall.server.admin.view;
 
 import io.rollcall.protocol.NodeState;
+import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.registry.health.NodeHealth;
-import io.rollcall.server.tenant.state.EnrolledIdentity;
-import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.identity.EnrolledIdentity;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Predicate;

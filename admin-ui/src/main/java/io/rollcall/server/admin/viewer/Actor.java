@@ -1,8 +1,10 @@
 package io.rollcall.server.admin.viewer;
 
+import io.rollcall.peer.AdministratorAction;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
-import io.rollcall.server.tenant.state.Administrator;
+import io.rollcall.server.tenant.change.Administrator;
+import io.rollcall.server.tenant.change.ChangeRefusedException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +29,17 @@ public record Actor(
         this(user, address, conditions, null, null);
     }
 
-    Administrator administrator() {
+    /** Checks that the roles allow operating a namespace, and starts to describe an action on its registry. */
+    public AdministratorAction.Builder asOperatorOf(String namespace, RoleBindings access)
+            throws ChangeRefusedException {
+        access.require(Role.OPERATOR, namespace);
+        return AdministratorAction.newBuilder()
+                .setNamespace(namespace)
+                .setUser(user)
+                .setAddress(address);
+    }
+
+    public Administrator administrator() {
         return new Administrator(user, conditions, tokenCreator, displayName);
     }
 }

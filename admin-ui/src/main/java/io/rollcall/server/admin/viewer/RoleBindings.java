@@ -7,9 +7,9 @@ import io.rollcall.server.access.https.limits.Requester;
 import io.rollcall.server.admin.CallerNames;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.Tenants;
-import io.rollcall.server.tenant.state.ChangeRefusedException;
-import io.rollcall.server.tenant.state.Team;
-import io.rollcall.server.tenant.state.Teams;
+import io.rollcall.server.tenant.change.ChangeRefusedException;
+import io.rollcall.server.tenant.team.Team;
+import io.rollcall.server.tenant.team.Teams;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -186,14 +186,14 @@ public record RoleBindings(
     }
 
     /** Refuses an action unless {@link #allows} permits it. */
-    void require(Role required, String namespace) throws ChangeRefusedException {
+    public void require(Role required, String namespace) throws ChangeRefusedException {
         if (!allows(required, namespace)) {
             throw ChangeRefusedException.withMessage("refused", missingRoleMessage(required, namespace));
         }
     }
 
     /** Parses the name of a namespace. Returns empty if the name is invalid or the user may not view the namespace. */
-    Optional<NamespaceName> visible(String namespace) {
+    public Optional<NamespaceName> visible(String namespace) {
         return canView(namespace) ? NamespaceName.parse(namespace) : Optional.empty();
     }
 

@@ -7,8 +7,8 @@ import io.rollcall.server.admin.view.NamespaceDetail;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.records.RecordStore.Change;
-import io.rollcall.server.tenant.state.ManagedNamespace;
-import io.rollcall.server.tenant.state.NamespaceRecord;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
+import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -93,15 +93,14 @@ public record Viewer(
 
     /** Like {@link #namespace}, but responds with 409 if the namespace has an external CA. */
     public ManagedNamespace managedNamespace(String namespace) {
-        return facade.enrollment()
-                .namespace(namespace)
+        return facade.managed(namespace)
                 .orElseThrow(() -> new ConflictResponse(
                         summary(namespace).name() + " is not a managed namespace. Its own CA issues its credentials."));
     }
 
     /** Like {@link #namespace}, but returns the stored record. */
     public NamespaceRecord record(String namespace) {
-        return facade.enrollment().record(namespace).orElseThrow(Viewer::noSuchNamespace);
+        return facade.record(namespace).orElseThrow(Viewer::noSuchNamespace);
     }
 
     public static NotFoundResponse noSuchNamespace() {

@@ -1,45 +1,51 @@
 package io.rollcall.server.admin.viewer;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.common.base.Throwables;
+import io.rollcall.server.admin.FakeRecordStore;
+import io.rollcall.server.admin.TestBackend;
+import io.rollcall.server.admin.team.TeamFacade;
+import io.rollcall.server.base.config.NamespaceDocument;
+import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceSettings;
-import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.config.TestQuotas;
+import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.base.identity.NamespaceName;
-import io.rollcall.server.tenant.state.CertificateBlock;
-import io.rollcall.server.tenant.state.ChangeRefusedException;
-import io.rollcall.server.tenant.state.EnrolledIdentity;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.ManagedNamespace;
-import io.rollcall.server.tenant.state.MemberCertificate;
-import io.rollcall.server.tenant.state.NamespaceRecord;
-import io.rollcall.server.tenant.state.StoredTrust;
+import io.rollcall.server.tenant.authority.ManagedNamespaces;
+import io.rollcall.server.tenant.blocklist.CertificateBlock;
+import io.rollcall.server.tenant.blocklist.MemberCertificate;
+import io.rollcall.server.tenant.change.ChangeRefusedException;
+import io.rollcall.server.tenant.identity.EnrolledIdentity;
+import io.rollcall.server.tenant.identity.EnrollmentState;
+import io.rollcall.server.tenant.namespace.NamespaceEditor.Mode;
+import io.rollcall.server.tenant.namespace.NamespaceEditor.Step;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
+import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
+import io.rollcall.server.tenant.namespace.record.Namespaces;
+import io.rollcall.server.tenant.namespace.record.StoredTrust;
+import java.io.IOException;
 import java.lang.reflect.Method;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks that every change of the facade tests the user's role before it uses the core. No request can show this,
- * because {@code AuditedActions} refuses it earlier. The facades have no core here, so a permitted change fails with a
- * {@link NullPointerException}.
+ * because {@code AuditedActions} refuses it earlier. The facades have only an empty table of namespaces here, so a permitted change fails for lack of the rest.
  */
 @SuppressWarnings("NullAway")
 class FacadeRolesTest {
-    private static final Set<String> GATEWAY_WIDE = Set.of(
-            "dismissGateway",
-            "applyNamespace",
-            "createNamespace",
-            "configureNamespace",
-            "deleteNamespace",
-            "rotateCa",
-            "create",
-            "setMaxNamespaces",
-            "delete");
+    private static final Set<String> GATEWAY_WIDE = Set.of("dismiss", "rotateCa", "setMaxNamespaces", "delete");
+    private static final Set<String> BY_OPERATORS = Set.of(
+            "mute", "unmute", "evictNode", "removeStoppedNode", "removeRevokedNode", "clearLeader", "resetBootstrap");
+
+    private static final Actor ANA = new Actor("ana", "10.4.7.2", List.of());
     private static final MemberCertificate CERTIFICATE = new MemberCertificate("alpha/node/7", "1f");
     private static final EnrolledIdentity IDENTITY = new EnrolledIdentity(
             new ManagedNamespace.Ref("alpha", "1"),
@@ -66,8 +72,8 @@ class FacadeRolesTest {
             new StoredTrust(Map.of(), Map.of()));
     private static final Map<Class<?>, Object> ARGUMENTS = Map.ofEntries(
             Map.entry(String.class, "alpha"),
+            Map.entry(Actor.class, ANA),
             Map.entry(int.class, 7),
-            Map.entry(NamespaceSettings.class, NamespaceSettings.NONE.with(Setting.QUOTA_NODES, "5")),
             Map.entry(long.class, 1L),
             Map.entry(boolean.class, true),
             Map.entry(EnrolledIdentity.class, IDENTITY),
@@ -75,36 +81,80 @@ class FacadeRolesTest {
             Map.entry(MemberCertificate.class, CERTIFICATE),
             Map.entry(CertificateBlock.class, new CertificateBlock(CERTIFICATE, "ana", Instant.EPOCH, "stolen")));
 
-    @Test
-    void i1_everyChange_requiresItsRole() {
-        checkChanges(Role.OPERATOR, access -> new RegistryFacade(null, null, access));
-        checkChanges(Role.ADMINISTRATOR, access -> AdminFacade.Factory.of(null).forRoles(access));
-        checkChanges(Role.ADMINISTRATOR, access -> new AdmissionFacade(null, null, null, null, access));
-        checkChanges(Role.ADMINISTRATOR, access -> new TeamFacade(null, access));
-        checkChanges(Role.ADMINISTRATOR, access -> new EnrollmentFacade(null, null, null, access));
+    private final AdminFacade.Factory facades;
+
+    FacadeRolesTest() throws IOException {
+        Namespaces none = new Namespaces(
+                new FakeRecordStore(), (record, before, after) -> {}, TestQuotas.unlimitedBudget(), Clock.systemUTC());
+        facades = AdminFacade.Factory.of(TestBackend.of(
+                new EnrollmentState(new ManagedNamespaces(none, null, null, null, null), null, null, null, null)));
     }
 
-    private static void checkChanges(Role required, Function<RoleBindings, Object> facades) {
-        Object withLowerRole =
-                facades.apply(RoleBindings.everywhere(required == Role.OPERATOR ? Role.VIEWER : Role.OPERATOR));
-        Stream<Method> changes = Stream.of(withLowerRole.getClass().getMethods())
-                .filter(method -> List.of(method.getParameterTypes()).contains(Actor.class)
-                        || List.of(method.getExceptionTypes()).contains(ChangeRefusedException.class));
+    @Test
+    void i1_everyChange_requiresItsRole() {
+        List<Method> subjects = Stream.of(AdminFacade.class.getMethods())
+                .filter(method -> method.getParameterCount() == 0
+                        && method.getReturnType().getName().endsWith("Facade"))
+                .toList();
+        int checked = 0;
+        for (Method subject : subjects) {
+            for (Method method : subject.getReturnType().getMethods()) {
+                if (List.of(method.getParameterTypes()).contains(Actor.class)
+                        || List.of(method.getExceptionTypes()).contains(ChangeRefusedException.class)) {
+                    Object[] arguments = Stream.of(method.getParameterTypes())
+                            .map(ARGUMENTS::get)
+                            .toArray();
+                    check(
+                            method.getName(),
+                            BY_OPERATORS.contains(method.getName()) ? Role.OPERATOR : Role.ADMINISTRATOR,
+                            GATEWAY_WIDE.contains(method.getName()) || subject.getReturnType() == TeamFacade.class,
+                            facade -> method.invoke(subject.invoke(facade), arguments));
+                    checked++;
+                }
+            }
+        }
+        assertThat(checked).isEqualTo(20);
+    }
 
-        assertThat(changes).isNotEmpty().allSatisfy(change -> {
-            boolean isGatewayWide = GATEWAY_WIDE.contains(change.getName());
-            RoleBindings inAlpha = RoleBindings.in(List.of("alpha"), required);
-            RoleBindings elsewhere = isGatewayWide ? inAlpha : RoleBindings.in(List.of("beta"), required);
-            RoleBindings sufficient = isGatewayWide ? RoleBindings.everywhere(required) : inAlpha;
-            String refusal = RoleBindings.missingRoleMessage(required, isGatewayWide ? NamespaceName.GATEWAY : "alpha");
-            Object[] arguments =
-                    Stream.of(change.getParameterTypes()).map(ARGUMENTS::get).toArray();
+    @Test
+    void i1_aChangeOfANamespace_requiresTheRoleThatItsKeysNeed() {
+        for (NamespaceKey<?> key : NamespaceKey.settings()) {
+            NamespaceDocument reset =
+                    new NamespaceDocument(new NamespaceName("alpha"), null, NamespaceSettings.NONE, Set.of(key), null);
+            boolean isGatewayWide = !Set.of("bootstrap-policy", "heartbeat-interval", "node-timeout")
+                    .contains(key.name());
+            check(key.name(), Role.ADMINISTRATOR, isGatewayWide, facade -> facade.namespaces()
+                    .update(NAMESPACE, reset)
+                    .apply(ANA, Step.STORE));
+            for (Mode mode : Mode.values()) {
+                check(key + " " + mode, Role.ADMINISTRATOR, true, facade -> facade.namespaces()
+                        .change(reset, mode)
+                        .apply(ANA, Step.STORE));
+            }
+        }
+    }
 
-            assertThatThrownBy(() -> change.invoke(withLowerRole, arguments)).hasRootCauseMessage(refusal);
-            assertThatThrownBy(() -> change.invoke(facades.apply(elsewhere), arguments))
-                    .hasRootCauseMessage(refusal);
-            assertThatThrownBy(() -> change.invoke(facades.apply(sufficient), arguments))
-                    .hasCauseInstanceOf(NullPointerException.class);
-        });
+    private interface Attempt {
+        Object run(AdminFacade facade) throws Exception;
+    }
+
+    private void check(String name, Role required, boolean isGatewayWide, Attempt change) {
+        RoleBindings lowerRole = RoleBindings.everywhere(required == Role.OPERATOR ? Role.VIEWER : Role.OPERATOR);
+        RoleBindings inAlpha = RoleBindings.in(List.of("alpha"), required);
+        RoleBindings elsewhere = isGatewayWide ? inAlpha : RoleBindings.in(List.of("beta"), required);
+        RoleBindings sufficient = isGatewayWide ? RoleBindings.everywhere(required) : inAlpha;
+        String refusal = RoleBindings.missingRoleMessage(required, isGatewayWide ? NamespaceName.GATEWAY : "alpha");
+
+        assertThat(failure(change, lowerRole)).as(name).hasMessage(refusal);
+        assertThat(failure(change, elsewhere)).as(name).hasMessage(refusal);
+        assertThat(failure(change, sufficient))
+                .as(name)
+                .satisfiesAnyOf(
+                        failure -> assertThat(failure).isInstanceOf(NullPointerException.class),
+                        failure -> assertThat(failure).hasMessageContaining("alpha is not a managed namespace"));
+    }
+
+    private Throwable failure(Attempt change, RoleBindings roles) {
+        return Throwables.getRootCause(catchThrowable(() -> change.run(facades.forRoles(roles))));
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.peer.ActionOutcome;
 import io.rollcall.peer.AdministratorAction;
 import io.rollcall.peer.NodeRemoval;
+import io.rollcall.server.admin.TestBackend;
 import io.rollcall.server.admin.backend.RegistryActions;
 import io.rollcall.server.base.error.NoOwnerRetry;
 import io.rollcall.server.base.identity.CallIdentity;
@@ -19,7 +20,7 @@ import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
-import io.rollcall.server.tenant.state.ChangeRefusedException;
+import io.rollcall.server.tenant.change.ChangeRefusedException;
 import io.rollcall.server.testing.FakeFreshness;
 import io.rollcall.server.testing.FakeRegistryStore;
 import io.rollcall.server.testing.ForwardingStore;
@@ -43,7 +44,7 @@ class RegistryActionsTest {
     private final List<Caller> revoked = new CopyOnWriteArrayList<>();
     private Registry registry;
     private RegistryActions actions;
-    private RegistryFacade facade;
+    private AdminFacade facade;
 
     /** An audit sink that captures the identity behind each change. */
     private final class IdentityCapturingSink implements AuditSink {
@@ -80,7 +81,7 @@ class RegistryActionsTest {
         Registrations.register(registry.of(ALPHA), 2, 22);
         actions =
                 new RegistryActions(registry, Forwarding.NONE, NoOwnerRetry.NONE, revoked::contains, Clock.systemUTC());
-        facade = new RegistryFacade(actions, null, RoleBindings.everywhere(Role.OPERATOR));
+        facade = AdminFacade.Factory.of(TestBackend.of(actions)).forRoles(RoleBindings.everywhere(Role.OPERATOR));
     }
 
     @AfterEach
@@ -90,32 +91,32 @@ class RegistryActionsTest {
 
     @Test
     void aRemovedNode_isGoneWhenTheCallReturns_andTheChangeNamesTheAdministrator() throws Exception {
-        facade.evictNode(ANA, "alpha", 1);
+        facade.nodes().evictNode(ANA, "alpha", 1);
         assertThat(state().node(NodeId.of(1))).isEmpty();
         assertThat(auditedIdentities).last().satisfies(identity -> {
             assertThat(identity.id()).isEqualTo("console/ana");
             assertThat(identity.address()).isEqualTo("10.4.7.2");
         });
-        assertThatThrownBy(() -> facade.evictNode(ANA, "alpha", 1))
+        assertThatThrownBy(() -> facade.nodes().evictNode(ANA, "alpha", 1))
                 .isInstanceOf(ChangeRefusedException.class)
                 .hasMessage("Node 1 no longer exists.");
     }
 
     @Test
     void aReset_needsForceWhileNodesAreRunning_andWorksOncePerEpoch() throws Exception {
-        assertThatThrownBy(() -> facade.resetBootstrap(ANA, "alpha", 1, false, "moved"))
+        assertThatThrownBy(() -> facade.namespaces().resetBootstrap(ANA, "alpha", 1, false, "moved"))
                 .isInstanceOf(ChangeRefusedException.class)
                 .hasMessageContaining("2 nodes are still running");
-        facade.resetBootstrap(ANA, "alpha", 1, true, "moved");
+        facade.namespaces().resetBootstrap(ANA, "alpha", 1, true, "moved");
         assertThat(state().bootstrap().epoch()).isEqualTo(2);
-        assertThatThrownBy(() -> facade.resetBootstrap(ANA, "alpha", 1, true, "moved"))
+        assertThatThrownBy(() -> facade.namespaces().resetBootstrap(ANA, "alpha", 1, true, "moved"))
                 .isInstanceOf(ChangeRefusedException.class)
                 .hasMessageContaining("epoch: 1 (expected: 2");
     }
 
     @Test
     void anUnknownNamespace_isRefusedWithoutAnInternalError() {
-        assertThatThrownBy(() -> facade.evictNode(ANA, "no such name", 1))
+        assertThatThrownBy(() -> facade.nodes().evictNode(ANA, "no such name", 1))
                 .isInstanceOf(ChangeRefusedException.class)
                 .hasMessageContaining("the namespace is no longer served");
     }
@@ -158,7 +159,7 @@ class RegistryActionsTest {
 
     @Test
     void aForgottenNodeThatHasEnrolledAgain_isNotRemoved() throws Exception {
-        facade.removeRevokedNode(ANA, "alpha", 1);
+        facade.identities().removeRevokedNode(ANA, "alpha", 1);
 
         assertThat(state().node(NodeId.of(1))).isPresent();
     }

@@ -144,7 +144,8 @@ public final class Gateway implements AutoCloseable {
         tenants.imports().finishStart();
         api.start(admin.forwardedActions());
         int nodePort = nodePort();
-        tenants.enrollment().start(nodePort, api.enrollPort.port(), base.watchdog());
+        tenants.enrollment().start(nodePort, api.enrollPort.port());
+        tenants.updater().start(base.watchdog());
         base.watchdog().watch(lifecycle.register(reloader).start().heartbeat());
         lifecycle.register(deletion).start(admin.console()::removeRoles, base.threads());
         gateways.cluster().advertise(nodePort, admin.console().port());

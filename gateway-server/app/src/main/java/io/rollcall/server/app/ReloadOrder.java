@@ -52,6 +52,7 @@ final class ReloadOrder {
                 new CertificateRenewal(ownCertificates, reports),
                 new CertificateReloader(base.config(), certificateFiles, installer(tenants, api, admin), reports),
                 tenants.enrollment(),
+                tenants.updater(),
                 deletion,
                 tenants.imports(),
                 admin,

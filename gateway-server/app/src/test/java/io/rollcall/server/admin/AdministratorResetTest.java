@@ -2,7 +2,7 @@ package io.rollcall.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.admin.accounts.ResetRequest;
+import io.rollcall.server.admin.account.ResetRequest;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import java.io.IOException;

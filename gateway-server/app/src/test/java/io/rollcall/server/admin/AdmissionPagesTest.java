@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.store.records.RecordStore;
-import io.rollcall.server.tenant.state.MemberCertificate;
+import io.rollcall.server.tenant.blocklist.MemberCertificate;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.HashMap;

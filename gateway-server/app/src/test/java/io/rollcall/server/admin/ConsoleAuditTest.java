@@ -6,7 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.rollcall.server.admin.page.AuditedActions;
+import io.rollcall.server.admin.web.AuditedActions;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;

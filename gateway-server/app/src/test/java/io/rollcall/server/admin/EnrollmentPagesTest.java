@@ -2,14 +2,15 @@ package io.rollcall.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.base.config.KubernetesRule;
+import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.base.config.NodeIdRange;
 import io.rollcall.server.store.records.RecordStore;
-import io.rollcall.server.tenant.state.Authority;
-import io.rollcall.server.tenant.state.EnrolledIdentity;
-import io.rollcall.server.tenant.state.IssuanceRules;
-import io.rollcall.server.tenant.state.JoinTokenRecord;
-import io.rollcall.server.tenant.state.KubernetesRule;
-import io.rollcall.server.tenant.state.NodeIdRange;
-import io.rollcall.server.tenant.state.Revocation;
+import io.rollcall.server.tenant.change.Revocation;
+import io.rollcall.server.tenant.identity.EnrolledIdentity;
+import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
+import io.rollcall.server.tenant.namespace.record.Authority;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -134,8 +135,11 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
 
         KubernetesRule rule = new KubernetesRule(
                 "prod", "sa", "raft", new NodeIdRange(0, 7), "https://localhost:1", "https://localhost:1/keys", "");
-        IssuanceRules settings = new IssuanceRules(Duration.ofMinutes(5), true, rule);
-        assertThat(enrollment.namespace("beta").settings()).isEqualTo(IssuanceRules.DEFAULT);
+        NamespaceSettings settings = NamespaceSettings.NONE
+                .with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofMinutes(5))
+                .with(NamespaceKey.DISCOVERY_CREDENTIALS, "certificate")
+                .with(NamespaceKey.KUBERNETES, rule);
+        assertThat(enrollment.namespace("beta").settings()).isEqualTo(NamespaceSettings.NONE);
         assertThat(enrollment.namespace("alpha").settings()).isEqualTo(settings);
         assertResponse(
                 admin.get("/namespaces/alpha/configure"),

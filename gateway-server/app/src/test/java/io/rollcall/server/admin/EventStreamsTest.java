@@ -4,7 +4,7 @@ import static io.rollcall.server.admin.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.devcerts.testing.TestClock;
-import io.rollcall.server.admin.live.LiveTimings;
+import io.rollcall.server.admin.web.live.LiveTimings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

@@ -3,7 +3,7 @@ package io.rollcall.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.devcerts.testing.TestClock;
-import io.rollcall.server.admin.accounts.Accounts;
+import io.rollcall.server.admin.account.Accounts;
 import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import java.net.http.HttpResponse;

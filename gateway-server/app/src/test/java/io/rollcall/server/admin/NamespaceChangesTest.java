@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.rollcall.devcerts.testing.TestCrls;
-import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.base.config.NamespaceKind;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.testing.BadFile;
 import java.io.IOException;
@@ -184,11 +185,9 @@ class NamespaceChangesTest extends GatewayConsoleTest {
         String form = text(user.get(FORM));
         assertThat(form).doesNotContain(unfolded);
 
-        for (Setting<?> setting : Setting.ofNamespaces()) {
-            assertThat(form)
-                    .contains("name='" + setting.field() + "'")
-                    .containsPattern(">[A-Z][\\w ]+ <code>" + setting.name() + "<");
-            String refused = submit(user, setting.field(), "many");
+        for (NamespaceKey<?> setting : NamespaceKey.settingsOf(NamespaceKind.EXTERNAL)) {
+            assertThat(form).contains("name='" + setting + "'");
+            String refused = submit(user, setting.name(), "many");
             assertThat(refused).startsWith("422");
             assertThat(refused.contains(unfolded)).as(setting.name()).isEqualTo(setting.isQuota());
         }

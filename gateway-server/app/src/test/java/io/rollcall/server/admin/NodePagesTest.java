@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.access.cert.HandshakeFailure;
 import io.rollcall.server.access.cert.PresentedCertificate;
-import io.rollcall.server.admin.page.Formats;
+import io.rollcall.server.admin.web.Formats;
 import io.rollcall.server.base.alarm.Alarm;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;

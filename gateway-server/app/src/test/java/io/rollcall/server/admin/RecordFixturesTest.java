@@ -11,24 +11,24 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.app.check.RecordTypes;
 import io.rollcall.server.base.config.ExternalTrust;
-import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.TestQuotas;
+import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.records.StoredRecords;
-import io.rollcall.server.tenant.state.CertificateBlocklist;
-import io.rollcall.server.tenant.state.EnrolledIdentity;
-import io.rollcall.server.tenant.state.EnrolledKey;
-import io.rollcall.server.tenant.state.Identities;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.JoinTokenRecord;
-import io.rollcall.server.tenant.state.JoinTokens;
-import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
-import io.rollcall.server.tenant.state.MemberCertificate;
-import io.rollcall.server.tenant.state.NamespaceRecord;
-import io.rollcall.server.tenant.state.Namespaces;
+import io.rollcall.server.tenant.blocklist.CertificateBlocklist;
+import io.rollcall.server.tenant.blocklist.MemberCertificate;
+import io.rollcall.server.tenant.identity.EnrolledIdentity;
+import io.rollcall.server.tenant.identity.EnrolledKey;
+import io.rollcall.server.tenant.identity.Identities;
+import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
+import io.rollcall.server.tenant.jointoken.JoinTokens;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace.Ref;
+import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
+import io.rollcall.server.tenant.namespace.record.Namespaces;
 import io.rollcall.server.testing.StoredFixtures;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -104,8 +104,8 @@ class RecordFixturesTest {
 
     private static Class<?> typeOf(Kind kind) throws ClassNotFoundException {
         return switch (kind) {
-            case SESSION -> Class.forName("io.rollcall.server.admin.signin.Sessions$StoredSession");
-            case COOKIE_KEY -> Class.forName("io.rollcall.server.admin.signin.CookieSigner$Key");
+            case SESSION -> Class.forName("io.rollcall.server.admin.auth.Sessions$StoredSession");
+            case COOKIE_KEY -> Class.forName("io.rollcall.server.admin.auth.CookieSigner$Key");
             default -> RecordTypes.of(kind).orElseThrow();
         };
     }
@@ -127,7 +127,8 @@ class RecordFixturesTest {
         assertThat(StoredFixtures.uncovered(values)).isEmpty();
         assertThat(keysAt("/external/options")).isEqualTo(ExternalTrust.OPTION_KEYS);
         assertThat(keysAt("/external/files")).isEqualTo(ExternalTrust.FILE_KEYS);
-        assertThat(Setting.ofNamespaces().stream().map(Setting::name)).hasSameElementsAs(keysAt("/settings/values"));
+        assertThat(NamespaceKey.settings().stream().<String>map(NamespaceKey::name))
+                .hasSameElementsAs(keysAt("/settings"));
     }
 
     private static Set<String> keysAt(String pointer) throws IOException {
@@ -182,7 +183,8 @@ class RecordFixturesTest {
                 namespaces.find("beta").map(NamespaceRecord::external).orElseThrow());
         assertThat(trust.crl().orElseThrow().read("crl", 100)).asString(UTF_8).isEqualTo("fake  chunk");
         assertThat(trust.issuer()).hasValue("https://login.example.com");
-        assertThat(trust.allowsCertificateOnlyDiscovery()).isTrue();
+        assertThat(namespaces.find("beta").orElseThrow().settings().allowsDiscoveryWithoutToken())
+                .isTrue();
     }
 
     @ParameterizedTest

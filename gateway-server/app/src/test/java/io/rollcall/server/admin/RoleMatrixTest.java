@@ -16,7 +16,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.io.Resources;
 import io.rollcall.server.store.records.RecordStore.Kind;
-import io.rollcall.server.tenant.state.JoinTokenRecord;
+import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.base.Splitter;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.base.config.KubernetesRule;
+import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.base.config.NodeIdRange;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.StoredRecords;
-import io.rollcall.server.tenant.state.IssuanceRules;
-import io.rollcall.server.tenant.state.KubernetesRule;
-import io.rollcall.server.tenant.state.NodeIdRange;
-import io.rollcall.server.tenant.state.Team;
+import io.rollcall.server.tenant.team.Team;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -101,7 +102,11 @@ class TeamPagesTest {
 
         TestEnrollment enrollment = new TestEnrollment(fixture);
         KubernetesRule rule = new KubernetesRule("db", "db", "db", NodeIdRange.parse("1-5"), "", "", "");
-        enrollment.configure("ml-db", new IssuanceRules(Duration.ofHours(1), false, rule));
+        enrollment.configure(
+                "ml-db",
+                NamespaceSettings.NONE
+                        .with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofHours(1))
+                        .with(NamespaceKey.KUBERNETES, rule));
         submit(303, anna, "/namespaces/ml-db/configure", "lifetime=2h");
         submit(
                 403,
@@ -109,7 +114,9 @@ class TeamPagesTest {
                 "/namespaces/ml-db/configure",
                 "lifetime=3h&pod_namespace=x&service_account=x&stateful_set=x&node_ids=1-5");
         assertThat(enrollment.namespace("ml-db").settings())
-                .isEqualTo(new IssuanceRules(Duration.ofHours(2), false, rule));
+                .isEqualTo(NamespaceSettings.NONE
+                        .with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofHours(2))
+                        .with(NamespaceKey.KUBERNETES, rule));
 
         Browser guest = fixture.signedIn("guest", "administrator", "ml-db", "alpha");
         submit(403, guest, "/namespaces/ml-db/delete", "confirm=ml-db&reason=ended");

@@ -3,9 +3,10 @@ package io.rollcall.server.admin;
 import static io.rollcall.server.admin.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.tenant.state.IssuanceRules;
-import io.rollcall.server.tenant.state.KubernetesRule;
-import io.rollcall.server.tenant.state.NodeIdRange;
+import io.rollcall.server.base.config.KubernetesRule;
+import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.base.config.NodeIdRange;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.security.GeneralSecurityException;
@@ -85,7 +86,11 @@ class TenantIsolationTest extends GatewayConsoleTest {
     private void manageWithMarkers(String namespace, int id) throws IOException {
         enrollment.create(namespace);
         KubernetesRule rule = new KubernetesRule(MARKER, MARKER, MARKER, new NodeIdRange(2, 3), "", "", "");
-        enrollment.configure(namespace, new IssuanceRules(Duration.ofHours(1), false, rule));
+        enrollment.configure(
+                namespace,
+                NamespaceSettings.NONE
+                        .with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofHours(1))
+                        .with(NamespaceKey.KUBERNETES, rule));
         enrollment.enroll(
                 enrollment.addToken(namespace, Integer.toString(id), 2, Duration.ZERO), "node/" + id, Duration.ZERO);
     }

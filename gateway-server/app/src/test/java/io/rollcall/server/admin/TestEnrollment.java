@@ -1,17 +1,17 @@
 package io.rollcall.server.admin;
 
+import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.base.config.NodeIdRange;
+import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.records.StoredRecords;
-import io.rollcall.server.tenant.state.Authority;
-import io.rollcall.server.tenant.state.EnrolledIdentity;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.IssuanceRules;
-import io.rollcall.server.tenant.state.JoinTokenOptions;
-import io.rollcall.server.tenant.state.JoinTokenRecord;
-import io.rollcall.server.tenant.state.ManagedNamespace;
-import io.rollcall.server.tenant.state.MasterKey;
-import io.rollcall.server.tenant.state.NamespaceRecord;
-import io.rollcall.server.tenant.state.NodeIdRange;
+import io.rollcall.server.tenant.authority.MasterKey;
+import io.rollcall.server.tenant.identity.EnrolledIdentity;
+import io.rollcall.server.tenant.jointoken.JoinTokenOptions;
+import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
+import io.rollcall.server.tenant.namespace.record.Authority;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
+import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -43,10 +43,10 @@ public record TestEnrollment(GatewayFixture fixture) {
     }
 
     public void create(String name) throws IOException {
-        fixture.submit("/create-namespace", Map.of("name", name, "lifetime", "1h"));
+        fixture.submit("/create-namespace", Map.of("name", name, "credential-lifetime", "1h"));
     }
 
-    public void configure(String name, IssuanceRules settings) {
+    public void configure(String name, NamespaceSettings settings) {
         put(Kind.NAMESPACE, name, record(name).with(namespace(name).withSettings(settings, Instant.now())));
     }
 
@@ -70,7 +70,7 @@ public record TestEnrollment(GatewayFixture fixture) {
     }
 
     public ManagedNamespace namespace(String name) {
-        return record(name).issued();
+        return record(name).managed();
     }
 
     /** Returns the version with which an identity is not outdated. */

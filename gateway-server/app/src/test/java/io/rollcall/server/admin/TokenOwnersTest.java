@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.records.StoredRecords;
-import io.rollcall.server.tenant.state.Team;
+import io.rollcall.server.tenant.team.Team;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;

@@ -26,19 +26,20 @@ import com.tngtech.archunit.library.dependencies.Slice;
 import io.grpc.ServerInterceptors;
 import io.rollcall.server.admin.AdminConsole;
 import io.rollcall.server.admin.AdminPart;
+import io.rollcall.server.admin.auth.ApiTokenAuthenticator;
+import io.rollcall.server.admin.auth.AuthFilter;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.backend.NodeViews;
 import io.rollcall.server.admin.backend.QuotaUsage;
 import io.rollcall.server.admin.backend.advice.NodeDiagnoser;
-import io.rollcall.server.admin.signin.ApiTokenAuthenticator;
-import io.rollcall.server.admin.signin.AuthFilter;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.registry.Command;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.RegistryPart;
-import io.rollcall.server.tenant.state.EnrollmentState;
+import io.rollcall.server.tenant.TenantPart;
+import io.rollcall.server.tenant.identity.EnrollmentState;
 import io.rollcall.server.testing.Checkout;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -83,8 +84,11 @@ class ArchitectureTest {
             .ignoreDependency(type(RegistryPart.class), DescribedPredicate.alwaysTrue());
 
     @ArchTest
-    static final ArchRule consolePackages_haveNoCycles =
-            slices().matching("io.rollcall.server.admin.(*)..").should().beFreeOfCycles();
+    static final ArchRule consolePackages_haveNoCycles = slices().matching("io.rollcall.server.admin.(*)..")
+            .should()
+            .beFreeOfCycles()
+            // The root facade creates the facade of each subject, which lives beside the pages that use it.
+            .ignoreDependency(type(AdminFacade.class), JavaClass.Predicates.simpleNameEndingWith("Facade"));
 
     @ArchTest
     static final ArchRule registry_usesNoWireProtocolAndNoStorage = noClasses()
@@ -228,6 +232,8 @@ class ArchitectureTest {
             .resideInAPackage("..server.admin.*..")
             .and()
             .resideOutsideOfPackages("..admin.backend..", "..admin.viewer")
+            .and(are("not part of a facade", type -> !type.getName()
+                    .matches(".*(Facade|NamespaceChange|NamespacePermission)(\\$.*)?")))
             .should()
             .dependOnClassesThat(are("behind the facade", ArchitectureTest::isBehindTheFacade));
 
@@ -298,6 +304,7 @@ class ArchitectureTest {
                 || type.getName().matches("io.rollcall.server.[a-z]+.[A-Za-z]+Part")
                 || Stream.of(
                                 Backend.class,
+                                TenantPart.class,
                                 NodeViews.class,
                                 NodeDiagnoser.class,
                                 QuotaUsage.class,

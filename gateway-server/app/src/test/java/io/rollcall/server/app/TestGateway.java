@@ -7,8 +7,6 @@ import io.rollcall.server.admin.backend.advice.NamespaceIssues;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.NamespaceConfig;
-import io.rollcall.server.base.config.NamespaceDefinition;
-import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.registry.NamespaceRegistry;
@@ -17,10 +15,10 @@ import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.registry.ReportLeader;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.tenant.change.ChangeRefusedException;
 import io.rollcall.server.tenant.enroll.Rollout;
 import io.rollcall.server.tenant.namespace.NamespaceEditor;
-import io.rollcall.server.tenant.state.Administrator;
-import io.rollcall.server.tenant.state.ChangeRefusedException;
+import io.rollcall.server.tenant.namespace.TestNamespaces;
 import io.rollcall.server.testing.FakeFreshness;
 import io.rollcall.server.testing.ForwardingStore;
 import io.rollcall.server.testing.TestTicker;
@@ -73,14 +71,11 @@ public final class TestGateway implements AutoCloseable {
         try {
             for (NamespaceConfig namespace : namespaces) {
                 gateway.tenants
-                        .enrollment()
                         .editor()
                         .apply(
-                                new Administrator("test", List.of()),
-                                new NamespaceDefinition.External(namespace.trustOnDisk(), NamespaceSettings.NONE),
-                                false,
+                                TestNamespaces.toApply(TestNamespaces.documentOf(namespace)),
                                 NamespaceEditor.Step.STORE,
-                                name -> List.of());
+                                (name, kind) -> List.of());
             }
         } catch (ChangeRefusedException e) {
             throw new AssertionError(e);

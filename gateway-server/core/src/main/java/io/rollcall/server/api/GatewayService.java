@@ -74,7 +74,7 @@ public final class GatewayService implements BindableService {
         Instant startedAt = clock.instant();
         this.registry = new RegistryService(
                 registry, renewer, settings, quotas, lostBranches, threads.lists, lists, envelope, clock, startedAt);
-        this.recovery = new RecoveryService(registry, tenants.enrollment().state(), envelope, clock);
+        this.recovery = new RecoveryService(registry, tenants.state(), envelope, clock);
         this.leader = new LeaderService(registry, nodes.claims(), splits, messages, envelope, threads.lists, clock);
         HeartbeatMessages replies = new HeartbeatMessages(registry, nodes.duplicates(), envelope);
         this.heartbeats =

@@ -103,7 +103,11 @@ public final class TestNodePort implements AutoCloseable {
                 listener,
                 background,
                 background);
-        config.namespaces().forEach(namespace -> loader.apply(config.identity(), namespace.trustOnDisk()));
+        config.namespaces()
+                .forEach(namespace -> loader.apply(
+                        config.identity(),
+                        namespace.trustOnDisk(),
+                        config.ownSettings().get(namespace.name()).allowsDiscoveryWithoutToken()));
         ClientTrustManager trust = new ClientTrustManager(policies, clock);
         Connections identified = new Connections(
                 policies,
@@ -164,7 +168,7 @@ public final class TestNodePort implements AutoCloseable {
 
     /** Reloads a namespace's trust bundle, CRL and signing keys from their files. */
     public void reload(String namespace) {
-        loader.apply(config.identity(), namespaceConfig(namespace).trustOnDisk());
+        loader.apply(config.identity(), namespaceConfig(namespace).trustOnDisk(), false);
     }
 
     /** Adds a node's certificate to the blocklist, as if an administrator had blocked the certificate. */

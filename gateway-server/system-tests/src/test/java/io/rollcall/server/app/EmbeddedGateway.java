@@ -4,21 +4,20 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.access.transport.DirectMemory;
 import io.rollcall.server.admin.AdminConsole;
 import io.rollcall.server.admin.viewer.AdminFacade;
-import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.app.command.Serve;
 import io.rollcall.server.base.config.ConfigSource;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.NamespaceConfig;
-import io.rollcall.server.base.config.NamespaceDefinition;
+import io.rollcall.server.base.config.NamespaceDocument;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.logging.LogLevel;
 import io.rollcall.server.base.reload.SimulatedHangUp;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.registry.liveness.LeaseSweeper;
+import io.rollcall.server.tenant.change.ChangeRefusedException;
 import io.rollcall.server.tenant.namespace.NamespaceEditor;
-import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -118,7 +117,7 @@ public final class EmbeddedGateway {
     }
 
     /** Returns the operations behind the console's enrollment pages, for an administrator of all namespaces. */
-    public EnrollmentFacade enrollment() {
+    public AdminFacade enrollment() {
         try {
             AdminFacade.Factory facades = (AdminFacade.Factory) field(gateway.admin, "facades");
             return facades.forRoles(RoleBindings.everywhere(Role.ADMINISTRATOR)).enrollment();
@@ -134,7 +133,7 @@ public final class EmbeddedGateway {
         GatewayConfig source = new ConfigSource(file, Map.of(Setting.BOOTSTRAP_POLICY.name(), policy)).read();
         try {
             for (NamespaceConfig namespace : source.namespaces()) {
-                NamespaceDefinition definition = new NamespaceDefinition.External(
+                NamespaceDocument definition = new NamespaceDocument(
                         namespace.trustOnDisk(), source.ownSettings().get(namespace.name()));
                 enrollment().applyNamespace(EnrollingGateway.ADMIN, definition, false, NamespaceEditor.Step.STORE);
             }

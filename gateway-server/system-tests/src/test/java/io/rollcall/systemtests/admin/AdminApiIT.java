@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.hash.Hashing;
 import io.rollcall.protocol.JoinToken;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.JoinTokenRecord;
+import io.rollcall.server.base.identity.IdentityName;
+import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import io.rollcall.systemtests.admin.ApiClient.Response;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.AdminCli.Result;
@@ -130,9 +130,9 @@ class AdminApiIT {
                 .doesNotContain(
                         TOKEN,
                         token.secret().orElseThrow().value(),
-                        backend.admin().joinTokens("schemas").get(0).secretHash(),
+                        backend.admin().joinTokens().all("schemas").get(0).secretHash(),
                         backend.admin()
-                                .namespace("schemas")
+                                .managed("schemas")
                                 .orElseThrow()
                                 .newest()
                                 .encryptedKeys());
@@ -226,7 +226,7 @@ class AdminApiIT {
     /** Ensures that node 1 is enrolled and registered, that node 2 is only enrolled, and that the newest join token is unused. */
     private void populate(String namespace) throws Exception {
         IdentityName node = IdentityName.node(1);
-        if (backend.admin().identity(namespace, node).isPresent()) {
+        if (backend.admin().identities().find(namespace, node).isPresent()) {
             backend.forget(namespace, node);
         }
         try (MemberChannel channel = new EnrollmentClient(namespace)
@@ -234,7 +234,7 @@ class AdminApiIT {
                 .connect(gateway)) {
             NodeCalls.register(channel, 1, ++incarnation);
         }
-        if (backend.admin().identity(namespace, IdentityName.node(2)).isEmpty()) {
+        if (backend.admin().identities().find(namespace, IdentityName.node(2)).isEmpty()) {
             new EnrollmentClient(namespace).enroll(gateway, backend.token(namespace, "node/2"));
         }
         backend.token(namespace, 1);
@@ -243,7 +243,7 @@ class AdminApiIT {
     /** @param source the namespace whose join token or epoch the request names */
     private Response send(ApiClient client, String route, String namespace, String source) throws Exception {
         String id = route.contains("join-tokens")
-                ? backend.admin().joinTokens(source).get(0).id()
+                ? backend.admin().joinTokens().all(source).get(0).id()
                 : "1";
         String request = route.replace("{name}", namespace)
                 .replace("{id}", id)
@@ -268,10 +268,10 @@ class AdminApiIT {
                         details.get("revision"),
                         details.get("mute"),
                         details.get("enrollment"),
-                        backend.admin().joinTokens(namespace).stream()
+                        backend.admin().joinTokens().all(namespace).stream()
                                 .map(JoinTokenRecord::revocation)
                                 .toList(),
-                        backend.admin().identities(namespace),
+                        backend.admin().identities().all(namespace),
                         api.ok("GET /namespaces/" + namespace + "/quotas").findValues("change"),
                         api.ok("GET /security")
                                 .get("blocks")
@@ -339,6 +339,7 @@ class AdminApiIT {
                 .contains(
                         rule + " (with a jwks-ca)",
                         backend.admin()
+                                .joinTokens()
                                 .kubernetesJoinToken("shop")
                                 .orElseThrow()
                                 .format());
@@ -419,7 +420,7 @@ class AdminApiIT {
 
         Path otherCa = Files.writeString(
                 dir.resolve("other.pem"),
-                backend.admin().namespace(name).orElseThrow().newest().certificate());
+                backend.admin().managed(name).orElseThrow().newest().certificate());
         AdminCli.create(dir, url, otherCa, TOKEN).assertFails(list, 4, "is not from a trusted CA");
         // A connection to 0.0.0.0 reaches the loopback interface, but the certificate does not have that address.
         AdminCli.create(dir, "https://0.0.0.0:" + URI.create(url).getPort(), ca, TOKEN)

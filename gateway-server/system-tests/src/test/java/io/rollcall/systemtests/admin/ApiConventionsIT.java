@@ -21,10 +21,6 @@ class ApiConventionsIT {
     /** The fields whose keys and values are those of the configuration file. */
     private static final Set<String> SETTINGS = Set.of("document", "settings", "bootstrap_policy");
 
-    /** The durations in a namespace's settings that do not have the schema {@code Duration} yet. */
-    private static final Set<String> UNCONVERTED = Set.of(
-            "heartbeat_interval", "node_timeout", "credential_lifetime", "pod_credential_lifetime", "delete_when_idle");
-
     @Test
     void everyFieldAndQueryParameter_followsTheConventionsForNamesAndTimes() {
         OpenApi.OPERATIONS.forEach((route, operation) -> {
@@ -80,7 +76,7 @@ class ApiConventionsIT {
 
     private static void checkField(String name, JsonNode schema) {
         assertThat(name).matches(SNAKE_CASE);
-        if (SETTINGS.contains(name) || UNCONVERTED.contains(name)) {
+        if (SETTINGS.contains(name)) {
             return;
         }
         List<JsonNode> parts = parts(schema).toList();

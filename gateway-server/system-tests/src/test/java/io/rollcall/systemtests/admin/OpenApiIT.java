@@ -7,7 +7,7 @@ import io.rollcall.server.admin.GatewayFixture;
 import io.rollcall.server.admin.TestEnrollment;
 import io.rollcall.server.admin.TestNode;
 import io.rollcall.server.base.identity.NamespaceName;
-import io.rollcall.server.tenant.state.JoinTokenRecord;
+import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import io.rollcall.server.testing.Checkout;
 import java.net.URL;
 import java.net.URLClassLoader;

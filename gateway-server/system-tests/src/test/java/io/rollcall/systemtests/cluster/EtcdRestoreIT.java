@@ -13,7 +13,7 @@ import io.rollcall.server.store.etcd.EtcdClient;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.EtcdRegistry;
 import io.rollcall.server.store.etcd.StoreInternals;
-import io.rollcall.server.tenant.state.EnrollmentRestore;
+import io.rollcall.server.tenant.identity.EnrollmentRestore;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.server.testing.EtcdSnapshot;
 import io.rollcall.systemtests.harness.ConsoleHttp;

@@ -8,7 +8,8 @@ import io.grpc.StatusRuntimeException;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.issuer.Credential;
-import io.rollcall.server.tenant.state.IssuanceRules;
+import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
@@ -136,7 +137,8 @@ class AdviceIT {
         try (EnrollingGateway enrolling = EnrollingGateway.start(GatewayBuilder.in(dir))) {
             InProcessGateway gateway = enrolling.gateway();
             ConsoleHttp admin = signIn(gateway);
-            String name = enrolling.newNamespace(new IssuanceRules(Duration.ofMinutes(5), false, null));
+            String name = enrolling.newNamespace(
+                    NamespaceSettings.NONE.with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofMinutes(5)));
             String page = "/namespaces/" + name + "/nodes/7";
             EnrollmentClient.Reply old = new EnrollmentClient(name).enroll(gateway, enrolling.token(name, "node/7"));
             try (MemberChannel channel = old.connect(gateway)) {

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.base.config.NamespaceSettings;
-import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
@@ -55,10 +54,7 @@ class ConsoleIsolationIT {
         register(gateway, "alpha", 1, "own");
         register(gateway, OTHER_NAMESPACE, OTHER_NODE_ID, "canary");
         EnrollingGateway enrolling = new EnrollingGateway(gateway);
-        enrolling
-                .admin()
-                .createNamespace(
-                        EnrollingGateway.ADMIN, MANAGED_NAMESPACE, IssuanceRules.DEFAULT, NamespaceSettings.NONE, null);
+        enrolling.createNamespace(MANAGED_NAMESPACE, NamespaceSettings.NONE);
         new EnrollmentClient(MANAGED_NAMESPACE)
                 .enroll(gateway, enrolling.token(MANAGED_NAMESPACE, "node/" + OTHER_NODE_ID));
         ConsoleHttp admin = new ConsoleHttp(gateway);

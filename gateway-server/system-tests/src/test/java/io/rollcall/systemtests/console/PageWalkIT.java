@@ -9,14 +9,15 @@ import io.rollcall.server.admin.ConsoleEndpoints;
 import io.rollcall.server.admin.GatewayFixture;
 import io.rollcall.server.admin.TestEnrollment;
 import io.rollcall.server.admin.TestNode;
+import io.rollcall.server.base.config.KubernetesRule;
+import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.base.config.NodeIdRange;
+import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.base.identity.NamespaceName;
-import io.rollcall.server.tenant.state.EnrolledIdentity;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.IssuanceRules;
-import io.rollcall.server.tenant.state.JoinTokenRecord;
-import io.rollcall.server.tenant.state.KubernetesRule;
-import io.rollcall.server.tenant.state.NodeIdRange;
-import io.rollcall.server.tenant.state.Revocation;
+import io.rollcall.server.tenant.change.Revocation;
+import io.rollcall.server.tenant.identity.EnrolledIdentity;
+import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import io.rollcall.systemtests.console.PageChecks.Display;
 import java.io.IOException;
 import java.time.Duration;
@@ -240,7 +241,11 @@ class PageWalkIT extends ChromiumIT {
         KubernetesRule rule = new KubernetesRule("prod", "raft", "raft", new NodeIdRange(10, 17), "", "", "");
         fixture.register(name, 3, nodes(1, 3, 0));
         TestEnrollment enrollment = new TestEnrollment(fixture);
-        enrollment.configure(name, new IssuanceRules(Duration.ofHours(1), false, rule));
+        enrollment.configure(
+                name,
+                NamespaceSettings.NONE
+                        .with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofHours(1))
+                        .with(NamespaceKey.KUBERNETES, rule));
         enrollment.addToken(name, "expired00000", 1, day);
         enrollment.put(enrollment.addToken(name, "revoked00000", 1, day).revoked(revocation));
         enrollment.enroll(enrollment.addToken(name, "used00000000", 1, day), "reader/" + "long".repeat(15), day);

@@ -11,7 +11,7 @@ import io.rollcall.server.api.watch.TestWatchClient;
 import io.rollcall.server.app.CrashingGateway;
 import io.rollcall.server.registry.watch.Replay;
 import io.rollcall.server.store.backup.Backups;
-import io.rollcall.server.tenant.state.EnrollmentRestore;
+import io.rollcall.server.tenant.identity.EnrollmentRestore;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayJvm;

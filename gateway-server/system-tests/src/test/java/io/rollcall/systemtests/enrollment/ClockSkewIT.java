@@ -6,8 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.StatusRuntimeException;
 import io.rollcall.protocol.JoinToken;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.IssuanceRules;
+import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.EnrollingGateway;
@@ -44,7 +45,7 @@ class ClockSkewIT {
 
     @BeforeEach
     void enroll() throws Exception {
-        namespace = admin.newNamespace(new IssuanceRules(LIFETIME, false, null));
+        namespace = admin.newNamespace(NamespaceSettings.NONE.with(NamespaceKey.CREDENTIAL_LIFETIME, LIFETIME));
         key = new EnrollmentClient(namespace);
         credentials = key.enroll(gateway, admin.token(namespace, 1));
     }

@@ -12,8 +12,8 @@ import io.grpc.StatusRuntimeException;
 import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.registry.Freshness;
-import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.testing.FakeFreshness;
 import io.rollcall.server.testing.ForwardingStore;
 import io.rollcall.server.testing.SharedEtcd;
@@ -192,7 +192,7 @@ class ClusterEnrollmentIT {
                         EnrollingGateway.start(further("b", owner, etcd).options(GatewayBuilder.NO_RATE_LIMITS))) {
             String namespace = owner.newNamespace();
             // The standby creates the join tokens, because its lookups of another gateway's tokens are rate-limited.
-            await().until(() -> standby.admin().namespace(namespace).isPresent());
+            await().until(() -> standby.admin().managed(namespace).isPresent());
             for (int id = 1; id <= 20; id++) {
                 try (MemberChannel node = connect(standby, namespace, "node/" + id, standby.gateway())) {
                     revokeWhileRegistering(id % 2 == 0 ? owner : standby, namespace, node, id);
@@ -282,7 +282,7 @@ class ClusterEnrollmentIT {
                 beforeTheCrash = start(keys, token, List.of(b, c));
                 await("the winner's commit")
                         .pollInterval(Duration.ofMillis(1))
-                        .until(() -> !admin.admin().identities(namespace).isEmpty());
+                        .until(() -> !admin.admin().identities().all(namespace).isEmpty());
                 b.process().kill();
                 c.process().kill();
             }
@@ -292,7 +292,7 @@ class ClusterEnrollmentIT {
                     .count();
             System.out.println("Keys that received credentials before the crash: " + answered);
             assertThat(answered).isLessThanOrEqualTo(1);
-            String winner = admin.admin().identities(namespace).get(0).key();
+            String winner = admin.admin().identities().all(namespace).get(0).key();
 
             try (GatewayProcess b = further("b", admin, etcd.target()).startProcess();
                     GatewayProcess c = further("c", admin, etcd.target()).startProcess()) {
@@ -304,8 +304,8 @@ class ClusterEnrollmentIT {
                                 .map(key -> key.fingerprint().equals(winner) ? "node/1" : "join_token_used")
                                 .toList());
             }
-            assertThat(admin.admin().identities(namespace)).hasSize(1);
-            assertThat(admin.admin().joinTokens(namespace).get(0).uses()).isEqualTo(1);
+            assertThat(admin.admin().identities().all(namespace)).hasSize(1);
+            assertThat(admin.admin().joinTokens().all(namespace).get(0).uses()).isEqualTo(1);
         }
     }
 

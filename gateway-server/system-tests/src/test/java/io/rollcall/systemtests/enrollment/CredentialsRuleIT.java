@@ -12,11 +12,11 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.PemText;
 import io.rollcall.protocol.JoinToken;
-import io.rollcall.server.tenant.state.EnrolledIdentity;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.JoinTokenOptions;
-import io.rollcall.server.tenant.state.JoinTokenRecord;
-import io.rollcall.server.tenant.state.NodeIdRange;
+import io.rollcall.server.base.config.NodeIdRange;
+import io.rollcall.server.base.identity.IdentityName;
+import io.rollcall.server.tenant.identity.EnrolledIdentity;
+import io.rollcall.server.tenant.jointoken.JoinTokenOptions;
+import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.EnrollingGateway;
@@ -140,7 +140,7 @@ class CredentialsRuleIT {
 
         start(program, error.get(0));
 
-        assertThat(admin.admin().joinTokens(namespace))
+        assertThat(admin.admin().joinTokens().all(namespace))
                 .map(JoinTokenRecord::uses)
                 .containsExactly(0);
     }
@@ -208,7 +208,7 @@ class CredentialsRuleIT {
     }
 
     private String describe(int id) throws Exception {
-        boolean isEphemeral = admin.admin().identities(namespace).stream()
+        boolean isEphemeral = admin.admin().identities().all(namespace).stream()
                 .filter(identity -> identity.name().equals(IdentityName.node(id)))
                 .anyMatch(EnrolledIdentity::ephemeral);
         return id + (isEphemeral ? "e" : "");

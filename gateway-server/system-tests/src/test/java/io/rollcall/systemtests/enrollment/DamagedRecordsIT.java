@@ -1,14 +1,12 @@
 package io.rollcall.systemtests.enrollment;
 
-import static io.rollcall.systemtests.harness.EnrollingGateway.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
 import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.store.records.RecordStore.Kind;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.IssuanceRules;
-import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace.Ref;
 import io.rollcall.server.testing.SharedEtcd;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.EnrollingGateway;
@@ -79,8 +77,8 @@ class DamagedRecordsIT {
         try (EnrollingGateway gateway = EnrollingGateway.start(builder)) {
             admin = DeletionAdmin.signIn(gateway.gateway());
             for (String name : Iterables.concat(DAMAGED, List.of("intact"))) {
-                gateway.admin().createNamespace(ADMIN, name, IssuanceRules.DEFAULT, NamespaceSettings.NONE, null);
-                refs.put(name, gateway.admin().namespace(name).orElseThrow().ref());
+                gateway.createNamespace(name, NamespaceSettings.NONE);
+                refs.put(name, gateway.admin().managed(name).orElseThrow().ref());
                 nodes.put(name, new EnrollmentClient(name));
                 assertThat(nodes.get(name)
                                 .enroll(gateway.gateway(), gateway.token(name, 1))
@@ -113,7 +111,7 @@ class DamagedRecordsIT {
                         .contains("damaged");
 
                 assertThat(admin.tryDelete(name).status()).isLessThan(300);
-                gateway.admin().createNamespace(ADMIN, name, IssuanceRules.DEFAULT, NamespaceSettings.NONE, null);
+                gateway.createNamespace(name, NamespaceSettings.NONE);
 
                 assertThat(new EnrollmentClient(name)
                                 .enroll(gateway.gateway(), gateway.token(name, 1))

@@ -3,11 +3,12 @@ package io.rollcall.systemtests.enrollment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.rollcall.server.tenant.state.IssuanceRules;
-import io.rollcall.server.tenant.state.KubernetesRule;
-import io.rollcall.server.tenant.state.ManagedNamespace;
-import io.rollcall.server.tenant.state.NamespaceRecord;
-import io.rollcall.server.tenant.state.NodeIdRange;
+import io.rollcall.server.base.config.KubernetesRule;
+import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.base.config.NodeIdRange;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
+import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.EnrollingGateway;
@@ -91,7 +92,11 @@ class DeclaredNamespacesIT {
         NamespaceRecord created = record("shop").orElseThrow();
         KubernetesRule rule =
                 new KubernetesRule("db", "raft", "set", new NodeIdRange(1, 5), "pods", "https://localhost:1", ca);
-        assertThat(created.issued().settings()).isEqualTo(new IssuanceRules(Duration.ofHours(2), true, rule));
+        assertThat(created.issued().settings())
+                .isEqualTo(NamespaceSettings.NONE
+                        .with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofHours(2))
+                        .with(NamespaceKey.DISCOVERY_CREDENTIALS, "certificate")
+                        .with(NamespaceKey.KUBERNETES, rule));
         assertThat(created.settings().values())
                 .containsEntry("quota-nodes", "7")
                 .containsEntry("bootstrap-policy", "when-empty");
@@ -109,7 +114,7 @@ class DeclaredNamespacesIT {
         }
         assertThat(cli.ok(command).err()).as("unchanged").isEmpty();
         ManagedNamespace updated = record("shop").orElseThrow().issued();
-        assertThat(updated.settings()).isEqualTo(IssuanceRules.DEFAULT);
+        assertThat(updated.settings()).isEqualTo(NamespaceSettings.NONE);
         assertThat(updated.authorities()).isEqualTo(created.issued().authorities());
         assertThat(timeouts("shop")).isEqualTo("5s 10m");
     }

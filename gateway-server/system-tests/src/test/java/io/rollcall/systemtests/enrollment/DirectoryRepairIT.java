@@ -12,8 +12,8 @@ import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.net.HostPort;
 import io.rollcall.protocol.JoinToken;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.JoinTokenRecord;
+import io.rollcall.server.base.identity.IdentityName;
+import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.EnrollingGateway;
@@ -109,7 +109,7 @@ class DirectoryRepairIT {
             }
         }
         if (!outcome.equals("token")) {
-            assertThat(admin.admin().joinTokens(namespace))
+            assertThat(admin.admin().joinTokens().all(namespace))
                     .map(JoinTokenRecord::uses)
                     .containsExactlyInAnyOrder(1, 1, 0);
         }
@@ -194,9 +194,9 @@ class DirectoryRepairIT {
             case "revoked" -> admin.revoke(namespace, NODE);
             case "forgotten" -> admin.forget(namespace, NODE);
             case "rotated" -> {
-                admin.admin().rotateCa(EnrollingGateway.ADMIN, namespace, false);
-                admin.admin().forceRotation(EnrollingGateway.ADMIN, namespace);
-                admin.admin().forceRotation(EnrollingGateway.ADMIN, namespace);
+                admin.admin().namespaces().rotateCa(EnrollingGateway.ADMIN, namespace, false);
+                admin.admin().namespaces().forceRotation(EnrollingGateway.ADMIN, namespace);
+                admin.admin().namespaces().forceRotation(EnrollingGateway.ADMIN, namespace);
             }
             case "outage" -> {
                 EnrolledFiles.setEnrollAddress(node, "localhost:1");

@@ -15,11 +15,11 @@ import io.rollcall.issuer.PemText;
 import io.rollcall.net.HostPort;
 import io.rollcall.pem.KeyPairPem;
 import io.rollcall.protocol.JoinToken;
-import io.rollcall.server.tenant.state.EnrolledIdentity;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.JoinTokenOptions;
-import io.rollcall.server.tenant.state.JoinTokenRecord;
-import io.rollcall.server.tenant.state.NodeIdRange;
+import io.rollcall.server.base.config.NodeIdRange;
+import io.rollcall.server.base.identity.IdentityName;
+import io.rollcall.server.tenant.identity.EnrolledIdentity;
+import io.rollcall.server.tenant.jointoken.JoinTokenOptions;
+import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
@@ -97,7 +97,7 @@ class EnrollAgainIT {
     }
 
     private int uses() throws Exception {
-        return admin.admin().joinTokens(namespace).stream()
+        return admin.admin().joinTokens().all(namespace).stream()
                 .mapToInt(JoinTokenRecord::uses)
                 .sum();
     }
@@ -330,7 +330,7 @@ class EnrollAgainIT {
         assertThat(enroll(token, "--name=two words")).startsWith("2 rollcall: invalid name");
         assertThat(enroll(token, "--name=gpu-1")).startsWith("0 enrolled");
 
-        assertThat(admin.admin().identities(namespace))
+        assertThat(admin.admin().identities().all(namespace))
                 .map(EnrolledIdentity::machineName)
                 .containsExactlyInAnyOrder(host, "gpu-1");
     }

@@ -14,10 +14,11 @@ import io.rollcall.issuer.Credential;
 import io.rollcall.issuer.PemText;
 import io.rollcall.net.HostPort;
 import io.rollcall.protocol.JoinToken;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.IssuanceRules;
-import io.rollcall.server.tenant.state.JoinTokenOptions;
-import io.rollcall.server.tenant.state.NodeIdRange;
+import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.base.config.NodeIdRange;
+import io.rollcall.server.base.identity.IdentityName;
+import io.rollcall.server.tenant.jointoken.JoinTokenOptions;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -274,8 +275,8 @@ class EnrollCommandIT {
         assertThat(refused(CREDENTIALS, token)).contains("join_token_used");
         assertThat(refused(REFUSED, twoUses)).contains("no_free_node_id");
         admin.admin()
-                .revokeJoinToken(
-                        ADMIN, namespace, twoUses.secret().orElseThrow().id(), "test");
+                .joinTokens()
+                .revoke(ADMIN, namespace, twoUses.secret().orElseThrow().id(), "test");
         assertThat(refused(CREDENTIALS, twoUses)).contains("join_token_revoked");
         assertThat(refused(CREDENTIALS, new JoinToken(token.addresses(), "nobody", token.pin(), token.secret())))
                 .contains("join_token_unknown");
@@ -290,7 +291,10 @@ class EnrollCommandIT {
     @CsvSource({"600, (clock_skew)", "200, are not valid until", "-200, expire at"})
     @Tag("long")
     void clockSkew_isReported_alsoIfTheGatewayToleratesIt(int seconds, String message) throws Exception {
-        token = admin.token(admin.newNamespace(new IssuanceRules(Duration.ofSeconds(30), false, null)), 1);
+        token = admin.token(
+                admin.newNamespace(
+                        NamespaceSettings.NONE.with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofSeconds(30))),
+                1);
         gateway.clock().stepWallClock(Duration.ofSeconds(seconds));
         try {
             // A short timeout limits the retries. On a slow machine, it can also elapse before the reply.

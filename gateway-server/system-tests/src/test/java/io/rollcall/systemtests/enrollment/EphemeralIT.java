@@ -9,12 +9,12 @@ import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionListener;
 import io.rollcall.protocol.JoinToken;
+import io.rollcall.server.base.config.NodeIdRange;
+import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.store.backup.Backups;
-import io.rollcall.server.tenant.state.EnrollmentRestore;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.JoinTokenOptions;
-import io.rollcall.server.tenant.state.NodeIdRange;
+import io.rollcall.server.tenant.identity.EnrollmentRestore;
+import io.rollcall.server.tenant.jointoken.JoinTokenOptions;
 import io.rollcall.server.testing.FakeFreshness;
 import io.rollcall.server.testing.ForwardingStore;
 import io.rollcall.systemtests.admin.ApiClient;
@@ -152,7 +152,7 @@ class EphemeralIT {
     }
 
     private List<Integer> enrolled() {
-        return admin.admin().identities(namespace).stream()
+        return admin.admin().identities().all(namespace).stream()
                 .map(identity -> identity.name().nodeId().orElseThrow())
                 .toList();
     }

@@ -15,7 +15,7 @@ import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
 import io.rollcall.server.access.cert.GatewayCa;
-import io.rollcall.server.admin.accounts.AdminToken;
+import io.rollcall.server.admin.account.AdminToken;
 import io.rollcall.server.app.command.CommandResult;
 import io.rollcall.server.app.init.Installation;
 import io.rollcall.server.app.init.Ports;

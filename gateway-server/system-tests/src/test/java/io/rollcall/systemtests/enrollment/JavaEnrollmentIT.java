@@ -20,8 +20,9 @@ import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.client.internal.enrollment.EnrollmentState;
 import io.rollcall.net.HostPort;
 import io.rollcall.protocol.JoinToken;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.IssuanceRules;
+import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.systemtests.harness.ClientResources;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.GatewayExtension;
@@ -121,7 +122,8 @@ class JavaEnrollmentIT {
                 .matches(e -> !((EnrollmentException) e).isTransient());
 
         admin.admin()
-                .revokeJoinToken(ADMIN, namespace, token.secret().orElseThrow().id(), "test");
+                .joinTokens()
+                .revoke(ADMIN, namespace, token.secret().orElseThrow().id(), "test");
         assertThatThrownBy(() -> enrollAt(gateway.enrollAddress(), token, TIMEOUT))
                 .hasMessageContaining("refused the request")
                 .hasMessageNotContaining("loopback");
@@ -163,7 +165,8 @@ class JavaEnrollmentIT {
                 .build()
                 .close();
         admin.admin()
-                .revokeJoinToken(ADMIN, namespace, token.secret().orElseThrow().id(), "test");
+                .joinTokens()
+                .revoke(ADMIN, namespace, token.secret().orElseThrow().id(), "test");
         Path issued = EnrolledFiles.current(dir);
 
         for (JoinToken later : List.of(token, admin.token(namespace, 1))) {
@@ -201,7 +204,8 @@ class JavaEnrollmentIT {
     @Test
     void aClientWithOnlyAnIdleWatch_renewsAndReconnects_andCloseReleasesItsThreads() throws Exception {
         ClientResources resources = new ClientResources();
-        namespace = admin.newNamespace(new IssuanceRules(Duration.ofSeconds(30), false, null));
+        namespace = admin.newNamespace(
+                NamespaceSettings.NONE.with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofSeconds(30)));
         enroll();
         List<String> events = new CopyOnWriteArrayList<>();
         try (Relay relay = new Relay(gateway.port());
@@ -305,7 +309,8 @@ class JavaEnrollmentIT {
 
     @Test
     void aClockThatIsAhead_stillRenewsBeforeTheExpiry() throws Exception {
-        namespace = admin.newNamespace(new IssuanceRules(Duration.ofMinutes(6), false, null));
+        namespace = admin.newNamespace(
+                NamespaceSettings.NONE.with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofMinutes(6)));
         Duration skew = Duration.ofMinutes(4);
         gateway.clock().stepWallClock(skew.negated());
         try {

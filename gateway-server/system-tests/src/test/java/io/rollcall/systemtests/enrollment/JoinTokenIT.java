@@ -12,13 +12,13 @@ import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
 import io.rollcall.protocol.JoinToken;
 import io.rollcall.protocol.KeyFingerprint;
+import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceSettings;
-import io.rollcall.server.tenant.state.ChangeRefusedException;
-import io.rollcall.server.tenant.state.EnrolledIdentity;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.IssuanceRules;
-import io.rollcall.server.tenant.state.JoinTokenOptions;
-import io.rollcall.server.tenant.state.NodeIdRange;
+import io.rollcall.server.base.config.NodeIdRange;
+import io.rollcall.server.base.identity.IdentityName;
+import io.rollcall.server.tenant.change.ChangeRefusedException;
+import io.rollcall.server.tenant.identity.EnrolledIdentity;
+import io.rollcall.server.tenant.jointoken.JoinTokenOptions;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.EnrollingGateway;
@@ -260,7 +260,7 @@ class JoinTokenIT {
     @Test
     void eachUnusableToken_hasItsOwnError() throws Exception {
         JoinToken revoked = admin.token(namespace, 1);
-        admin.admin().revokeJoinToken(ADMIN, namespace, id(revoked), "a test");
+        admin.admin().joinTokens().revoke(ADMIN, namespace, id(revoked), "a test");
         JoinToken exhausted = token("5-5", 2);
         newKey().enroll(gateway, exhausted).identity();
         JoinToken expired = admin.token(namespace, 1);
@@ -391,13 +391,13 @@ class JoinTokenIT {
     @Test
     void aRevocationOrRemoval_sparesAMachineThatHasSinceReceivedTheId() throws Exception {
         new EnrollmentClient(namespace).enroll(gateway, admin.token(namespace, "node/4"));
-        EnrolledIdentity seen = admin.admin().identities(namespace).get(0);
+        EnrolledIdentity seen = admin.admin().identities().all(namespace).get(0);
         EnrollmentClient successor = new EnrollmentClient(namespace);
         successor.enroll(gateway, admin.token(namespace, "node/4"));
 
-        assertThatThrownBy(() -> admin.admin().revoke(ADMIN, seen, "stolen"))
+        assertThatThrownBy(() -> admin.admin().identities().revoke(ADMIN, seen, "stolen"))
                 .hasMessageContaining("another request changed node/4");
-        assertThatThrownBy(() -> admin.admin().forget(ADMIN, seen))
+        assertThatThrownBy(() -> admin.admin().identities().forget(ADMIN, seen))
                 .hasMessageContaining("another request changed node/4");
 
         assertThat(successor.renew(gateway, "node/4").identity()).isEqualTo("node/4");
@@ -444,8 +444,8 @@ class JoinTokenIT {
         newKey().enroll(gateway, admin.token(namespace, "node/2")).identity();
         EnrollmentClient key = newKey();
         Reply original = key.enroll(gateway, admin.token(namespace, 1));
-        admin.admin().rotateCa(ADMIN, namespace, false);
-        assertThatThrownBy(() -> admin.admin().rotateCa(ADMIN, namespace, false))
+        admin.admin().namespaces().rotateCa(ADMIN, namespace, false);
+        assertThatThrownBy(() -> admin.admin().namespaces().rotateCa(ADMIN, namespace, false))
                 .hasMessageContaining("in progress");
         // Credentials that are issued now must not outlive the old CA.
         admin.admin()
@@ -453,7 +453,7 @@ class JoinTokenIT {
                         ADMIN,
                         admin.admin().record(namespace).orElseThrow(),
                         NamespaceSettings.NONE,
-                        new IssuanceRules(Duration.ofDays(7), false, null));
+                        NamespaceSettings.NONE.with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofDays(7)));
 
         gateway.clock().stepWallClock(Duration.ofHours(24).minusMinutes(1));
         Reply withOldCa = key.renew(gateway, "node/1");
@@ -461,12 +461,12 @@ class JoinTokenIT {
         withOldCa.certificate().verify(cas(original).get(0).getPublicKey());
         assertThat(withOldCa.certificate().getNotAfter().toInstant())
                 .isBeforeOrEqualTo(Instant.now().plus(Duration.ofHours(48)));
-        assertThat(admin.admin().identities(namespace).get(0).authority()).isEqualTo(1);
+        assertThat(admin.admin().identities().all(namespace).get(0).authority()).isEqualTo(1);
 
         gateway.clock().stepWallClock(Duration.ofMinutes(2));
         Reply withNewCa = key.renew(gateway, "node/1");
         withNewCa.certificate().verify(cas(withOldCa).get(1).getPublicKey());
-        assertThat(admin.admin().identities(namespace).get(0).authority()).isEqualTo(2);
+        assertThat(admin.admin().identities().all(namespace).get(0).authority()).isEqualTo(2);
         for (Reply credentials : List.of(withOldCa, withNewCa)) {
             try (MemberChannel node = credentials.connect(gateway)) {
                 assertThat(StatsCalls.refusal(node.channel())).isEmpty();
@@ -560,11 +560,11 @@ class JoinTokenIT {
                 "reserved",
                 "Alpha",
                 "characters from a-z");
-        problems.forEach((name, message) -> assertThatThrownBy(() ->
-                        admin.admin().createNamespace(ADMIN, name, IssuanceRules.DEFAULT, NamespaceSettings.NONE, null))
-                .as(name)
-                .isInstanceOf(ChangeRefusedException.class)
-                .hasMessageContaining(message));
+        problems.forEach(
+                (name, message) -> assertThatThrownBy(() -> admin.createNamespace(name, NamespaceSettings.NONE))
+                        .as(name)
+                        .isInstanceOf(ChangeRefusedException.class)
+                        .hasMessageContaining(message));
     }
 
     private void assertRefused(Reply credentials) throws Exception {

@@ -2,7 +2,7 @@ package io.rollcall.systemtests.enrollment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.systemtests.harness.BackupCommands;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.server.store.backup.Backups;
-import io.rollcall.server.tenant.state.EnrollmentRestore;
+import io.rollcall.server.tenant.identity.EnrollmentRestore;
 import io.rollcall.systemtests.admin.ApiClient;
 import io.rollcall.systemtests.api.AdsClient;
 import io.rollcall.systemtests.harness.AuditLines;

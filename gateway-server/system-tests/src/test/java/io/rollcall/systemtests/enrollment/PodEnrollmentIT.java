@@ -10,13 +10,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.server.base.config.KubernetesRule;
+import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceSettings;
-import io.rollcall.server.tenant.state.ChangeRefusedException;
-import io.rollcall.server.tenant.state.EnrolledIdentity;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.IssuanceRules;
-import io.rollcall.server.tenant.state.KubernetesRule;
-import io.rollcall.server.tenant.state.NodeIdRange;
+import io.rollcall.server.base.config.NodeIdRange;
+import io.rollcall.server.base.identity.IdentityName;
+import io.rollcall.server.tenant.change.ChangeRefusedException;
+import io.rollcall.server.tenant.identity.EnrolledIdentity;
 import io.rollcall.server.testing.FakeJwksServer;
 import io.rollcall.server.testing.ServiceAccountTokens;
 import io.rollcall.server.testing.SharedEtcd;
@@ -86,13 +86,14 @@ class PodEnrollmentIT {
         await().until(() -> send(newKey(), token("another-0", "a", 0)).message().contains("does not match"));
     }
 
-    private static IssuanceRules rule(String jwks, String ca) {
+    private static NamespaceSettings rule(String jwks, String ca) {
         String issuer = ServiceAccountTokens.ISSUER;
-        return new IssuanceRules(
-                null, false, new KubernetesRule("shop", "frontend", "web", new NodeIdRange(10, 12), issuer, jwks, ca));
+        return NamespaceSettings.NONE.with(
+                NamespaceKey.KUBERNETES,
+                new KubernetesRule("shop", "frontend", "web", new NodeIdRange(10, 12), issuer, jwks, ca));
     }
 
-    private void configure(IssuanceRules settings) throws Exception {
+    private void configure(NamespaceSettings settings) throws Exception {
         admin.admin()
                 .configureNamespace(
                         ADMIN, admin.admin().record(namespace).orElseThrow(), NamespaceSettings.NONE, settings);
@@ -156,8 +157,9 @@ class PodEnrollmentIT {
     @ParameterizedTest
     @CsvSource({", PT1H", "PT10M, PT10M", "PT24H, PT24H", "PT72H, PT72H"})
     void aPodsCredentials_lastOneHour_unlessALifetimeIsSet(Duration explicit, Duration expected) throws Exception {
-        configure(
-                new IssuanceRules(explicit, false, rule(keyServer.url(), CA_PEM).kubernetes()));
+        configure(NamespaceSettings.NONE
+                .with(NamespaceKey.CREDENTIAL_LIFETIME, explicit)
+                .with(NamespaceKey.KUBERNETES, rule(keyServer.url(), CA_PEM).kubernetes()));
 
         assertThat(Long.parseLong(send(newKey(), token("web-0", "a", 0)).field("renew_after")))
                 .isCloseTo(expected.toSeconds() / 2, withinPercentage(10));
@@ -206,7 +208,7 @@ class PodEnrollmentIT {
         for (String unrelated : List.of("not a token", tokenWith("sub", "system:serviceaccount:shop:backend"))) {
             assertThat(send(newKey(), unrelated).body()).isEqualTo(refused.body());
         }
-        configure(IssuanceRules.DEFAULT);
+        configure(NamespaceSettings.NONE);
     }
 
     @Test
@@ -217,7 +219,7 @@ class PodEnrollmentIT {
         assertThat(send(key, token("web-0", "a", 0)).identity()).isEqualTo("node/10");
         assertThat(tenantsRecords()).hasSize(1);
         assertThat(key.renew(gateway, "node/10").error()).isEqualTo(REFUSED);
-        configure(IssuanceRules.DEFAULT);
+        configure(NamespaceSettings.NONE);
         assertRefused(key, token("web-0", "a", 0), "has no Kubernetes rule");
     }
 
@@ -279,17 +281,18 @@ class PodEnrollmentIT {
         } while (!reply.message().contains("node/10 has enrolled a new key too often") && --age > 0);
 
         assertThat(reply.error()).isEqualTo("too_many_requests");
-        assertThat(admin.admin().identities(namespace).get(0).key()).isNotEqualTo(key.fingerprint());
+        assertThat(admin.admin().identities().all(namespace).get(0).key()).isNotEqualTo(key.fingerprint());
     }
 
     @Test
     void e4_aRevokedId_staysBlockedForEveryPod_untilItIsForgotten() throws Exception {
         assertThat(send(newKey(), token("web-0", "earlier", 90)).identity()).isEqualTo("node/10");
-        EnrolledIdentity withEarlierKey = admin.admin().identities(namespace).get(0);
+        EnrolledIdentity withEarlierKey =
+                admin.admin().identities().all(namespace).get(0);
         EnrollmentClient key = newKey();
         assertThat(send(key, token("web-0", "a", 60)).identity()).isEqualTo("node/10");
 
-        admin.admin().revoke(ADMIN, withEarlierKey, "stolen");
+        admin.admin().identities().revoke(ADMIN, withEarlierKey, "stolen");
         assertThat(send(key, token("web-0", "a", 30)).error()).isEqualTo("identity_revoked");
         assertThat(send(newKey(), token("web-0", "b", 0)).error()).isEqualTo("identity_revoked");
         admin.forget(namespace, IdentityName.node(10));
@@ -298,7 +301,7 @@ class PodEnrollmentIT {
 
     @Test
     void podsAndJoinTokensFromBeforeTheRule_doNotTakeEachOthersIds() throws Exception {
-        configure(IssuanceRules.DEFAULT);
+        configure(NamespaceSettings.NONE);
         EnrollmentClient machine = newKey();
         assertThat(machine.enroll(gateway, admin.token(namespace, "node/10")).identity())
                 .isEqualTo("node/10");
@@ -318,7 +321,7 @@ class PodEnrollmentIT {
 
     @Test
     void aRuleThatCannotWork_isRefusedWhenItIsConfigured() {
-        Map<IssuanceRules, String> problems = Map.of(
+        Map<NamespaceSettings, String> problems = Map.of(
                 rule("http://keys.example.org/", ""), "invalid JWKS URL",
                 rule("https://user:secret@keys.example.org/", ""), "invalid JWKS URL",
                 rule("https://keys example", ""), "invalid JWKS URL",
@@ -337,7 +340,7 @@ class PodEnrollmentIT {
     @Test
     void e4_afterTheRuleIsRemoved_aPodKeepsItsAccess_untilItIsRevoked() throws Exception {
         try (MemberChannel pod = send(newKey(), token("web-0", "a", 0)).connect(gateway)) {
-            configure(IssuanceRules.DEFAULT);
+            configure(NamespaceSettings.NONE);
             assertThat(NodeCalls.listed(pod)).isEmpty();
 
             admin.revoke(namespace, IdentityName.node(10));

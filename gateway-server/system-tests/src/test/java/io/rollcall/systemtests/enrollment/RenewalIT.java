@@ -13,7 +13,8 @@ import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.client.internal.enrollment.EnrollmentState;
 import io.rollcall.issuer.PemText;
 import io.rollcall.net.HostPort;
-import io.rollcall.server.tenant.state.IssuanceRules;
+import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.EnrollingGateway;
@@ -134,7 +135,7 @@ class RenewalIT {
         String firstCa = issuerOf("java");
 
         runUntilRenewed(java, 1);
-        standby.admin().rotateCa(EnrollingGateway.ADMIN, namespace, false);
+        standby.admin().namespaces().rotateCa(EnrollingGateway.ADMIN, namespace, false);
         runUntilRenewed(java, 7);
         assertThat(java.outages).isEmpty();
         assertThat(reader.outages).isEmpty();
@@ -211,7 +212,8 @@ class RenewalIT {
                     .get(i)
                     .redirect(HostPort.parse(gateways.get(i).enrollAddress(), 1).port());
         }
-        namespace = standby.newNamespace(new IssuanceRules(Duration.ofSeconds(30), false, null));
+        namespace = standby.newNamespace(
+                NamespaceSettings.NONE.with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofSeconds(30)));
     }
 
     private ChildProcess startPython(Path interpreter, String program, String token, String name) throws Exception {

@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.base.config.NamespaceSettings;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.IssuanceRules;
+import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.BackupCommands;
 import io.rollcall.systemtests.harness.EnrollingGateway;
@@ -59,9 +58,7 @@ class RestoredTokensIT {
         Path masterKey;
         try (EnrollingGateway admin = EnrollingGateway.start(builder)) {
             masterKey = admin.gateway().certs().dir().resolve("master.key");
-            admin.admin()
-                    .createNamespace(
-                            EnrollingGateway.ADMIN, "shop", IssuanceRules.DEFAULT, NamespaceSettings.NONE, null);
+            admin.createNamespace("shop", NamespaceSettings.NONE);
             used = admin.token("shop", 1);
             usable = admin.token("shop", 2);
             new EnrollmentClient("shop").enroll(admin.gateway(), used);

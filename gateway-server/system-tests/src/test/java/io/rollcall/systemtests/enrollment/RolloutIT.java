@@ -12,9 +12,9 @@ import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.net.HostPort;
 import io.rollcall.protocol.JoinToken;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.JoinTokenOptions;
-import io.rollcall.server.tenant.state.NodeIdRange;
+import io.rollcall.server.base.config.NodeIdRange;
+import io.rollcall.server.base.identity.IdentityName;
+import io.rollcall.server.tenant.jointoken.JoinTokenOptions;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
@@ -89,8 +89,10 @@ class RolloutIT {
 
     private List<String> outdated() {
         gateway.maintainEnrollment();
-        return admin.admin().identities(namespace).stream()
-                .filter(admin.admin().outdated(namespace, gateway.clock().instant()))
+        return admin.admin().identities().all(namespace).stream()
+                .filter(admin.admin()
+                        .identities()
+                        .outdated(namespace, gateway.clock().instant()))
                 .map(identity -> identity.name().toString())
                 .toList();
     }
@@ -99,7 +101,7 @@ class RolloutIT {
     private void assertCas(String expected) {
         gateway.maintainEnrollment();
         assertThat(admin.admin()
-                        .namespace(namespace)
+                        .managed(namespace)
                         .orElseThrow()
                         .caVersion(gateway.clock().instant()))
                 .startsWith(expected);
@@ -112,7 +114,7 @@ class RolloutIT {
         second.enroll(gateway, admin.token(namespace, 1));
         assertThat(outdated()).isEmpty();
 
-        admin.admin().rotateCa(ADMIN, namespace, false);
+        admin.admin().namespaces().rotateCa(ADMIN, namespace, false);
         second.renew(gateway, "node/2");
         first.checkRenewal(); // This discards the reply.
         assertThat(outdated()).containsExactly("node/1");
@@ -141,7 +143,7 @@ class RolloutIT {
                 .isEqualTo(hours);
 
         gateway.clock().stepWallClock(Duration.ofHours(hours).minusMinutes(5));
-        admin.admin().rotateCa(ADMIN, namespace, false);
+        admin.admin().namespaces().rotateCa(ADMIN, namespace, false);
         assertCas("1.1.2");
 
         gateway.clock().stepWallClock(Duration.ofMinutes(16));
@@ -152,10 +154,11 @@ class RolloutIT {
     @Test
     void aForcedRotation_leavesAnOfflineNodeBehind_whichRenewsWhenItReturns() throws Exception {
         enrollDirectory();
-        assertThatThrownBy(() -> admin.admin().forceRotation(ADMIN, namespace)).hasMessageContaining("no CA rotation");
-        admin.admin().rotateCa(ADMIN, namespace, false);
+        assertThatThrownBy(() -> admin.admin().namespaces().forceRotation(ADMIN, namespace))
+                .hasMessageContaining("no CA rotation");
+        admin.admin().namespaces().rotateCa(ADMIN, namespace, false);
         for (String step : List.of("1.2.2", "2.2.2")) {
-            admin.admin().forceRotation(ADMIN, namespace);
+            admin.admin().namespaces().forceRotation(ADMIN, namespace);
             assertCas(step);
         }
 
@@ -168,7 +171,7 @@ class RolloutIT {
     void i1_aReport_concernsOnlyItsCaller() throws Exception {
         Reply own = enroll(namespace);
         enroll(namespace);
-        admin.admin().rotateCa(ADMIN, namespace, false);
+        admin.admin().namespaces().rotateCa(ADMIN, namespace, false);
         String current = enroll(namespace).field("version");
         try (MemberChannel node = own.connect(gateway);
                 MemberChannel neighbor = enroll(admin.newNamespace()).connect(gateway)) {
@@ -275,10 +278,10 @@ class RolloutIT {
         // This node stays offline, so that the rotation does not advance by itself.
         new EnrollmentClient(namespace).enroll(gateway, admin.token(namespace, "node/2"));
         if (!rotation.equals("none")) {
-            admin.admin().rotateCa(ADMIN, namespace, rotation.equals("immediate"));
+            admin.admin().namespaces().rotateCa(ADMIN, namespace, rotation.equals("immediate"));
         }
         if (rotation.equals("forced")) {
-            admin.admin().forceRotation(ADMIN, namespace);
+            admin.admin().namespaces().forceRotation(ADMIN, namespace);
         }
 
         gateway.clock().stepWallClock(Duration.ofHours(-hours));
@@ -296,7 +299,7 @@ class RolloutIT {
         String early = admin.newNamespace();
         resetClock();
 
-        admin.admin().rotateCa(ADMIN, early, true);
+        admin.admin().namespaces().rotateCa(ADMIN, early, true);
 
         try (MemberChannel node = enroll(early).connect(gateway)) {
             assertThat(NodeCalls.listed(node)).isEmpty();

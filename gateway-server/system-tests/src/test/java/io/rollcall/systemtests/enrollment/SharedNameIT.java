@@ -1,11 +1,9 @@
 package io.rollcall.systemtests.enrollment;
 
-import static io.rollcall.systemtests.harness.EnrollingGateway.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.base.config.NamespaceSettings;
-import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
@@ -38,7 +36,7 @@ class SharedNameIT {
         TenantFiles.write(files.yaml, withoutAlpha);
         GatewayBuilder builder = files.gateway(dir).options("--store", "sqlite");
         try (EnrollingGateway admin = EnrollingGateway.start(builder)) {
-            admin.admin().createNamespace(ADMIN, "alpha", IssuanceRules.DEFAULT, NamespaceSettings.NONE, null);
+            admin.createNamespace("alpha", NamespaceSettings.NONE);
             JoinToken token = admin.token("alpha", 2);
             nodes.add(new EnrollmentClient("alpha").enroll(admin.gateway(), token));
             nodes.add(new EnrollmentClient("alpha").enroll(admin.gateway(), token));

@@ -12,7 +12,6 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.ConnectivityState;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.server.base.config.NamespaceSettings;
-import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
@@ -40,8 +39,7 @@ final class Tenant implements AutoCloseable {
     Tenant(InProcessGateway gateway, String name) throws Exception {
         this.name = name;
         EnrollingGateway admin = new EnrollingGateway(gateway);
-        admin.admin()
-                .createNamespace(EnrollingGateway.ADMIN, name, IssuanceRules.DEFAULT, NamespaceSettings.NONE, null);
+        admin.createNamespace(name, NamespaceSettings.NONE);
         key = new EnrollmentClient(name);
         credentials = key.enroll(gateway, admin.token(name, "node/" + NODE));
         channel = credentials.connect(gateway);

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.registry.RegistryStore;
-import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
 import io.rollcall.server.testing.ForwardingStore;
 import io.rollcall.systemtests.admin.ApiClient;
 import io.rollcall.systemtests.harness.AdminCli;
@@ -146,7 +146,7 @@ class ThrowawayIT {
     }
 
     private Optional<ManagedNamespace> trial() {
-        return new EnrollingGateway(gateway).admin().namespace("trial");
+        return new EnrollingGateway(gateway).admin().managed("trial");
     }
 
     private void assertDeletedAfter(int seconds) {
@@ -186,8 +186,7 @@ class ThrowawayIT {
 
             assertThat(key.renew(gateway, "node/1").error()).isEqualTo("not_enrolled");
             assertThat(api().ok("GET /audit").toString()).contains("the idle namespace was deleted", "idle for 1m");
-            assertThat(new EnrollingGateway(gateway).admin().namespace(permanent))
-                    .isPresent();
+            assertThat(new EnrollingGateway(gateway).admin().managed(permanent)).isPresent();
         }
     }
 

@@ -14,7 +14,8 @@ import io.rollcall.client.PeerTls;
 import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.issuer.PemText;
 import io.rollcall.ratis.RatisMember;
-import io.rollcall.server.tenant.state.IssuanceRules;
+import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.JvmSetup;
@@ -238,7 +239,8 @@ class AdapterTlsIT {
     @EnumSource
     @Tag("long")
     void p2_aMemberJoinsAfterRenewalsAndARotation_andAllReconnectWithoutTheGateway(Adapter adapter) throws Throwable {
-        String namespace = admin.newNamespace(new IssuanceRules(Duration.ofMinutes(1), false, null));
+        String namespace = admin.newNamespace(
+                NamespaceSettings.NONE.with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofMinutes(1)));
         Framework.Member first = start(adapter, enrolling(namespace, 1));
         start(adapter, enrolling(namespace, 2));
         AtomicBoolean isDone = new AtomicBoolean();
@@ -325,7 +327,7 @@ class AdapterTlsIT {
                 .getNotAfter()
                 .toInstant();
         Set<String> certificates = new HashSet<>();
-        admin.admin().rotateCa(EnrollingGateway.ADMIN, namespace, false);
+        admin.admin().namespaces().rotateCa(EnrollingGateway.ADMIN, namespace, false);
         await().atMost(Duration.ofMinutes(5)).untilAsserted(() -> {
             certificates.add(Files.readString(dir.resolve("node-1/cert.pem")));
             assertThat(certificates).hasSizeGreaterThan(3);
@@ -376,7 +378,8 @@ class AdapterTlsIT {
     @Test
     @Tag("long")
     void jgroups_connectsAgain_afterItsCertificateHasExpired_butNotAsAnotherNode() throws Exception {
-        String namespace = admin.newNamespace(new IssuanceRules(Duration.ofSeconds(30), false, null));
+        String namespace = admin.newNamespace(
+                NamespaceSettings.NONE.with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofSeconds(30)));
         var channel = ((JGroups.ChannelMember) start(Adapter.JGROUPS, enrolling(namespace, 1))).channel;
         Framework.Member second = start(Adapter.JGROUPS, enrolling(namespace, 2));
         channel.disconnect();

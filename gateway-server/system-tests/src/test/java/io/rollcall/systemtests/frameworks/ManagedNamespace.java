@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Node;
 import io.rollcall.server.base.config.NamespaceSettings;
-import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +33,7 @@ final class ManagedNamespace implements AutoCloseable {
         dir = Files.createDirectories(parent.resolve(name));
         NamespaceSettings settings =
                 new NamespaceSettings(Map.of("bootstrap-policy", policy)).withInitialTimeouts(NamespaceSettings.NONE);
-        gateway.admin().createNamespace(EnrollingGateway.ADMIN, name, IssuanceRules.DEFAULT, settings, null);
+        gateway.createNamespace(name, settings);
         for (int id = 1; id < OBSERVER; id++) {
             enroll(gateway, id).close();
         }

@@ -299,7 +299,7 @@ class PeerTlsIT {
         SSLContext second = read(dir.resolve("2")).sslContext();
         String oldCa = Files.readString(dir.resolve("1/bundle.pem"));
 
-        admin.admin().rotateCa(EnrollingGateway.ADMIN, namespace, false);
+        admin.admin().namespaces().rotateCa(EnrollingGateway.ADMIN, namespace, false);
         for (int renewal = 0; renewal < 6; renewal++) {
             nodes.get(renewal % 2).renewAt(List.of());
             gateway.maintainEnrollment();

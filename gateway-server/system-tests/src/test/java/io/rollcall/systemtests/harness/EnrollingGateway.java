@@ -4,15 +4,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.admin.viewer.Actor;
-import io.rollcall.server.admin.viewer.EnrollmentFacade;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.base.config.NamespaceSettings;
-import io.rollcall.server.tenant.state.ChangeRefusedException;
-import io.rollcall.server.tenant.state.EnrolledIdentity;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.IssuanceRules;
-import io.rollcall.server.tenant.state.JoinTokenOptions;
-import io.rollcall.server.tenant.state.MasterKey;
-import io.rollcall.server.tenant.state.NodeIdRange;
+import io.rollcall.server.base.config.NodeIdRange;
+import io.rollcall.server.base.identity.IdentityName;
+import io.rollcall.server.tenant.authority.MasterKey;
+import io.rollcall.server.tenant.change.ChangeRefusedException;
+import io.rollcall.server.tenant.identity.EnrolledIdentity;
+import io.rollcall.server.tenant.jointoken.JoinTokenOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -52,16 +51,16 @@ public record EnrollingGateway(InProcessGateway gateway) implements AutoCloseabl
     }
 
     /** Returns all operations. Pass {@link #ADMIN} as the actor. */
-    public EnrollmentFacade admin() {
+    public AdminFacade admin() {
         return gateway.enrollment();
     }
 
     /** Creates a managed namespace with a new name, and returns that name. */
     public String newNamespace() throws IOException, ChangeRefusedException {
-        return newNamespace(IssuanceRules.DEFAULT);
+        return newNamespace(NamespaceSettings.NONE);
     }
 
-    public String newNamespace(IssuanceRules settings) throws IOException, ChangeRefusedException {
+    public String newNamespace(NamespaceSettings settings) throws IOException, ChangeRefusedException {
         String name = "managed-" + NAMES.incrementAndGet();
         admin().createNamespace(ADMIN, name, settings, NamespaceSettings.NONE, null);
         return name;
@@ -79,21 +78,21 @@ public record EnrollingGateway(InProcessGateway gateway) implements AutoCloseabl
     }
 
     public JoinToken token(String namespace, JoinTokenOptions options) throws IOException, ChangeRefusedException {
-        return admin().createJoinToken(ADMIN, namespace, options).token();
+        return admin().joinTokens().create(ADMIN, namespace, options).token();
     }
 
     /** Revokes an identity, and returns the id of the join token that was revoked with it, if any. */
     public Optional<String> revoke(String namespace, IdentityName name) throws IOException, ChangeRefusedException {
-        return admin().revoke(ADMIN, awaitIdentity(namespace, name), "stolen");
+        return admin().identities().revoke(ADMIN, awaitIdentity(namespace, name), "stolen");
     }
 
     public void forget(String namespace, IdentityName name) throws IOException, ChangeRefusedException {
-        admin().forget(ADMIN, awaitIdentity(namespace, name));
+        admin().identities().forget(ADMIN, awaitIdentity(namespace, name));
     }
 
     /** The identity may have just enrolled at another gateway. */
     private EnrolledIdentity awaitIdentity(String namespace, IdentityName name) {
-        return await().until(() -> admin().identity(namespace, name), Optional::isPresent)
+        return await().until(() -> admin().identities().find(namespace, name), Optional::isPresent)
                 .orElseThrow();
     }
 

@@ -1,7 +1,7 @@
 package io.rollcall.systemtests.harness;
 
 import io.rollcall.devcerts.DevCerts;
-import io.rollcall.server.admin.viewer.EnrollmentFacade;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.app.EmbeddedGateway;
 import io.rollcall.server.registry.RegistryStore;
 import java.io.IOException;
@@ -106,7 +106,7 @@ public final class InProcessGateway extends RunningGateway {
         gateway.apply(namespaces);
     }
 
-    EnrollmentFacade enrollment() {
+    AdminFacade enrollment() {
         return gateway.enrollment();
     }
 

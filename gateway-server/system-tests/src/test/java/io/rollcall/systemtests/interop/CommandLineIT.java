@@ -19,7 +19,7 @@ import io.rollcall.devcerts.NodeRange;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
-import io.rollcall.server.admin.connect.Language;
+import io.rollcall.server.admin.jointoken.connect.Language;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.DiscoveryNode;
 import io.rollcall.systemtests.harness.GatewayBuilder;

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.client.GatewayClient;
 import io.rollcall.pem.Pem;
-import io.rollcall.server.tenant.state.IssuanceRules;
+import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GuideText;
 import io.rollcall.systemtests.harness.HaProxy;
@@ -63,7 +64,7 @@ class ClusterTlsIT {
     @ParameterizedTest
     @EnumSource
     void s5_theDataIsEncrypted_onlyMembersReplicate_andNoRestartNeedsTheGateway(StockServer server) throws Exception {
-        IssuanceRules rules = new IssuanceRules(Duration.ofSeconds(60), false, null);
+        NamespaceSettings rules = NamespaceSettings.NONE.with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofSeconds(60));
         ServerCluster cluster = CLUSTERS.unstarted(server, rules);
         assertThat(countMarkers(cluster, ClusterTlsIT::start)).containsExactly(0L, 0L);
         cluster.machine(3).start();

@@ -14,7 +14,7 @@ import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.Revision;
 import io.rollcall.client.SessionListener;
-import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;

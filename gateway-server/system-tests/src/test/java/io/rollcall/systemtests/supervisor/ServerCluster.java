@@ -15,7 +15,7 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
-import io.rollcall.server.tenant.state.IssuanceRules;
+import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.systemtests.harness.BackupCommands;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -46,7 +46,7 @@ final class ServerCluster implements AutoCloseable {
     private final List<Machine> spares = new ArrayList<>();
     private EnrollingGateway admin;
 
-    private ServerCluster(StockServer server, Path dir, boolean hasNetwork, IssuanceRules rules) throws Exception {
+    private ServerCluster(StockServer server, Path dir, boolean hasNetwork, NamespaceSettings rules) throws Exception {
         for (int id = 1; id <= 3; id++) {
             machines.add(new Machine(id, server, dir.resolve("m" + id)));
         }
@@ -81,14 +81,14 @@ final class ServerCluster implements AutoCloseable {
     }
 
     static ServerCluster onLoopback(StockServer server, Path dir) throws Exception {
-        return new ServerCluster(server, dir, false, IssuanceRules.DEFAULT);
+        return new ServerCluster(server, dir, false, NamespaceSettings.NONE);
     }
 
     static ServerCluster inNetwork(StockServer server, Path dir) throws Exception {
-        return inNetwork(server, dir, IssuanceRules.DEFAULT);
+        return inNetwork(server, dir, NamespaceSettings.NONE);
     }
 
-    static ServerCluster inNetwork(StockServer server, Path dir, IssuanceRules rules) throws Exception {
+    static ServerCluster inNetwork(StockServer server, Path dir, NamespaceSettings rules) throws Exception {
         return new ServerCluster(server, dir, true, rules);
     }
 

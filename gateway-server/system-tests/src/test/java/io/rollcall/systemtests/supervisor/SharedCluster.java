@@ -2,7 +2,7 @@ package io.rollcall.systemtests.supervisor;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import io.rollcall.server.tenant.state.IssuanceRules;
+import io.rollcall.server.base.config.NamespaceSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -41,10 +41,10 @@ final class SharedCluster implements AfterEachCallback, AfterAllCallback {
 
     /** Returns new machines, which are closed after the test unless it calls {@link #keep}. */
     ServerCluster unstarted(StockServer server) throws Exception {
-        return unstarted(server, IssuanceRules.DEFAULT);
+        return unstarted(server, NamespaceSettings.NONE);
     }
 
-    ServerCluster unstarted(StockServer server, IssuanceRules rules) throws Exception {
+    ServerCluster unstarted(StockServer server, NamespaceSettings rules) throws Exception {
         discard();
         dir = Files.createTempDirectory("cluster");
         cluster = ServerCluster.inNetwork(server, dir, rules);

@@ -2,8 +2,8 @@ package io.rollcall.server.admin.backend.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.tenant.state.EnrolledIdentity;
-import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.identity.EnrolledIdentity;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
 import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -149,7 +149,7 @@ public final class ConfigCheck {
             ExternalTrust trust = namespace.trustOnDisk();
             loader.check(identity, trust, ofNamespace);
             if (ofNamespace.all().isEmpty()) {
-                loader.apply(identity, trust);
+                loader.apply(identity, trust, false);
             }
             found.put(namespace.name(), ofNamespace.all());
         }

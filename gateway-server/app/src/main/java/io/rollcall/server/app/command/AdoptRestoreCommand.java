@@ -5,7 +5,7 @@ import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.store.etcd.EtcdClient;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.EtcdRegistry;
-import io.rollcall.server.tenant.state.EnrollmentRestore;
+import io.rollcall.server.tenant.identity.EnrollmentRestore;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Instant;

@@ -4,7 +4,7 @@ import io.rollcall.file.RootGuard;
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.Host;
 import io.rollcall.server.access.cert.GatewayCa;
-import io.rollcall.server.admin.accounts.AdminToken;
+import io.rollcall.server.admin.account.AdminToken;
 import io.rollcall.server.app.init.Installation;
 import io.rollcall.server.app.init.Ports;
 import java.io.IOException;

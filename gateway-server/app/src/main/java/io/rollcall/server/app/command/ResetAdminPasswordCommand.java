@@ -1,6 +1,6 @@
 package io.rollcall.server.app.command;
 
-import io.rollcall.server.admin.accounts.PasswordReset;
+import io.rollcall.server.admin.account.PasswordReset;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;

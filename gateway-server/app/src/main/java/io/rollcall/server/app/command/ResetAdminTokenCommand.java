@@ -1,6 +1,6 @@
 package io.rollcall.server.app.command;
 
-import io.rollcall.server.admin.accounts.AdminToken;
+import io.rollcall.server.admin.account.AdminToken;
 import io.rollcall.server.app.init.Installation;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;

@@ -1,7 +1,7 @@
 package io.rollcall.server.app.command;
 
 import io.rollcall.server.store.backup.Backups;
-import io.rollcall.server.tenant.state.EnrollmentRestore;
+import io.rollcall.server.tenant.identity.EnrollmentRestore;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;

@@ -1,7 +1,7 @@
 package io.rollcall.server.app.command;
 
 import io.rollcall.server.base.config.GatewayConfig;
-import io.rollcall.server.tenant.state.EnrollmentRestore;
+import io.rollcall.server.tenant.identity.EnrollmentRestore;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

@@ -4,7 +4,7 @@ import static io.rollcall.text.ShellWords.quote;
 
 import io.rollcall.devcerts.DevDirectory;
 import io.rollcall.net.HostPort;
-import io.rollcall.server.admin.accounts.InitialPassword;
+import io.rollcall.server.admin.account.InitialPassword;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.hash.Hashing;
 import io.rollcall.server.access.cert.PemFile;
-import io.rollcall.server.admin.accounts.AdminToken;
+import io.rollcall.server.admin.account.AdminToken;
 import io.rollcall.server.base.config.ConfigReader;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.PublicAddress;

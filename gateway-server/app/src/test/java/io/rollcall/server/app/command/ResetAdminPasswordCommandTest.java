@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.rollcall.server.admin.accounts.PasswordReset;
+import io.rollcall.server.admin.account.PasswordReset;
 import io.rollcall.server.store.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -31,7 +31,12 @@ public record TrustPolicy(
         implements TokenCache.Policy {
 
     /** Builds a policy without activating it. */
-    static TrustPolicy of(IdentityConfig config, ExternalTrust namespace, TrustMaterial material, KeySource keys) {
+    static TrustPolicy of(
+            IdentityConfig config,
+            ExternalTrust namespace,
+            boolean allowsDiscoveryWithoutToken,
+            TrustMaterial material,
+            KeySource keys) {
         TokenVerifier tokens = new TokenVerifier(
                 namespace.issuer(),
                 namespace.requireTokenBinding(),
@@ -43,7 +48,7 @@ public record TrustPolicy(
                 config.trustDomain(),
                 () -> material,
                 tokens,
-                namespace.allowsCertificateOnlyDiscovery(),
+                allowsDiscoveryWithoutToken,
                 Optional.empty(),
                 0);
     }

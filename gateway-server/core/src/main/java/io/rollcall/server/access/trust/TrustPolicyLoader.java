@@ -149,7 +149,7 @@ public final class TrustPolicyLoader {
      *
      * @throws IllegalArgumentException if this gateway cannot use the CAs, CRLs or keys in {@code trust}
      */
-    public synchronized void apply(IdentityConfig config, ExternalTrust trust) {
+    public synchronized void apply(IdentityConfig config, ExternalTrust trust, boolean allowsDiscoveryWithoutToken) {
         NamespaceName name = trust.name();
         TrustMaterial material = stored(trust, config.dev());
         KeySource keys = keys(config, trust);
@@ -158,7 +158,7 @@ public final class TrustPolicyLoader {
         if (isNewSource && previous != null && keys instanceof RemoteJwks remote) {
             remote.inherit(previous.tokens().keys());
         }
-        policies.put(TrustPolicy.of(config, trust, material, keys));
+        policies.put(TrustPolicy.of(config, trust, allowsDiscoveryWithoutToken, material, keys));
         reportKeys(name, keys);
         if (isNewSource) {
             stop(activeSources.remove(name));

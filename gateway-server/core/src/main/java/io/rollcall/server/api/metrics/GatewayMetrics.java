@@ -44,7 +44,7 @@ import io.rollcall.server.store.audit.AuditTrail;
 import io.rollcall.server.store.backup.BackupStamp;
 import io.rollcall.server.tenant.enroll.Enrollment;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException;
-import io.rollcall.server.tenant.state.Mutes;
+import io.rollcall.server.tenant.incident.Mutes;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -20,4 +20,9 @@ public final class ConfigException extends RuntimeException {
             throw new ConfigException(problems.all());
         }
     }
+
+    /** Returns all problems, separated by semicolons. */
+    public String inOneLine() {
+        return String.valueOf(getMessage()).replace("\n", "; ");
+    }
 }

@@ -65,7 +65,7 @@ public final class ConfigReader {
     private GatewayConfig read() {
         List<String> knownKeys = new ArrayList<>(Setting.names());
         knownKeys.add(NAMESPACES);
-        ConfigSection.rejectUnknownKeys(file.root(), "", knownKeys, problems);
+        NearestName.rejectUnknownKeys(file.root(), "", knownKeys, problems);
         Setting.all().forEach(this::read);
         useIssuedCertificates();
         fitConnectionsToOpenFiles();
@@ -78,9 +78,10 @@ public final class ConfigReader {
     /** Returns the {@link GatewayConfig#explicitTimeouts}. Both timeouts must have been parsed successfully. */
     private NamespaceSettings explicitTimeouts() {
         NamespaceSettings explicit = NamespaceSettings.NONE;
-        for (Setting<?> setting : List.of(Setting.HEARTBEAT_INTERVAL, Setting.NODE_TIMEOUT)) {
+        for (NamespaceKey<Duration> key : List.of(NamespaceKey.HEARTBEAT_INTERVAL, NamespaceKey.NODE_TIMEOUT)) {
+            Setting<Duration> setting = key.overridden().orElseThrow();
             if (isSet(setting)) {
-                explicit = explicit.with(setting, new Settings(values).text(setting));
+                explicit = explicit.with(key, new Settings(values).get(setting));
             }
         }
         return explicit;
@@ -296,16 +297,18 @@ public final class ConfigReader {
                     + " issuer; use {} for no namespaces)");
         }
         for (Map.Entry<String, JsonNode> entry : tree.properties()) {
-            NamespaceReader reader = new NamespaceReader(entry.getKey(), entry.getValue(), file.directory(), problems);
-            if (reader.isManaged()) {
-                problems.add(NAMESPACES + "." + entry.getKey() + ".managed: not allowed in the gateway's configuration"
+            String prefix = NAMESPACES + "." + entry.getKey() + ".";
+            NamespaceReader reader =
+                    new NamespaceReader(entry.getKey(), entry.getValue(), prefix, file.directory(), problems);
+            if (reader.declaredKind() == NamespaceKind.MANAGED) {
+                problems.add(prefix + "managed: not allowed in the gateway's configuration"
                         + " (move this section to a separate file, and run 'rollcall namespace apply -f FILE')");
                 continue;
             }
-            NamespaceSettings own = reader.settings();
+            Optional<NamespaceDocument> own = reader.settings(NamespaceKind.EXTERNAL);
             reader.trust().ifPresent(namespace -> {
                 found.add(namespace);
-                addSettings(namespace.name(), own);
+                addSettings(namespace.name(), own.orElseThrow().settings());
             });
         }
         return found;
@@ -313,11 +316,11 @@ public final class ConfigReader {
 
     private void addSettings(NamespaceName name, NamespaceSettings own) {
         try {
-            if (values.keySet().containsAll(Setting.ofNamespaces())) {
+            if (values.keySet().containsAll(NamespaceKey.overriddenSettings())) {
                 // Shorten the namespace's timeouts, and not the gateway's. A client with the legacy stubs cannot learn
                 // a shorter interval, and relies on the gateway-wide values (T1).
                 NamespaceSettings initial = isGenerated ? own.withInitialTimeouts(explicitTimeouts()) : own;
-                ownSettings.put(name, NamespaceSettings.NONE.merge(initial, new Settings(values)));
+                ownSettings.put(name, initial.completed(NamespaceSettings.NONE, new Settings(values)));
             }
         } catch (IllegalArgumentException e) {
             problems.add(NAMESPACES + "." + name + "." + e.getMessage());

@@ -28,13 +28,12 @@ public record ExternalTrust(NamespaceName name, Map<String, String> options, Map
     static final String ISSUER = "issuer";
     static final String BINDING = "require-token-binding";
     public static final String FORCE = "force-replace";
-    public static final String DISCOVERY = "discovery-credentials";
 
     /**
      * The keys of {@link #options} that are written to the store, which are all keys except {@link #FORCE}. They are
      * part of the stored format, so they must not change.
      */
-    public static final Set<String> OPTION_KEYS = Set.of(JWKS, RSA_ALGORITHM, ISSUER, BINDING, DISCOVERY);
+    public static final Set<String> OPTION_KEYS = Set.of(JWKS, RSA_ALGORITHM, ISSUER, BINDING);
 
     /** All keys that {@link #files} can have. The keys are part of the stored format, so they must not change. */
     public static final Set<String> FILE_KEYS = Set.of(BUNDLE, CRL, JWKS, JWKS_CA);
@@ -105,10 +104,5 @@ public record ExternalTrust(NamespaceName name, Map<String, String> options, Map
     /** Returns whether a token must be bound to its connection's client certificate (RFC 8705 §3.1). */
     public boolean requireTokenBinding() {
         return !"false".equals(options.get(BINDING));
-    }
-
-    /** Returns whether discovery clients, such as xDS clients, may authenticate with only a certificate. */
-    public boolean allowsCertificateOnlyDiscovery() {
-        return NamespaceReader.CERTIFICATE.equals(options.get(DISCOVERY));
     }
 }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * The complete configuration of a gateway.
  *
  * @param settings the gateway-wide settings
- * @param ownSettings the quotas, bootstrap policy and lease timing of each namespace in the configuration file
+ * @param ownSettings the settings of each namespace in the configuration file
  * @param explicitTimeouts the gateway-wide {@code heartbeat-interval} and {@code node-timeout}, each present only if
  *     the configuration sets it explicitly. A new managed namespace copies the values that are present. For an absent
  *     value, it uses the defaults for managed namespaces, which are shorter than the gateway-wide defaults.
@@ -118,15 +118,19 @@ public record GatewayConfig(
     public Map<String, String> clusterWideSettings(GatewayConfig reloaded) {
         Map<String, String> common = new TreeMap<>();
         for (Setting<?> setting : Setting.all()) {
-            if (setting.isClusterWide() || setting.isPerNamespace()) {
+            if (setting.isClusterWide() || NamespaceKey.overriddenSettings().contains(setting)) {
                 String value = String.valueOf((setting.isReloadable() ? reloaded : this).get(setting));
                 // Setting a timeout explicitly to its default value is not the same as omitting it: new managed
                 // namespaces copy only an explicit value. So hash the two cases differently.
-                String origin = explicitTimeouts.has(setting) ? " (explicit)" : "";
+                String origin = isExplicit(setting) ? " (explicit)" : "";
                 common.put(setting.name(), Integer.toHexString((value + origin).hashCode()));
             }
         }
         return common;
+    }
+
+    private boolean isExplicit(Setting<?> timeout) {
+        return explicitTimeouts.toJson().has(timeout.name());
     }
 
     /**
@@ -137,7 +141,7 @@ public record GatewayConfig(
         return Setting.all().stream()
                 .filter(setting -> !setting.isReloadable())
                 .filter(setting -> !get(setting).equals(changed.get(setting))
-                        || explicitTimeouts.has(setting) != changed.explicitTimeouts.has(setting))
+                        || isExplicit(setting) != changed.isExplicit(setting))
                 .<String>map(Setting::name)
                 .toList();
     }

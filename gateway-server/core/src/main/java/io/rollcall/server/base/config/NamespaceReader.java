@@ -1,214 +1,180 @@
 package io.rollcall.server.base.config;
 
-import static io.rollcall.server.base.config.ExternalTrust.BINDING;
-import static io.rollcall.server.base.config.ExternalTrust.BUNDLE;
-import static io.rollcall.server.base.config.ExternalTrust.CRL;
-import static io.rollcall.server.base.config.ExternalTrust.DISCOVERY;
-import static io.rollcall.server.base.config.ExternalTrust.FORCE;
-import static io.rollcall.server.base.config.ExternalTrust.ISSUER;
-import static io.rollcall.server.base.config.ExternalTrust.JWKS;
-import static io.rollcall.server.base.config.ExternalTrust.JWKS_CA;
-import static io.rollcall.server.base.config.ExternalTrust.RSA_ALGORITHM;
+import static io.rollcall.server.base.config.NamespaceKey.CRL;
+import static io.rollcall.server.base.config.NamespaceKey.FORCE_REPLACE;
+import static io.rollcall.server.base.config.NamespaceKey.ISSUER;
+import static io.rollcall.server.base.config.NamespaceKey.IS_MANAGED;
+import static io.rollcall.server.base.config.NamespaceKey.JWKS;
+import static io.rollcall.server.base.config.NamespaceKey.JWKS_CA;
+import static io.rollcall.server.base.config.NamespaceKey.JWKS_RSA_ALGORITHM;
+import static io.rollcall.server.base.config.NamespaceKey.REQUIRE_TOKEN_BINDING;
+import static io.rollcall.server.base.config.NamespaceKey.TRUST_BUNDLE;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.rollcall.server.base.config.NamespaceDefinition.Managed;
 import io.rollcall.server.base.identity.NamespaceName;
-import io.rollcall.server.base.system.InputFile;
 import io.rollcall.server.base.system.Problems;
-import io.rollcall.text.Durations;
+import io.rollcall.server.base.system.UserPath;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one namespace's section of a YAML file, which is either the gateway's configuration file or a file for
- * {@code rollcall namespace apply}. Each instance is used once, by a single thread.
+ * Reads the keys of a {@link NamespaceDocument}, from the gateway's configuration file or from a request. Reading
+ * continues after an error, so that all errors are reported together. Each instance is used once, by a single thread.
  */
 final class NamespaceReader {
-    static final String BOTH = "both";
-    static final String CERTIFICATE = "certificate";
-
     private final String name;
-    private final ConfigSection keys;
-    private final ConfigSection quotas;
+    private final JsonNode section;
+    private final String keyPrefix;
+    private final Path directory;
     private final Problems problems;
     private final Map<String, String> options = new HashMap<>();
     private final Map<String, Path> paths = new LinkedHashMap<>();
 
-    NamespaceReader(String name, JsonNode section, Path directory, Problems problems) {
+    /**
+     * @param keyPrefix the prefix of the keys in error messages, such as {@code namespaces.alpha.}
+     * @param directory the directory against which relative paths are resolved
+     */
+    NamespaceReader(String name, JsonNode section, String keyPrefix, Path directory, Problems problems) {
         this.name = name;
-        this.keys = new ConfigSection(section, "namespaces." + name + ".", directory, problems);
-        this.quotas = keys.section("quotas");
+        this.section = section;
+        this.keyPrefix = keyPrefix;
+        this.directory = directory;
         this.problems = problems;
     }
 
     /**
-     * Returns the section's valid settings, and reports the invalid ones. Call this method before {@link #trust} or
-     * {@link #managed}, which would otherwise report the settings' keys as unknown.
+     * Returns the kind that the section declares, or null if it declares none. A missing {@code trust-bundle} never
+     * implies a managed namespace, because the gateway would then create a CA for an author who only forgot that key.
      */
-    NamespaceSettings settings() {
-        NamespaceSettings own = NamespaceSettings.NONE;
-        for (Setting<?> setting : Setting.ofNamespaces()) {
-            JsonNode value = setting.isQuota() ? quotas.get(setting.quotaKey()) : keys.get(setting.name());
-            try {
-                own = value.isMissingNode() ? own : own.with(setting, value.asText());
-            } catch (IllegalArgumentException e) {
-                keys.reportError(setting.sectionKey(), value.asText(), String.valueOf(e.getMessage()));
+    @Nullable
+    NamespaceKind declaredKind() {
+        if (value(IS_MANAGED).orElse(false)) {
+            return NamespaceKind.MANAGED;
+        }
+        boolean isExternal = has(IS_MANAGED) || NamespaceKey.all().stream().anyMatch(key -> key.isTrust() && has(key));
+        return isExternal ? NamespaceKind.EXTERNAL : null;
+    }
+
+    /**
+     * Returns a document with only the valid settings, or empty if the namespace's name is invalid. Also reports the
+     * keys that are unknown, or that a namespace of this kind does not have.
+     */
+    Optional<NamespaceDocument> settings(@Nullable NamespaceKind kind) {
+        List<String> known =
+                NamespaceKey.all().stream().<String>map(NamespaceKey::name).toList();
+        NearestName.rejectUnknownKeys(section, keyPrefix, known, problems);
+        for (NamespaceKey<?> key : NamespaceKey.all()) {
+            if (kind != null && has(key) && !key.existsIn(kind)) {
+                report(key, (kind == NamespaceKind.MANAGED ? "not allowed" : "allowed only") + " with 'managed: true'");
             }
         }
-        quotas.rejectUnknownKeys();
-        return own;
-    }
-
-    /**
-     * Parses the section of a namespace that has its own CA and token issuer. If any key is missing or invalid, reports
-     * every such error and returns empty.
-     */
-    Optional<NamespaceConfig> trust() {
-        int earlierProblems = problems.all().size();
-        return reportingErrors(this::read).filter(config -> problems.all().size() == earlierProblems);
-    }
-
-    /**
-     * Returns whether the section has {@code managed: true}. This is never inferred from a missing
-     * {@code trust-bundle}, because the gateway would then create a CA for a namespace whose author only forgot that
-     * key.
-     */
-    boolean isManaged() {
-        return flag("managed", false);
-    }
-
-    /**
-     * Parses the section of a managed namespace, and reports errors as {@link #trust} does.
-     *
-     * @param files returns the file for a path that the section names
-     */
-    Optional<Managed> managed(NamespaceSettings settings, Function<String, InputFile> files) {
-        return reportingErrors(() -> {
-            Managed managed = new Managed(
-                    new NamespaceName(name),
-                    settings,
-                    credentialLifetime(),
-                    certificateOnlyDiscovery(),
-                    kubernetesRule(files));
-            for (String key : List.of(BUNDLE, CRL, JWKS, JWKS_CA, RSA_ALGORITHM, ISSUER, BINDING)) {
-                if (keys.has(key)) {
-                    keys.reportError(key, "not allowed with 'managed: true' (remove one of the two keys)");
-                }
+        Map<NamespaceKey<?>, Object> values = new HashMap<>();
+        Set<NamespaceKey<?>> resets = new HashSet<>();
+        for (NamespaceKey<?> key : NamespaceKey.settings()) {
+            if (text(key).equals(NamespaceKey.DEFAULT)) {
+                resets.add(key);
+            } else {
+                value(key).ifPresent(value -> values.put(key, value));
             }
-            keys.rejectUnknownKeys();
-            return managed;
-        });
-    }
-
-    private Optional<Managed.Lifetime> credentialLifetime() {
-        return keys.parsed(
-                Managed.LIFETIME,
-                text -> new Managed.Lifetime(text.equals(NamespaceSettings.DEFAULT) ? null : Durations.parse(text)));
-    }
-
-    private Optional<Boolean> certificateOnlyDiscovery() {
-        return keys.parsed(DISCOVERY, text -> switch (text) {
-            case BOTH, NamespaceSettings.DEFAULT -> false;
-            case CERTIFICATE -> true;
-            default -> throw new IllegalArgumentException("expected " + BOTH + " or " + CERTIFICATE);
-        });
-    }
-
-    private Optional<Map<String, String>> kubernetesRule(Function<String, InputFile> files) {
-        if (!keys.get(Managed.KUBERNETES).isObject()) {
-            return keys.parsed(Managed.KUBERNETES, text -> switch (text) {
-                case "none", NamespaceSettings.DEFAULT -> Map.of();
-                default -> throw new IllegalArgumentException("expected a map, or none to remove the rule");
-            });
         }
-        ConfigSection section = keys.section(Managed.KUBERNETES);
-        Map<String, String> rule = new HashMap<>();
-        Stream.concat(
-                        Stream.of("namespace", "service-account", "stateful-set", "node-ids"),
-                        Stream.of(ISSUER, JWKS, JWKS_CA).filter(section::has))
-                .forEach(key -> section.required(key).ifPresent(value -> rule.put(key, value)));
-        section.rejectUnknownKeys();
-        rule.computeIfPresent(
-                JWKS_CA,
-                (key, path) -> new String(
-                        files.apply(path).read(key, NamespaceDefinition.MAX_SECTION_LENGTH), StandardCharsets.UTF_8));
-        return Optional.of(Map.copyOf(rule));
-    }
-
-    private boolean flag(String key, boolean defaultValue) {
-        JsonNode value = keys.get(key);
-        if (!value.isMissingNode() && !value.isBoolean()) {
-            keys.reportError(key, value.asText(), "expected true or false");
-        }
-        return value.asBoolean(defaultValue);
-    }
-
-    private <T> Optional<T> reportingErrors(Supplier<T> reader) {
         try {
-            return Optional.of(reader.get());
+            return Optional.of(
+                    new NamespaceDocument(new NamespaceName(name), null, new NamespaceSettings(values), resets, null));
         } catch (IllegalArgumentException e) {
-            problems.add("namespaces." + name + ": " + e.getMessage());
+            problems.add((keyPrefix.isEmpty() ? "name" : "namespaces." + name) + ": " + e.getMessage());
             return Optional.empty();
         }
     }
 
-    /** Reads the keys of a namespace with its own CA. The result is incomplete if an error was reported. */
-    private NamespaceConfig read() {
-        keys.file(BUNDLE).ifPresent(file -> paths.put(BUNDLE, file));
-        readKeySet();
-        keys.optionalFile(CRL).ifPresent(file -> paths.put(CRL, file));
-        boolean requireBinding = flag(BINDING, true);
-        options.put(BINDING, String.valueOf(requireBinding));
-        if (keys.has(ISSUER) || requireBinding) {
-            keys.required(ISSUER).ifPresent(issuer -> options.put(ISSUER, issuer));
+    /** Returns the trust of a namespace with its own CA and token issuer, or empty if it is invalid. */
+    Optional<NamespaceConfig> trust() {
+        int earlierProblems = problems.all().size();
+        required(TRUST_BUNDLE).ifPresent(file -> addPath(TRUST_BUNDLE, file));
+        required(JWKS).ifPresent(this::addKeySet);
+        value(JWKS_CA).ifPresent(file -> addPath(JWKS_CA, file));
+        if (paths.containsKey(JWKS_CA.name()) && paths.containsKey(JWKS.name())) {
+            reportValue(JWKS_CA, "allowed only if jwks is an https URL");
         }
-        keys.parsed(FORCE, String::strip).ifPresent(id -> options.put(FORCE, id));
-        options.put(DISCOVERY, certificateOnlyDiscovery().orElse(false) ? CERTIFICATE : BOTH);
-        keys.rejectUnknownKeys();
-        return new NamespaceConfig(new NamespaceName(name), options, paths);
+        value(CRL).ifPresent(file -> addPath(CRL, file));
+        options.put(JWKS_RSA_ALGORITHM.name(), valueOrDefault(JWKS_RSA_ALGORITHM));
+        boolean requireBinding = valueOrDefault(REQUIRE_TOKEN_BINDING);
+        options.put(REQUIRE_TOKEN_BINDING.name(), String.valueOf(requireBinding));
+        (requireBinding ? required(ISSUER) : value(ISSUER)).ifPresent(issuer -> options.put(ISSUER.name(), issuer));
+        value(FORCE_REPLACE).ifPresent(id -> options.put(FORCE_REPLACE.name(), id.strip()));
+        return NamespaceName.parse(name)
+                .filter(valid -> problems.all().size() == earlierProblems)
+                .map(valid -> new NamespaceConfig(valid, options, paths));
     }
 
-    private void readKeySet() {
-        keys.required(JWKS).ifPresent(this::readKeySetAddress);
-        keys.optionalFile(JWKS_CA).ifPresent(file -> paths.put(JWKS_CA, file));
-        String rsaAlgorithm = keys.get(RSA_ALGORITHM).asText(ExternalTrust.DEFAULT_RSA_ALGORITHM);
-        options.put(RSA_ALGORITHM, rsaAlgorithm);
-        if (paths.containsKey(JWKS_CA) && paths.containsKey(JWKS)) {
-            keys.reportError(JWKS_CA, keys.get(JWKS_CA).asText(), "allowed only if jwks is an https URL");
-        } else if (!ExternalTrust.RSA_ALGORITHMS.contains(rsaAlgorithm)) {
-            keys.reportError(RSA_ALGORITHM, rsaAlgorithm, "expected one of " + ExternalTrust.RSA_ALGORITHMS);
-        }
-    }
-
-    private void readKeySetAddress(String value) {
+    private void addKeySet(String value) {
         if (!value.contains("://")) {
-            keys.file(JWKS, value).ifPresent(file -> paths.put(JWKS, file.normalize()));
+            addPath(JWKS, value);
+            paths.computeIfPresent(JWKS.name(), (key, file) -> file.normalize());
             return;
         }
         try {
             URI address = URI.create(value);
             HttpsHosts.requireVerifiable(address);
             if ("https".equals(address.getScheme()) && address.getHost() != null) {
-                options.put(JWKS, value);
+                options.put(JWKS.name(), value);
             } else {
-                keys.reportError(JWKS, value, "expected a file or an https URL");
+                reportValue(JWKS, "expected a file or an https URL");
             }
         } catch (IllegalArgumentException e) {
-            keys.reportError(JWKS, value, "expected a file or an https URL: " + e.getMessage());
+            reportValue(JWKS, "expected a file or an https URL: " + e.getMessage());
         }
     }
 
-    Set<String> knownKeys() {
-        return keys.knownKeys();
+    private void addPath(NamespaceKey<?> key, String file) {
+        try {
+            paths.put(key.name(), UserPath.in(directory, file));
+        } catch (IllegalArgumentException e) {
+            reportValue(key, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private <T> Optional<T> required(NamespaceKey<T> key) {
+        if (!has(key)) {
+            report(key, "missing");
+        }
+        return value(key);
+    }
+
+    private <T> T valueOrDefault(NamespaceKey<T> key) {
+        return value(key).or(key::ownDefault).orElseThrow();
+    }
+
+    /** Returns empty if the key is absent, or after reporting that its value is invalid. */
+    private <T> Optional<T> value(NamespaceKey<T> key) {
+        try {
+            return Optional.ofNullable(section.get(key.name())).map(key::parse);
+        } catch (IllegalArgumentException e) {
+            reportValue(key, String.valueOf(e.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    private boolean has(NamespaceKey<?> key) {
+        return section.has(key.name());
+    }
+
+    private String text(NamespaceKey<?> key) {
+        return section.path(key.name()).asText("");
+    }
+
+    private void reportValue(NamespaceKey<?> key, String expected) {
+        report(key, text(key).isEmpty() ? expected : "'" + text(key) + "' (" + expected + ")");
+    }
+
+    private void report(NamespaceKey<?> key, String message) {
+        problems.add(keyPrefix + key + ": " + message);
     }
 }

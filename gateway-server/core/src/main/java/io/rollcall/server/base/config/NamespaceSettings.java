@@ -1,47 +1,144 @@
 package io.rollcall.server.base.config;
 
+import static com.google.common.base.Preconditions.checkArgument;
+import static io.rollcall.server.base.config.NamespaceKey.BOOTSTRAP_POLICY;
+import static io.rollcall.server.base.config.NamespaceKey.HEARTBEAT_INTERVAL;
+import static io.rollcall.server.base.config.NamespaceKey.NODE_TIMEOUT;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Maps;
-import io.rollcall.text.Durations;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
- * A namespace's own values for the settings in {@link Setting#ofNamespaces}. If a setting has no value here, the
- * namespace follows the gateway-wide value. The same type also describes a set of changes to those values.
+ * The values that a namespace has for some of the {@link NamespaceKey#settings}. Every other key has its default. The
+ * JSON form, in the store and in the API, is the notation of a {@link NamespaceDocument}.
  *
- * @param values the text of each value in configuration syntax, by the setting's name
+ * @param values the parsed values, in the order in which their keys are declared
  */
-public record NamespaceSettings(Map<String, String> values) {
+public record NamespaceSettings(Map<NamespaceKey<?>, Object> values) {
     public static final NamespaceSettings NONE = new NamespaceSettings(Map.of());
-
-    /**
-     * In a set of changes, the value that resets a setting. The setting then gets the value that it would have in a new
-     * namespace. That value can differ between managed and other namespaces.
-     */
-    public static final String DEFAULT = "default";
 
     private static final Duration MANAGED_TIMEOUT = Duration.ofSeconds(30);
     private static final int HEARTBEATS_PER_TIMEOUT = 6;
 
     public NamespaceSettings {
-        values = ImmutableSortedMap.copyOf(values);
+        values = ImmutableSortedMap.copyOf(values, Comparator.comparingInt(NamespaceKey::index));
     }
 
-    /** @throws IllegalArgumentException if the text is invalid; the message describes the expected format */
-    public NamespaceSettings with(Setting<?> setting, String text) {
-        Map<String, String> changed = new HashMap<>(values);
-        changed.put(setting.name(), text.equals(DEFAULT) ? text : Settings.format(setting.parse(text, Path.of(""))));
-        return new NamespaceSettings(changed);
+    /** Reads stored settings. An unknown key might restrict access, so it is refused instead of being ignored. */
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    static NamespaceSettings fromJson(ObjectNode json) {
+        Map<NamespaceKey<?>, Object> values = new HashMap<>();
+        for (NamespaceKey<?> key : NamespaceKey.settings()) {
+            if (json.has(key.name())) {
+                values.put(key, key.parse(json.get(key.name())));
+            }
+        }
+        checkArgument(values.size() == json.size(), "the namespace has an unknown setting");
+        return new NamespaceSettings(values);
+    }
+
+    @JsonValue
+    public ObjectNode toJson() {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        keys().forEach(key -> json.set(key.name(), format(key)));
+        return json;
+    }
+
+    private <T> JsonNode format(NamespaceKey<T> key) {
+        return key.format(get(key));
+    }
+
+    public Set<NamespaceKey<?>> keys() {
+        return values.keySet();
+    }
+
+    /** Returns the value, or empty if the key is not set. */
+    @SuppressWarnings("unchecked") // A key's value always has that key's type.
+    public <T> Optional<T> find(NamespaceKey<T> key) {
+        return Optional.ofNullable((T) values.get(key));
     }
 
     /**
-     * Fills in {@code heartbeat-interval} and {@code node-timeout} for a new managed namespace, where they are absent
-     * or {@link #DEFAULT}.
+     * Returns the value, or else the default that the key declares.
+     *
+     * @throws java.util.NoSuchElementException if the key is not set and has no default of its own
+     */
+    public <T> T get(NamespaceKey<T> key) {
+        return find(key).or(key::ownDefault).orElseThrow();
+    }
+
+    /** Returns the value in one line for people to read, or {@code default} if the key is not set. */
+    public String text(NamespaceKey<?> key) {
+        return find(key).map(Settings::format).orElse(NamespaceKey.DEFAULT);
+    }
+
+    /** Returns whether xDS clients may authenticate with only a certificate. */
+    public boolean allowsDiscoveryWithoutToken() {
+        return get(NamespaceKey.DISCOVERY_CREDENTIALS).equals("certificate");
+    }
+
+    public <T> NamespaceSettings with(NamespaceKey<T> key, T value) {
+        return withAll(new NamespaceSettings(Map.of(key, value)));
+    }
+
+    /** @throws IllegalArgumentException if the text is invalid; the message describes the expected format */
+    public <T> NamespaceSettings withText(NamespaceKey<T> key, String text) {
+        return with(key, key.parse(TextNode.valueOf(text)));
+    }
+
+    /** Returns a copy in which the values of {@code changes} replace the current ones. */
+    public NamespaceSettings withAll(NamespaceSettings changes) {
+        Map<NamespaceKey<?>, Object> all = new HashMap<>(values);
+        all.putAll(changes.values);
+        return new NamespaceSettings(all);
+    }
+
+    public NamespaceSettings only(Predicate<NamespaceKey<?>> isKept) {
+        return new NamespaceSettings(Maps.filterKeys(values, isKept::test));
+    }
+
+    /** Returns the keys whose values differ from the previous ones, including those that only one of the two sets. */
+    public List<NamespaceKey<?>> changesSince(NamespaceSettings previous) {
+        return NamespaceKey.settings().stream()
+                .filter(key -> !find(key).equals(previous.find(key)))
+                .toList();
+    }
+
+    /** Returns the defaults of the keys that have one, given the gateway-wide settings. */
+    public static NamespaceSettings defaults(NamespaceKind kind, Settings gateway) {
+        Map<NamespaceKey<?>, Object> values = new HashMap<>();
+        for (NamespaceKey<?> key : NamespaceKey.settingsOf(kind)) {
+            key.ownDefault().ifPresent(value -> values.put(key, value));
+            key.overridden().ifPresent(setting -> values.put(key, gateway.get(setting)));
+        }
+        return new NamespaceSettings(values);
+    }
+
+    /** Returns a copy of the gateway-wide settings in which this namespace's own values replace them. */
+    public Settings over(Settings gateway) {
+        Map<Setting<?>, Object> all = new HashMap<>(gateway.values());
+        values.forEach((key, value) -> key.overridden().ifPresent(setting -> all.put(setting, value)));
+        return new Settings(all);
+    }
+
+    /**
+     * Fills in {@code heartbeat-interval} and {@code node-timeout} for a managed namespace, where they are absent.
      *
      * <p>A missing value is copied from the gateway's configuration if it is set there explicitly. If both values are
      * still missing, they become 5 s and 30 s. If only the interval is missing, it becomes a sixth of the timeout,
@@ -50,24 +147,18 @@ public record NamespaceSettings(Map<String, String> values) {
      * @param explicit the {@link GatewayConfig#explicitTimeouts}
      */
     public NamespaceSettings withInitialTimeouts(NamespaceSettings explicit) {
-        Optional<Duration> ownInterval = duration(Setting.HEARTBEAT_INTERVAL);
-        Optional<Duration> ownTimeout = duration(Setting.NODE_TIMEOUT);
-        Optional<Duration> chosenTimeout = ownTimeout.or(() -> explicit.duration(Setting.NODE_TIMEOUT));
-        Duration interval = ownInterval
-                .or(() -> explicit.duration(Setting.HEARTBEAT_INTERVAL))
-                .orElse(intervalFor(chosenTimeout.orElse(MANAGED_TIMEOUT)));
-        Duration timeout =
-                chosenTimeout.orElse(Comparators.max(interval.multipliedBy(HEARTBEATS_PER_TIMEOUT), MANAGED_TIMEOUT));
-        if (ownInterval.isEmpty()
-                && ownTimeout.isEmpty()
-                && timeout.compareTo(LeaseTiming.minNamespaceTimeout(interval)) < 0) {
+        NamespaceSettings chosen = explicit.withAll(this);
+        Duration interval = chosen.find(HEARTBEAT_INTERVAL)
+                .orElse(intervalFor(chosen.find(NODE_TIMEOUT).orElse(MANAGED_TIMEOUT)));
+        Duration timeout = chosen.find(NODE_TIMEOUT)
+                .orElse(Comparators.max(interval.multipliedBy(HEARTBEATS_PER_TIMEOUT), MANAGED_TIMEOUT));
+        if (!hasTimeouts() && timeout.compareTo(LeaseTiming.minNamespaceTimeout(interval)) < 0) {
             // Both values come from the gateway's configuration or from defaults, and the timeout is below the minimum
             // for a namespace's own timeout. Copy neither value, so that the namespace keeps following the gateway's
             // configuration.
             return this;
         }
-        return with(Setting.HEARTBEAT_INTERVAL, Durations.format(interval))
-                .with(Setting.NODE_TIMEOUT, Durations.format(timeout));
+        return with(HEARTBEAT_INTERVAL, interval).with(NODE_TIMEOUT, timeout);
     }
 
     private static Duration intervalFor(Duration timeout) {
@@ -75,32 +166,12 @@ public record NamespaceSettings(Map<String, String> values) {
         return Duration.ofSeconds(Math.max(1, seconds));
     }
 
-    private Optional<Duration> duration(Setting<Duration> setting) {
-        return Optional.ofNullable(values.get(setting.name()))
-                .filter(text -> !text.equals(DEFAULT))
-                .map(Durations::parse);
+    private boolean hasTimeouts() {
+        return values.containsKey(HEARTBEAT_INTERVAL) || values.containsKey(NODE_TIMEOUT);
     }
 
     /**
-     * Returns a copy in which the changes replace the current values. Unlike {@link #merge}, this method keeps
-     * {@link #DEFAULT} as a value.
-     */
-    public NamespaceSettings withAll(NamespaceSettings changes) {
-        Map<String, String> all = new HashMap<>(values);
-        all.putAll(changes.values);
-        return new NamespaceSettings(all);
-    }
-
-    public boolean hasTimeouts() {
-        return has(Setting.HEARTBEAT_INTERVAL) || has(Setting.NODE_TIMEOUT);
-    }
-
-    public boolean has(Setting<?> setting) {
-        return values.containsKey(setting.name());
-    }
-
-    /**
-     * Applies changes, and validates the result.
+     * Validates these settings, and returns them in the form in which a namespace stores them.
      *
      * <p>The result always includes a bootstrap policy. If the namespace has none of its own, the current gateway-wide
      * policy is copied. Without that copy, a later change of the gateway-wide policy, such as from {@code once} to
@@ -109,32 +180,24 @@ public record NamespaceSettings(Map<String, String> values) {
      * <p>The result has either both {@code heartbeat-interval} and {@code node-timeout} or neither, because the allowed
      * range of the timeout depends on the interval.
      *
-     * @param defaults the gateway-wide settings
+     * @param previous the settings that these replace. Unchanged timeouts are not checked again, because their range
+     *     depends on the gateway's interval, which may have changed since.
      * @throws IllegalArgumentException if the interval or the timeout is out of bounds; the message starts with the
-     *     name of that setting
+     *     name of that key
      */
-    public NamespaceSettings merge(NamespaceSettings changes, Settings defaults) {
-        NamespaceSettings result =
-                new NamespaceSettings(Maps.filterValues(withAll(changes).values, text -> !text.equals(DEFAULT)));
-        Settings all = result.over(defaults);
-        if (changes.hasTimeouts() && result.hasTimeouts()) {
-            LeaseTiming.requireNamespaceBounds(
-                    all.get(Setting.HEARTBEAT_INTERVAL),
-                    all.get(Setting.NODE_TIMEOUT),
-                    defaults.get(Setting.HEARTBEAT_INTERVAL));
-            result = result.with(Setting.HEARTBEAT_INTERVAL, all.text(Setting.HEARTBEAT_INTERVAL))
-                    .with(Setting.NODE_TIMEOUT, all.text(Setting.NODE_TIMEOUT));
+    public NamespaceSettings completed(NamespaceSettings previous, Settings gateway) {
+        Settings all = over(gateway);
+        NamespaceSettings result = with(BOOTSTRAP_POLICY, all.get(Setting.BOOTSTRAP_POLICY));
+        if (!hasTimeouts() || !includesTimeout(changesSince(previous))) {
+            return result;
         }
-        return result.with(Setting.BOOTSTRAP_POLICY, all.get(Setting.BOOTSTRAP_POLICY));
+        Duration interval = all.get(Setting.HEARTBEAT_INTERVAL);
+        Duration timeout = all.get(Setting.NODE_TIMEOUT);
+        LeaseTiming.requireNamespaceBounds(interval, timeout, gateway.get(Setting.HEARTBEAT_INTERVAL));
+        return result.with(HEARTBEAT_INTERVAL, interval).with(NODE_TIMEOUT, timeout);
     }
 
-    /** Returns a copy of {@code defaults} in which this namespace's own values replace the gateway-wide ones. */
-    public Settings over(Settings defaults) {
-        Settings all = defaults;
-        for (Setting<?> setting : Setting.ofNamespaces()) {
-            String text = values.get(setting.name());
-            all = text == null ? all : all.withText(setting, text);
-        }
-        return all;
+    public static boolean includesTimeout(Collection<NamespaceKey<?>> keys) {
+        return keys.contains(HEARTBEAT_INTERVAL) || keys.contains(NODE_TIMEOUT);
     }
 }

@@ -1,7 +1,11 @@
 package io.rollcall.server.base.config;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.rollcall.server.base.system.Problems;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.commons.text.similarity.LevenshteinDistance;
 
@@ -14,6 +18,15 @@ public final class NearestName {
     /** Returns a message suffix such as {@code "; did you mean 'port'?"}, or an empty string if no name is similar. */
     public static String hint(String input, Collection<String> names) {
         return find(input, names).map(name -> "; did you mean '" + name + "'?").orElse("");
+    }
+
+    /** Reports each key of a YAML mapping that is not among the known ones. */
+    static void rejectUnknownKeys(JsonNode mapping, String keyPrefix, List<String> known, Problems problems) {
+        for (Map.Entry<String, JsonNode> entry : mapping.properties()) {
+            if (!known.contains(entry.getKey())) {
+                problems.add(keyPrefix + entry.getKey() + ": unknown key" + hint(entry.getKey(), known));
+            }
+        }
     }
 
     private static Optional<String> find(String input, Collection<String> names) {

@@ -35,12 +35,6 @@ public final class Setting<T> {
     /** The suffix of every setting whose value is the path of a secret. No other setting may end with it. */
     static final String SECRET_SUFFIX = "-file";
 
-    /**
-     * The name prefix of the per-namespace quota settings. A namespace can override a quota in its {@code quotas}
-     * section, where the key is the setting name without this prefix.
-     */
-    static final String QUOTA_PREFIX = "quota-";
-
     private static final String BOOLEAN = "BOOL";
     private static final String DURATION = "DURATION";
 
@@ -719,7 +713,7 @@ public final class Setting<T> {
         return UserPath.in(directory, UserPath.of(notEmpty(text)).toString()).normalize();
     }
 
-    private static String notEmpty(String text) {
+    static String notEmpty(String text) {
         checkArgument(!text.isBlank(), "expected a value");
         return text;
     }
@@ -737,7 +731,7 @@ public final class Setting<T> {
         throw new IllegalArgumentException(expected);
     }
 
-    private static Duration duration(String text, String min, String max) {
+    static Duration duration(String text, String min, String max) {
         Duration duration = Durations.parse(text);
         if (duration.compareTo(Durations.parse(min)) < 0 || duration.compareTo(Durations.parse(max)) > 0) {
             throw new IllegalArgumentException("expected " + min + ".." + max);
@@ -763,7 +757,7 @@ public final class Setting<T> {
         return size;
     }
 
-    private static Boolean flag(String text) {
+    static Boolean flag(String text) {
         return switch (text) {
             case "true" -> true;
             case "false" -> false;
@@ -781,7 +775,7 @@ public final class Setting<T> {
         };
     }
 
-    private static String oneOf(String text, List<String> choices) {
+    static String oneOf(String text, List<String> choices) {
         checkArgument(choices.contains(text), "expected one of %s", choices);
         return text;
     }
@@ -808,41 +802,13 @@ public final class Setting<T> {
         return name;
     }
 
-    /**
-     * Returns the settings for which a namespace can have its own value, whether through YAML, the API or the console.
-     */
-    public static List<Setting<?>> ofNamespaces() {
-        return DECLARED.stream().filter(Setting::isPerNamespace).toList();
-    }
-
-    /** Returns the name of the setting's field in the API and in forms, such as {@code node_timeout}. */
-    public String field() {
-        return name.replace('-', '_');
-    }
-
-    /** Returns the key in a namespace's section, such as {@code node-timeout} or {@code quotas.nodes}. */
-    public String sectionKey() {
-        return isQuota() ? "quotas." + quotaKey() : name;
-    }
-
-    /** Returns the key of this quota in a namespace's {@code quotas} section. */
-    String quotaKey() {
-        return name.substring(QUOTA_PREFIX.length());
-    }
-
-    /** Returns whether each namespace has its own value. */
-    boolean isPerNamespace() {
-        return isQuota()
-                || List.of(HEARTBEAT_INTERVAL, NODE_TIMEOUT, BOOTSTRAP_POLICY).contains(this);
-    }
-
     /** Returns whether the value is the path of a private key, a password or a token. */
     public boolean isSecretFile() {
         return name.endsWith(SECRET_SUFFIX);
     }
 
     public boolean isQuota() {
-        return name.startsWith(QUOTA_PREFIX);
+        return name.startsWith("quota-");
     }
 
     /** Returns whether a change takes effect without a restart. */

@@ -52,7 +52,7 @@ public record Settings(Map<Setting<?>, Object> values) {
         return with(setting, setting.parse(text, Path.of("")));
     }
 
-    /** Returns the value of one of {@link Setting#ofNamespaces} in configuration syntax. */
+    /** Returns the value of a setting that a namespace can override, in configuration syntax. */
     public String text(Setting<?> setting) {
         return format(get(setting));
     }
@@ -95,6 +95,7 @@ public record Settings(Map<Setting<?>, Object> values) {
      * override and whose gateway-wide values can change without a restart.
      */
     Settings perNamespace() {
-        return new Settings(Maps.filterKeys(values, setting -> setting.isPerNamespace() && setting.isReloadable()));
+        return new Settings(Maps.filterKeys(
+                values, setting -> NamespaceKey.overriddenSettings().contains(setting) && setting.isReloadable()));
     }
 }

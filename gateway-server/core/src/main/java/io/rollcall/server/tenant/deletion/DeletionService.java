@@ -16,11 +16,12 @@ import io.rollcall.server.cluster.ClusterStatus;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.records.RecordStore.Change;
-import io.rollcall.server.tenant.enroll.Enrollment;
-import io.rollcall.server.tenant.state.CertificateBlocklist;
-import io.rollcall.server.tenant.state.NamespaceDeletion;
-import io.rollcall.server.tenant.state.NamespaceDeletion.Completion;
-import io.rollcall.server.tenant.state.Namespaces;
+import io.rollcall.server.tenant.blocklist.CertificateBlocklist;
+import io.rollcall.server.tenant.deletion.NamespaceDeletion.Completion;
+import io.rollcall.server.tenant.identity.EnrollmentState;
+import io.rollcall.server.tenant.namespace.ServedNamespaces;
+import io.rollcall.server.tenant.namespace.record.Namespaces;
+import io.rollcall.server.tenant.team.Teams;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -56,7 +57,8 @@ public final class DeletionService implements Reloadable, AutoCloseable {
     private final Registry registry;
     private final Alarms alarms;
     private final List<NamespaceRecords> kinds;
-    private final Enrollment enrollment;
+    private final Namespaces namespaces;
+    private final ServedNamespaces served;
     private final Cluster cluster;
     private final Clock clock;
     private final SharedTimer thread = new SharedTimer("namespace-deletion");
@@ -80,19 +82,21 @@ public final class DeletionService implements Reloadable, AutoCloseable {
      */
     public DeletionService(
             BasePart base,
-            DamagedRecords records,
+            EnrollmentState state,
+            Teams teams,
+            ServedNamespaces served,
             Registry registry,
             Cluster cluster,
-            Enrollment enrollment,
             CertificateBlocklist blocklist,
             List<NamespaceRecords> otherKinds)
             throws IOException {
+        DamagedRecords records = state.damaged();
         deletions = new Deletions(base, records, registry, cluster.audit());
-        Namespaces namespaces = enrollment.state().namespaces().records();
+        namespaces = state.namespaces().records();
         deletions.all().forEach(deletion -> namespaces.updateTenant(deletion.namespace(), deletion.team()));
-        deleter = new NamespaceDeleter(deletions, namespaces, registry, blocklist, records, base.clock());
+        deleter = new NamespaceDeleter(deletions, namespaces, teams, registry, blocklist, records, base.clock());
         deleter.configure(base.config());
-        this.enrollment = enrollment;
+        this.served = served;
         this.cluster = cluster;
         clock = base.clock();
         this.registry = registry;
@@ -103,10 +107,9 @@ public final class DeletionService implements Reloadable, AutoCloseable {
                 .add((namespace, conditions) -> records.discardAll(new NamespaceName(namespace)))
                 .build();
 
-        idle = new IdleCollector(
-                base, enrollment.state(), registry, deleter, cluster.audit(), this::havePeersPublished);
+        idle = new IdleCollector(base, state, registry, deleter, cluster.audit(), this::havePeersPublished);
         records.onQuarantine(registry::markRecordsDamaged);
-        enrollment.served().deferNewWhile(deleter::mayHaveMissedADeletion);
+        served.deferNewWhile(deleter::mayHaveMissedADeletion);
     }
 
     /**
@@ -206,7 +209,8 @@ public final class DeletionService implements Reloadable, AutoCloseable {
                 if (deletions.find(name).filter(NamespaceDeletion::isComplete).isPresent()) {
                     // Reload the namespace's record before the name can be served again, so that the gateway no longer
                     // accepts the credentials of the deleted namespace.
-                    enrollment.refresh(name);
+                    namespaces.findLatest(name.value());
+                    served.update();
                     deletions.tryEnd(name);
                 }
                 failing.remove(name);

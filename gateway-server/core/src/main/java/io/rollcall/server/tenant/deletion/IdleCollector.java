@@ -12,9 +12,9 @@ import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.audit.AuditEvent;
 import io.rollcall.server.tenant.deletion.IdleRule.Observation;
 import io.rollcall.server.tenant.deletion.IdleRule.Verdict;
-import io.rollcall.server.tenant.state.EnrollmentState;
-import io.rollcall.server.tenant.state.ManagedNamespace;
-import io.rollcall.server.tenant.state.NamespaceRecord;
+import io.rollcall.server.tenant.identity.EnrollmentState;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
+import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import io.rollcall.text.Durations;
 import java.io.IOException;
 import java.time.Clock;
@@ -140,7 +140,7 @@ final class IdleCollector {
     }
 
     private static Optional<String> markOf(NamespaceRecord record) {
-        return Optional.ofNullable(record.issued())
+        return Optional.ofNullable(record.managed())
                 .flatMap(ManagedNamespace::closingSince)
                 .map(since -> record.id() + "/" + since.toEpochMilli());
     }
@@ -187,7 +187,7 @@ final class IdleCollector {
     }
 
     private Verdict observe(NamespaceRecord record, NamespaceRegistry nodes) {
-        ManagedNamespace namespace = Objects.requireNonNull(record.issued());
+        ManagedNamespace namespace = Objects.requireNonNull(record.managed());
         Observation seen = Observation.of(ClusterHealth.of(registry, nodes), namespace, enrollment, clock.instant());
         long now = ticker.read();
         Timer before = timers.get(record.id());
@@ -203,14 +203,14 @@ final class IdleCollector {
     /** Marks the namespace as closing since the given time, or removes the mark if the time is null. */
     private NamespaceRecord mark(NamespaceRecord record, @Nullable Instant since) throws IOException {
         NamespaceRecord next =
-                record.with(Objects.requireNonNull(record.issued()).withClosingSince(since));
+                record.with(Objects.requireNonNull(record.managed()).withClosingSince(since));
         enrollment.namespaces().records().put(record, next, Map.of(), List.of());
         return next;
     }
 
     private void deleteOrReopen(NamespaceRecord marked)
             throws IOException, ExecutionException, TimeoutException, InterruptedException {
-        ManagedNamespace namespace = Objects.requireNonNull(marked.issued());
+        ManagedNamespace namespace = Objects.requireNonNull(marked.managed());
         NamespaceRegistry nodes = ownedRegistry(marked).orElse(null);
         if (nodes == null) {
             return;

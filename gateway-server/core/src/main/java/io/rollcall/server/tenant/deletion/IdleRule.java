@@ -1,13 +1,13 @@
 package io.rollcall.server.tenant.deletion;
 
+import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.Health;
-import io.rollcall.server.tenant.state.EnrollmentState;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.identity.EnrollmentState;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
 import io.rollcall.text.Durations;
 import java.time.Duration;
 import java.time.Instant;

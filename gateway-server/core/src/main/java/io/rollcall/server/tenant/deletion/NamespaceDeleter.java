@@ -1,6 +1,7 @@
 package io.rollcall.server.tenant.deletion;
 
 import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.NamespaceKind;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;
@@ -8,14 +9,14 @@ import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
-import io.rollcall.server.tenant.state.Administrator;
-import io.rollcall.server.tenant.state.CertificateBlocklist;
-import io.rollcall.server.tenant.state.ChangeRefusedException;
-import io.rollcall.server.tenant.state.ManagedNamespaces;
-import io.rollcall.server.tenant.state.NamespaceDeletion;
-import io.rollcall.server.tenant.state.NamespaceRecord;
-import io.rollcall.server.tenant.state.Namespaces;
-import io.rollcall.server.tenant.state.Team;
+import io.rollcall.server.tenant.blocklist.CertificateBlocklist;
+import io.rollcall.server.tenant.change.Administrator;
+import io.rollcall.server.tenant.change.ChangeRefusedException;
+import io.rollcall.server.tenant.namespace.NamespaceEditor;
+import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
+import io.rollcall.server.tenant.namespace.record.Namespaces;
+import io.rollcall.server.tenant.team.Team;
+import io.rollcall.server.tenant.team.Teams;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -40,6 +41,7 @@ public final class NamespaceDeleter {
 
     private final Deletions deletions;
     private final Namespaces namespaces;
+    private final Teams teams;
     private final Registry registry;
     private final CertificateBlocklist blocklist;
     private final DamagedRecords damaged;
@@ -61,12 +63,14 @@ public final class NamespaceDeleter {
     NamespaceDeleter(
             Deletions deletions,
             Namespaces namespaces,
+            Teams teams,
             Registry registry,
             CertificateBlocklist blocklist,
             DamagedRecords damaged,
             Clock clock) {
         this.deletions = deletions;
         this.namespaces = namespaces;
+        this.teams = teams;
         this.registry = registry;
         this.blocklist = blocklist;
         this.damaged = damaged;
@@ -127,7 +131,7 @@ public final class NamespaceDeleter {
             requireNotConfigured(name, "; remove it from the file first");
         }
         if (namespace.isPresent()) {
-            remove(by, namespace.get(), previous);
+            remove(by, name, namespace.get().team(), namespace.get(), previous);
             return;
         }
         if (!withData().containsKey(name) && !deletions.pending().contains(name)) {
@@ -136,11 +140,8 @@ public final class NamespaceDeleter {
         // The namespace has data, but its own record is missing. That happens if the record was damaged, and delete()
         // has discarded it. The namespace then still counts toward its team's maximum number of namespaces, so also
         // remove it from the team.
-        Administrator whileAbsent = by.requiring(Change.check(Kind.NAMESPACE, name.value(), null));
-        namespaces.teams().removeNamespace(name.value(), (team, changes) -> {
-            NamespaceDeletion deletion = NamespaceDeletion.started(name.value(), team, by, clock.instant(), previous);
-            deletions.replace(previous, deletion, whileAbsent.and(changes));
-        });
+        Optional<Team> owner = teams.findLatest(Team.prefixOf(name.value()).orElse(""));
+        remove(by, name, owner.map(Team::id).orElse(null), null, previous);
     }
 
     /**
@@ -151,16 +152,21 @@ public final class NamespaceDeleter {
         NamespaceName name = new NamespaceName(namespace.name());
         remove(
                 new Administrator(by, List.of()),
+                name,
+                namespace.team(),
                 namespace,
                 deletions.refresh(name).orElse(null));
     }
 
-    private void remove(Administrator by, NamespaceRecord namespace, @Nullable NamespaceDeletion previous)
+    private void remove(
+            Administrator by,
+            NamespaceName name,
+            @Nullable String team,
+            @Nullable NamespaceRecord expected,
+            @Nullable NamespaceDeletion previous)
             throws IOException {
-        NamespaceName name = new NamespaceName(namespace.name());
-        NamespaceDeletion deletion =
-                NamespaceDeletion.started(name.value(), namespace.team(), by, clock.instant(), previous);
-        namespaces.remove(namespace, by.and(List.of(deletions.change(name, previous, deletion))));
+        NamespaceDeletion deletion = NamespaceDeletion.started(name.value(), team, by, clock.instant(), previous);
+        teams.removeNamespace(name.value(), expected, by.and(List.of(deletions.change(name, previous, deletion))));
         deletions.refresh(name);
     }
 
@@ -184,25 +190,13 @@ public final class NamespaceDeleter {
 
     /**
      * Checks that a new namespace may take this name. The name is refused if the configuration file defines it, or if
-     * an earlier namespace of that name is still being deleted or still has data. Implements
-     * {@link ManagedNamespaces.NameCheck}.
+     * an earlier namespace of that name is still being deleted. Implements {@link NamespaceEditor.NameCheck}.
+     *
+     * <p>A managed namespace also cannot take a name that still has data. A namespace with an external CA can, so that
+     * an operator can move it from the configuration file to the API without losing its registered nodes.
      */
-    public List<Change> requireUnused(NamespaceName name) throws IOException, ChangeRefusedException {
-        List<Change> conditions = requireAvailable(name);
-        if (withData().containsKey(name)) {
-            throw new ChangeRefusedException(
-                    "an earlier namespace named " + name + " still has data; choose another name, or"
-                            + " delete that data with 'rollcall namespace delete " + name + "'");
-        }
-        return conditions;
-    }
-
-    /**
-     * Like {@link #requireUnused}, but accepts a name that still has data. This lets an operator remove a namespace
-     * with an external CA from the configuration file, and create it again through the API, without losing its
-     * registered nodes.
-     */
-    public List<Change> requireAvailable(NamespaceName name) throws IOException, ChangeRefusedException {
+    public List<Change> requireUnused(NamespaceName name, NamespaceKind kind)
+            throws IOException, ChangeRefusedException {
         requireNotConfigured(name, "; choose another name");
         deletions.refresh(name);
         boolean hasEnded = awaitEnd(name);
@@ -211,7 +205,13 @@ public final class NamespaceDeleter {
             throw new ChangeRefusedException(
                     "an earlier namespace named " + name + " is still being deleted; try again later");
         }
-        return List.of(deletions.change(name, last, last));
+        List<Change> conditions = List.of(deletions.change(name, last, last));
+        if (kind == NamespaceKind.MANAGED && withData().containsKey(name)) {
+            throw new ChangeRefusedException(
+                    "an earlier namespace named " + name + " still has data; choose another name, or"
+                            + " delete that data with 'rollcall namespace delete " + name + "'");
+        }
+        return conditions;
     }
 
     private void requireNotConfigured(NamespaceName name, String remedy) throws ChangeRefusedException {

@@ -2,13 +2,13 @@ package io.rollcall.server.tenant.enroll;
 
 import com.google.common.collect.Comparators;
 import io.rollcall.server.base.config.IdentityConfig;
+import io.rollcall.server.tenant.authority.Authorities;
+import io.rollcall.server.tenant.authority.SigningKeys;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
-import io.rollcall.server.tenant.state.Authorities;
-import io.rollcall.server.tenant.state.Authority;
-import io.rollcall.server.tenant.state.EnrolledIdentity;
-import io.rollcall.server.tenant.state.ManagedNamespace;
-import io.rollcall.server.tenant.state.RenewalLog;
-import io.rollcall.server.tenant.state.SigningKeys;
+import io.rollcall.server.tenant.identity.EnrolledIdentity;
+import io.rollcall.server.tenant.identity.RenewalLog;
+import io.rollcall.server.tenant.namespace.record.Authority;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -57,15 +57,19 @@ record CredentialIssuer(
         // renewal. One certificate lifetime after that time, the gateway may reuse the node's ID (E6) or delete the
         // namespace (E7), so the certificate must have expired by then. For these identities, count the lifetime from
         // the stored time, which can be slightly earlier than now.
-        Instant start = namespace.storesRenewalsOf(identity) ? Comparators.min(now, identity.renewedAt()) : now;
-        Instant expiry = start.plus(namespace.settings().lifetimeOf(identity));
+        Instant start = identity.storesRenewalsIn(namespace) ? Comparators.min(now, identity.renewedAt()) : now;
+        Instant expiry = start.plus(identity.lifetimeIn(namespace));
         if (authority.retiresAt() != null) {
             // The CA is being replaced, so let the certificate expire no later than the CA is retired. The normal
             // expiry can be later if the certificate lifetime was increased after the CA's rotation began.
             expiry = Comparators.min(expiry, authority.retiresAt());
         }
-        SigningKeys.Signed signed =
-                signer(namespace, authority).sign(config.get(), identity, request.key(), now, expiry);
+        SigningKeys.Signed signed = signer(namespace, authority)
+                .sign(
+                        config.get(),
+                        new SigningKeys.Holder(namespace.name(), identity.name(), identity.ephemeral(), request.key()),
+                        now,
+                        expiry);
         renewals.renewed(identity, now, authority.generation());
         rollout.recordIfCurrent(namespace, identity, Objects.requireNonNullElse(request.installedVersion(), version));
         long renewAfter = Math.round(

@@ -2,6 +2,7 @@ package io.rollcall.server.tenant.enroll;
 
 import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.access.https.limits.FairPool;
+import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
@@ -9,13 +10,12 @@ import io.rollcall.server.tenant.enroll.EnrollmentRequest.JoinProof;
 import io.rollcall.server.tenant.enroll.EnrollmentRequest.PodProof;
 import io.rollcall.server.tenant.enroll.EnrollmentRequest.Proof;
 import io.rollcall.server.tenant.enroll.EnrollmentRequest.RenewalProof;
+import io.rollcall.server.tenant.identity.EnrolledIdentity;
+import io.rollcall.server.tenant.identity.EnrolledKey;
+import io.rollcall.server.tenant.identity.EnrollmentState;
+import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import io.rollcall.server.tenant.kubernetes.PodToken;
-import io.rollcall.server.tenant.state.EnrolledIdentity;
-import io.rollcall.server.tenant.state.EnrolledKey;
-import io.rollcall.server.tenant.state.EnrollmentState;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.JoinTokenRecord;
-import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A client that has already enrolled can normally renew its credentials while the store is down, because a renewal
  * reads only from memory. There are two exceptions: if this gateway knows that it has missed changes (R2), and if the
- * renewal {@linkplain ManagedNamespace#storesRenewalsOf must be stored}.
+ * renewal {@linkplain EnrolledIdentity#storesRenewalsIn must be stored}.
  */
 public record Enroller(
         EnrollmentState state,
@@ -150,7 +150,7 @@ public record Enroller(
     private EnrolledIdentity storeIfRequired(ManagedNamespace namespace, EnrolledIdentity identity)
             throws IOException, EnrollmentRefusedException {
         Instant now = clock.instant();
-        if (!namespace.storesRenewalsOf(identity)
+        if (!identity.storesRenewalsIn(namespace)
                 || now.isBefore(identity.renewedAt().plus(MIN_WRITE_INTERVAL))) {
             return identity;
         }

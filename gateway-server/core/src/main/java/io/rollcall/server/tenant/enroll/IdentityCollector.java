@@ -1,6 +1,7 @@
 package io.rollcall.server.tenant.enroll;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.ApplyLeaseVerdicts;
@@ -12,11 +13,10 @@ import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.SessionEnd;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
-import io.rollcall.server.tenant.state.EnrolledIdentity;
-import io.rollcall.server.tenant.state.EnrolledIdentity.State;
-import io.rollcall.server.tenant.state.EnrollmentState;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.identity.EnrolledIdentity;
+import io.rollcall.server.tenant.identity.EnrolledIdentity.State;
+import io.rollcall.server.tenant.identity.EnrollmentState;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;

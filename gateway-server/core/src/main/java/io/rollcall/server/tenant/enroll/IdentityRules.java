@@ -1,9 +1,9 @@
 package io.rollcall.server.tenant.enroll;
 
+import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
-import io.rollcall.server.tenant.state.EnrolledIdentity;
-import io.rollcall.server.tenant.state.EnrolledKey;
-import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.identity.EnrolledIdentity;
+import io.rollcall.server.tenant.identity.EnrolledKey;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 

@@ -1,7 +1,7 @@
 package io.rollcall.server.tenant.enroll;
 
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.SigningKeys;
+import io.rollcall.server.base.identity.IdentityName;
+import io.rollcall.server.tenant.authority.SigningKeys;
 import java.time.Duration;
 
 /**

@@ -2,19 +2,19 @@ package io.rollcall.server.tenant.enroll;
 
 import io.rollcall.server.access.https.limits.FairPool;
 import io.rollcall.server.access.token.TokenVerifier;
+import io.rollcall.server.base.config.KubernetesRule;
+import io.rollcall.server.base.config.NodeIdRange;
 import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.IdentityName;
+import io.rollcall.server.tenant.change.Conflicts;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
+import io.rollcall.server.tenant.identity.EnrolledIdentity;
+import io.rollcall.server.tenant.identity.EnrolledIdentity.Pod;
+import io.rollcall.server.tenant.identity.Identities;
 import io.rollcall.server.tenant.kubernetes.KubernetesKeys;
 import io.rollcall.server.tenant.kubernetes.KubernetesKeys.SignedToken;
 import io.rollcall.server.tenant.kubernetes.PodToken;
-import io.rollcall.server.tenant.state.Conflicts;
-import io.rollcall.server.tenant.state.EnrolledIdentity;
-import io.rollcall.server.tenant.state.EnrolledIdentity.Pod;
-import io.rollcall.server.tenant.state.Identities;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.KubernetesRule;
-import io.rollcall.server.tenant.state.ManagedNamespace;
-import io.rollcall.server.tenant.state.NodeIdRange;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.Objects;
@@ -60,7 +60,7 @@ record PodEnrollment(
 
     /** Checks that the token belongs to a pod of the rule's StatefulSet. Reads only memory. */
     PodToken verify(ManagedNamespace namespace, String token) throws EnrollmentRefusedException {
-        KubernetesRule rule = namespace.settings().kubernetes();
+        KubernetesRule rule = namespace.kubernetes();
         if (rule == null) {
             throw unverified();
         }
@@ -86,7 +86,7 @@ record PodEnrollment(
     }
 
     static IdentityName nodeOf(ManagedNamespace namespace, PodToken token) throws EnrollmentRefusedException {
-        NodeIdRange range = Objects.requireNonNull(namespace.settings().podIds());
+        NodeIdRange range = Objects.requireNonNull(namespace.podIds());
         long id = range.first() + token.ordinal();
         if (id > range.last()) {
             throw Reason.NO_FREE_NODE_ID.because("pod " + token.pod().name() + " would be node " + id + ", but the"

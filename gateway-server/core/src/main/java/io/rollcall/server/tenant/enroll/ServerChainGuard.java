@@ -8,7 +8,7 @@ import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
-import io.rollcall.server.tenant.state.EnrollmentState;
+import io.rollcall.server.tenant.identity.EnrollmentState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;

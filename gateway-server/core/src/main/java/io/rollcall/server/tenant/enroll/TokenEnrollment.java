@@ -2,17 +2,17 @@ package io.rollcall.server.tenant.enroll;
 
 import com.google.common.util.concurrent.Striped;
 import io.rollcall.server.access.https.limits.FairPool;
+import io.rollcall.server.base.config.NodeIdRange;
+import io.rollcall.server.base.identity.IdentityName;
+import io.rollcall.server.tenant.change.Conflicts;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
 import io.rollcall.server.tenant.enroll.EnrollmentRequest.JoinProof;
-import io.rollcall.server.tenant.state.Conflicts;
-import io.rollcall.server.tenant.state.EnrolledIdentity;
-import io.rollcall.server.tenant.state.EnrolledKey;
-import io.rollcall.server.tenant.state.Identities;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.JoinTokenRecord;
-import io.rollcall.server.tenant.state.JoinTokens;
-import io.rollcall.server.tenant.state.ManagedNamespace;
-import io.rollcall.server.tenant.state.NodeIdRange;
+import io.rollcall.server.tenant.identity.EnrolledIdentity;
+import io.rollcall.server.tenant.identity.EnrolledKey;
+import io.rollcall.server.tenant.identity.Identities;
+import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
+import io.rollcall.server.tenant.jointoken.JoinTokens;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.Objects;
@@ -145,7 +145,7 @@ record TokenEnrollment(
         return identities
                 .findLatest(namespace.ref(), former)
                 .map(holder -> !holder.key().equals(attempt.key()))
-                .orElseGet(() -> !range.contains(former, namespace.settings().podIds()));
+                .orElseGet(() -> !range.contains(former, namespace.podIds()));
     }
 
     /**
@@ -236,7 +236,7 @@ record TokenEnrollment(
 
     private IdentityName chooseName(ManagedNamespace namespace, JoinTokenRecord token, @Nullable IdentityName name)
             throws IOException, EnrollmentRefusedException {
-        NodeIdRange podIds = namespace.settings().podIds();
+        NodeIdRange podIds = namespace.podIds();
         if (name != null) {
             if (podIds != null && podIds.contains(name)) {
                 throw Reason.NO_FREE_NODE_ID.because(name + " is reserved for the pods of a Kubernetes rule; enroll"

@@ -2,7 +2,7 @@ package io.rollcall.server.tenant.incident;
 
 import com.google.common.collect.Iterables;
 import io.rollcall.server.store.records.StoredRecords;
-import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace.Ref;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -16,8 +16,6 @@ import io.rollcall.server.registry.RegistryListener;
 import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.Health;
-import io.rollcall.server.tenant.state.Mute;
-import io.rollcall.server.tenant.state.Mutes;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;

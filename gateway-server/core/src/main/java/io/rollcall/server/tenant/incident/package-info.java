@@ -1,4 +1,4 @@
-/** Records when each cluster was down or degraded, and when no gateway could have noticed that (H5). */
+/** Records when each cluster was down or degraded, and when no gateway could have noticed that (H5). Also stores mutes. */
 @NullMarked
 package io.rollcall.server.tenant.incident;
 

@@ -4,7 +4,7 @@ import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
 import io.rollcall.server.access.token.RemoteJwks.Downloader;
 import io.rollcall.server.base.config.HttpsHosts;
-import io.rollcall.server.tenant.state.KubernetesRule;
+import io.rollcall.server.base.config.KubernetesRule;
 import io.rollcall.tls.ServerTrust;
 import java.net.URI;
 import java.net.URISyntaxException;

@@ -1,11 +1,11 @@
 package io.rollcall.server.tenant.kubernetes;
 
 import io.rollcall.server.access.token.TokenClaims;
+import io.rollcall.server.base.config.KubernetesRule;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.tenant.identity.EnrolledIdentity.Pod;
 import io.rollcall.server.tenant.kubernetes.KubernetesKeys.SignedToken;
-import io.rollcall.server.tenant.state.EnrolledIdentity.Pod;
-import io.rollcall.server.tenant.state.KubernetesRule;
 import io.rollcall.text.Printable;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,13 +1,15 @@
 package io.rollcall.server.tenant.namespace;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.rollcall.server.access.cert.TrustMaterial;
 import io.rollcall.server.access.limits.NamespaceBudget;
 import io.rollcall.server.access.trust.TrustPolicyLoader;
 import io.rollcall.server.base.config.ExternalTrust;
-import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.LeaseTiming;
-import io.rollcall.server.base.config.NamespaceDefinition;
-import io.rollcall.server.base.config.NamespaceDefinition.Managed;
+import io.rollcall.server.base.config.NamespaceDocument;
+import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.base.config.NamespaceKind;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.Settings;
@@ -15,36 +17,32 @@ import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.reload.WatchedFiles.Outcome;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.WriteConflictException;
-import io.rollcall.server.tenant.state.Administrator;
-import io.rollcall.server.tenant.state.ChangeRefusedException;
-import io.rollcall.server.tenant.state.Conflicts;
-import io.rollcall.server.tenant.state.IssuanceRules;
-import io.rollcall.server.tenant.state.KubernetesRule;
-import io.rollcall.server.tenant.state.ManagedNamespace;
-import io.rollcall.server.tenant.state.ManagedNamespaces;
-import io.rollcall.server.tenant.state.ManagedNamespaces.NameCheck;
-import io.rollcall.server.tenant.state.NamespaceRecord;
-import io.rollcall.server.tenant.state.NamespaceRecord.Source;
-import io.rollcall.server.tenant.state.Namespaces;
-import io.rollcall.server.tenant.state.RandomIds;
-import io.rollcall.server.tenant.state.StoredTrust;
+import io.rollcall.server.tenant.authority.ManagedNamespaces;
+import io.rollcall.server.tenant.change.Administrator;
+import io.rollcall.server.tenant.change.ChangeRefusedException;
+import io.rollcall.server.tenant.change.Conflicts;
+import io.rollcall.server.tenant.change.RandomIds;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
+import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
+import io.rollcall.server.tenant.namespace.record.NamespaceRecord.Source;
+import io.rollcall.server.tenant.namespace.record.Namespaces;
+import io.rollcall.server.tenant.namespace.record.StoredTrust;
+import io.rollcall.server.tenant.team.Teams;
 import java.io.IOException;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates changes to namespaces and stores them. A write succeeds only if the namespace's record has not changed
+ * Validates the documents of namespaces and stores them. Every request to create or change a namespace ends in {@link #apply}. A write succeeds only if the namespace's record has not changed
  * since the validation, so that a request cannot overwrite a concurrent change, such as the upload of a newer CRL. By
  * the time a method returns, its change is in effect at this gateway. Thread-safe.
  *
@@ -61,14 +59,28 @@ public final class NamespaceEditor {
 
     private final ManagedNamespaces managed;
     private final Namespaces records;
+    private final Teams teams;
+    private final NamespaceUpdater updater;
     private final ServedNamespaces served;
     private final TrustPolicyLoader loader;
-    private final Supplier<GatewayConfig> config;
     private final LeaseTiming timingAtStart;
     private final NamespaceSettings explicitTimeouts;
-    private final SecureRandom random;
-    private final Clock clock;
     private final Set<NamespaceName> importsWithoutRoom = ConcurrentHashMap.newKeySet();
+
+    /** What a request expects of the namespace. */
+    public enum Mode {
+        /**
+         * The namespace is new, and managed unless the document says otherwise. It may also exist and match the
+         * document, so that a script can be run again.
+         */
+        CREATE,
+        /** The namespace exists. */
+        UPDATE,
+        /** The namespace is created or updated as necessary. */
+        APPLY,
+        /** The namespace exists, and only the {@linkplain NamespaceKey#isWatched watched} keys are applied. */
+        WATCH
+    }
 
     /** The step after which {@link #apply} stops. Only {@code STORE} changes the namespace. */
     public enum Step {
@@ -78,124 +90,83 @@ public final class NamespaceEditor {
     }
 
     /**
-     * @param changes the sorted keys of the namespace's definition whose values differ from the stored ones; empty if
-     *     nothing differs
+     * @param covers tests whether the caller's permission was decided for this record of the namespace. If it was not,
+     *     the request fails with a {@link WriteConflictException}.
      */
-    public record Result(boolean isNew, List<String> changes) {}
+    public record Request(Administrator by, NamespaceDocument document, Mode mode, Predicate<NamespaceRecord> covers) {}
+
+    /**
+     * @param changes the sorted keys whose values differ from the stored ones; empty if nothing differs
+     * @param description the changed keys with their new and old values, for the audit log
+     */
+    public record Result(boolean isNew, List<String> changes, String description) {}
+
+    /** Checks that a name is available for a new namespace. */
+    @FunctionalInterface
+    public interface NameCheck {
+        /**
+         * Returns the conditions to add to the write that creates the namespace. They make the write fail if the name
+         * is no longer available by then.
+         *
+         * @throws ChangeRefusedException if the name is in use
+         */
+        List<Change> requireUnused(NamespaceName name, NamespaceKind kind) throws IOException, ChangeRefusedException;
+    }
 
     private record Draft(@Nullable NamespaceRecord previous, NamespaceRecord next, Map<String, String> chunks) {}
 
-    public NamespaceEditor(
-            ManagedNamespaces managed,
-            ServedNamespaces served,
-            TrustPolicyLoader loader,
-            Supplier<GatewayConfig> config,
-            SecureRandom random,
-            Clock clock) {
+    public NamespaceEditor(ManagedNamespaces managed, Teams teams, NamespaceUpdater updater, TrustPolicyLoader loader) {
         this.managed = managed;
         this.records = managed.records();
-        this.served = served;
+        this.teams = teams;
+        this.updater = updater;
+        this.served = updater.served();
         this.loader = loader;
-        this.config = config;
-        this.timingAtStart = config.get().settings().leaseTiming().orElseThrow();
-        this.explicitTimeouts = config.get().explicitTimeouts();
-        this.random = random;
-        this.clock = clock;
+        this.timingAtStart = updater.config().settings().leaseTiming().orElseThrow();
+        this.explicitTimeouts = updater.config().explicitTimeouts();
     }
 
-    /** Returns the gateway's current default for each setting that a namespace can override. */
-    public Settings defaults() {
-        return config.get().namespaceDefaults().with(timingAtStart);
+    /** Returns the values that a new namespace of this kind gets for the keys that its document omits. */
+    public NamespaceSettings defaults(NamespaceKind kind) {
+        NamespaceSettings inherited = NamespaceSettings.defaults(kind, gatewaySettings());
+        return kind == NamespaceKind.MANAGED
+                ? inherited.withAll(NamespaceSettings.NONE.withInitialTimeouts(explicitTimeouts))
+                : inherited;
     }
 
-    /**
-     * Returns the requested settings, completed with the heartbeat interval and node timeout that a new managed
-     * namespace gets by default.
-     */
-    public NamespaceSettings withInitialTimeouts(NamespaceSettings requested) {
-        return requested.withInitialTimeouts(explicitTimeouts);
+    /** Returns a namespace's own settings together with the defaults that apply to it. */
+    public NamespaceSettings effectiveSettings(NamespaceRecord namespace) {
+        return NamespaceSettings.defaults(namespace.kind(), gatewaySettings()).withAll(namespace.settings());
     }
 
-    /**
-     * Returns the namespace's settings with the changes applied. Changing a setting to "default" normally makes it
-     * follow the gateway's configuration. The heartbeat interval and node timeout of a managed namespace are
-     * exceptions: they are reset to the values that a newly created managed namespace would get.
-     */
-    public NamespaceSettings merge(NamespaceRecord namespace, NamespaceSettings changes) {
-        NamespaceSettings current = namespace.settings();
-        boolean needsTimeouts = namespace.issued() != null && changes.hasTimeouts();
-        return current.merge(needsTimeouts ? withInitialTimeouts(current.withAll(changes)) : changes, defaults());
+    private Settings gatewaySettings() {
+        return updater.config().namespaceDefaults().with(timingAtStart);
     }
 
     /**
-     * Creates or updates a namespace that has its own CA and token issuer. An update replaces the namespace's trust
-     * (its CAs, CRL and signing keys), but changes only those settings that the definition contains.
-     *
-     * @param trustOnly whether to ignore the settings, and to require that the namespace exists
-     * @param newName decides whether a namespace that does not exist may be created
+     * Creates or updates a namespace. Omitted settings keep their values, and a managed namespace keeps its CAs. If the
+     * document has a trust, it replaces the namespace's CAs, CRL and signing keys as a whole.
      */
-    public Result apply(
-            Administrator by, NamespaceDefinition.External definition, boolean trustOnly, Step last, NameCheck newName)
-            throws IOException, ChangeRefusedException {
-        ExternalTrust trust = definition.trust();
-        return Conflicts.retry(() -> {
-            NamespaceRecord previous = records.findLatest(trust.name().value()).orElse(null);
-            boolean isNew = previous == null || !previous.isServed();
-            if (isNew && trustOnly) {
-                throw new ChangeRefusedException("the namespace " + trust.name() + " does not exist");
-            }
-            NamespaceSettings settings = previous == null
-                    ? NamespaceSettings.NONE
-                    : requireEditable(previous).settings();
-            Draft draft = draft(
-                    previous,
-                    Source.API,
-                    trust,
-                    trustOnly ? settings : settings.merge(definition.settings(), defaults()));
-            Result result = new Result(isNew, draft.next().changesSince(isNew ? null : previous));
-            if (last != Step.COMPARE) {
-                List<Change> conditions = isNew ? requireCanCreate(by, trust.name(), newName) : by.conditions();
-                requireCanReplace(draft, trust, loader.validate(config.get().identity(), trust));
-                loader.probeKeys(config.get().identity(), trust, true);
-                if (last == Step.STORE) {
-                    store(trust.name(), draft, conditions);
-                }
-            }
-            served.update(trust.name());
-            return result;
-        });
-    }
-
-    /**
-     * Like {@link #apply}, for a managed namespace. An existing namespace keeps its CAs.
-     *
-     * @param ruleCheck validates a new or changed Kubernetes rule
-     */
-    public Result applyManaged(
-            Administrator by,
-            Managed definition,
-            boolean trustOnly,
-            Step last,
-            NameCheck newName,
-            Consumer<KubernetesRule> ruleCheck)
-            throws IOException, ChangeRefusedException {
-        NamespaceName name = definition.name();
+    public Result apply(Request request, Step last, NameCheck newName) throws IOException, ChangeRefusedException {
+        NamespaceDocument document =
+                request.mode() == Mode.WATCH ? request.document().onlyWatched() : request.document();
+        NamespaceName name = document.name();
         return Conflicts.retry(() -> {
             NamespaceRecord previous = records.findLatest(name.value()).orElse(null);
-            if (previous == null && trustOnly) {
-                throw new ChangeRefusedException("the namespace " + name + " does not exist");
+            NamespaceRecord existing = previous != null && previous.isServed() ? previous : null;
+            if (existing != null && !request.covers().test(existing)) {
+                throw new WriteConflictException();
             }
-            NamespaceRecord next = draftManaged(by, previous, trustOnly ? definition.trustOnly() : definition);
-            Result result = new Result(previous == null, next.changesSince(previous));
+            Draft draft = existing == null
+                    ? draftCreation(request, document, previous)
+                    : draftUpdate(request.mode(), document, existing);
+            Result result = compare(existing, draft.next());
             if (last != Step.COMPARE) {
-                KubernetesRule rule =
-                        Objects.requireNonNull(next.issued()).settings().kubernetes();
-                if (rule != null && result.changes().contains(Managed.KUBERNETES)) {
-                    ruleCheck.accept(rule);
-                }
-                List<Change> conditions = previous == null ? requireCanCreate(by, name, newName) : by.conditions();
+                List<Change> conditions =
+                        request.by().and(existing == null ? requireCanCreate(draft.next(), newName) : List.of());
+                validate(draft, document.trust(), result.changes());
                 if (last == Step.STORE) {
-                    records.putIfRoom(previous, next, Map.of(), conditions);
+                    store(name, draft, conditions);
                 }
             }
             served.update(name);
@@ -203,35 +174,120 @@ public final class NamespaceEditor {
         });
     }
 
-    private NamespaceRecord draftManaged(Administrator by, @Nullable NamespaceRecord previous, Managed definition)
+    /** @param retired the record of a namespace that has left the configuration file, or null if the name has none */
+    private Draft draftCreation(Request request, NamespaceDocument document, @Nullable NamespaceRecord retired)
             throws ChangeRefusedException {
-        if (previous == null) {
-            NamespaceSettings initial =
-                    NamespaceSettings.NONE.merge(withInitialTimeouts(definition.settings()), defaults());
-            return managed.draft(by, definition.name(), IssuanceRules.DEFAULT.with(definition), initial, null);
-        }
-        ManagedNamespace issued = requireEditable(previous).issued();
-        if (issued == null) {
+        NamespaceName name = document.name();
+        if (request.mode() == Mode.UPDATE || request.mode() == Mode.WATCH) {
             throw new ChangeRefusedException(
-                    "the namespace " + previous.name() + " has an external CA, and cannot become"
-                            + " a managed namespace; define it with its trust-bundle, or choose another name");
+                    ChangeRefusedException.NOT_FOUND, "the namespace " + name + " does not exist");
         }
-        return previous.with(merge(previous, definition.settings()))
-                .with(issued.withSettings(issued.settings().with(definition), clock.instant()));
+        if (document.trust() != null) {
+            NamespaceSettings kept = retired == null ? NamespaceSettings.NONE : retired.settings();
+            return draftExternal(
+                    retired,
+                    Source.API,
+                    document.trust(),
+                    document.appliedTo(kept).completed(kept, gatewaySettings()));
+        }
+        checkArgument(
+                document.kind() != null || request.mode() == Mode.CREATE,
+                "the namespace %s does not exist; to create it, add 'managed: true', or the trust-bundle, jwks and issuer of an external CA",
+                name);
+        NamespaceSettings settings = document.settings()
+                .withInitialTimeouts(explicitTimeouts)
+                .completed(NamespaceSettings.NONE, gatewaySettings());
+        return new Draft(null, managed.draft(request.by(), name, settings), Map.of());
+    }
+
+    private Draft draftUpdate(Mode mode, NamespaceDocument document, NamespaceRecord existing)
+            throws ChangeRefusedException {
+        requireEditable(existing);
+        NamespaceKind kind = Objects.requireNonNullElse(
+                document.kind(), mode == Mode.CREATE ? NamespaceKind.MANAGED : existing.kind());
+        if (kind != existing.kind()) {
+            throw mode == Mode.CREATE ? alreadyExists(existing, "; choose another name") : wrongKind(existing);
+        }
+        NamespaceSettings settings = updatedSettings(mode, document, existing);
+        ManagedNamespace issued = existing.managed();
+        Draft draft;
+        if (document.trust() != null) {
+            draft = draftExternal(existing, Source.API, document.trust(), settings);
+        } else if (issued != null) {
+            draft = new Draft(
+                    existing,
+                    existing.with(issued.withSettings(settings, managed.clock().instant())),
+                    Map.of());
+        } else {
+            draft = new Draft(existing, existing.with(settings), Map.of());
+        }
+        if (mode == Mode.CREATE && !draft.next().changesSince(existing).isEmpty()) {
+            throw alreadyExists(existing, "; to change its settings, configure it");
+        }
+        return draft;
+    }
+
+    private NamespaceSettings updatedSettings(Mode mode, NamespaceDocument document, NamespaceRecord existing)
+            throws ChangeRefusedException {
+        for (NamespaceKey<?> key : document.keys()) {
+            checkArgument(key.existsIn(existing.kind()), "%s: only a managed namespace has this key", key);
+        }
+        NamespaceSettings current = existing.settings();
+        // A creation that omits a fixed key asks for its default. For example, it asks for a permanent namespace, which
+        // an existing throwaway namespace does not match.
+        NamespaceSettings next = document.appliedTo(current.only(key -> mode != Mode.CREATE || !key.isFixed()));
+        for (NamespaceKey<?> key : next.changesSince(current)) {
+            if (key.isFixed() && mode == Mode.CREATE) {
+                throw alreadyExists(
+                        existing, " with another value of " + key + ", which cannot be changed; choose another name");
+            }
+            checkArgument(!key.isFixed(), "%s: can be set only when the namespace is created", key);
+        }
+        if (existing.kind() == NamespaceKind.MANAGED && NamespaceSettings.includesTimeout(document.keys())) {
+            next = next.withInitialTimeouts(explicitTimeouts);
+        }
+        return next.completed(current, gatewaySettings());
+    }
+
+    private static ChangeRefusedException alreadyExists(NamespaceRecord existing, String remedy) {
+        return new ChangeRefusedException(
+                "already_exists", "the namespace " + existing.name() + " already exists" + remedy);
+    }
+
+    private static ChangeRefusedException wrongKind(NamespaceRecord existing) {
+        return new ChangeRefusedException(
+                "the namespace " + existing.name()
+                        + (existing.kind() == NamespaceKind.MANAGED
+                                ? " is managed, and cannot get an external CA; define it with 'managed: true', or choose another name"
+                                : " has an external CA, and cannot become a managed namespace; define it with its trust-bundle, or choose another name"));
+    }
+
+    private static Result compare(@Nullable NamespaceRecord existing, NamespaceRecord next) {
+        List<String> changes = next.changesSince(existing);
+        StringJoiner description = new StringJoiner(", ");
+        for (NamespaceKey<?> key : NamespaceKey.all()) {
+            if (changes.contains(key.name())) {
+                String was =
+                        existing == null ? "" : " (was " + existing.settings().text(key) + ")";
+                boolean isSetting = NamespaceKey.settings().contains(key);
+                description.add(isSetting ? key + " " + next.settings().text(key) + was : key.name());
+            }
+        }
+        return new Result(existing == null, changes, description.toString());
     }
 
     /** Checks that a new namespace may be created, and returns the conditions to add to the write that stores it. */
-    private List<Change> requireCanCreate(Administrator by, NamespaceName name, NameCheck newName)
+    private List<Change> requireCanCreate(NamespaceRecord next, NameCheck newName)
             throws IOException, ChangeRefusedException {
         try {
             records.requireRoom();
-            records.teams().requireRoom(name.value());
-            return by.and(newName.requireUnused(name));
+            teams.requireRoom(next.name());
+            return newName.requireUnused(new NamespaceName(next.name()), next.kind());
         } catch (ChangeRefusedException e) {
             // requireUnused() refuses a name that still has data, and advises the user to delete that data. The advice
             // is wrong if a concurrent request has just created this same namespace. In that case, throw a write
-            // conflict instead, so that this request is retried and updates the new namespace.
-            if (records.findLatest(name.value())
+            // conflict instead, so that this request is retried and finds the new namespace.
+            if (records.findLatest(next.name())
                     .filter(NamespaceRecord::isServed)
                     .isPresent()) {
                 throw new WriteConflictException();
@@ -240,24 +296,39 @@ public final class NamespaceEditor {
         }
     }
 
+    /** Checks that this gateway can use a new trust or Kubernetes rule. May fetch the URL of a key set. */
+    private void validate(Draft draft, @Nullable ExternalTrust trust, List<String> changes) throws IOException {
+        if (changes.contains(NamespaceKey.KUBERNETES.name())) {
+            draft.next().settings().find(NamespaceKey.KUBERNETES).ifPresent(updater.kubernetesKeys()::check);
+        }
+        if (trust != null) {
+            requireCanReplace(draft, trust, loader.validate(updater.config().identity(), trust));
+            loader.probeKeys(updater.config().identity(), trust, true);
+        }
+    }
+
     private void store(NamespaceName name, Draft draft, List<Change> conditions)
             throws IOException, ChangeRefusedException {
+        // Only a refused trust raises an alarm, because the gateway then keeps accepting what the new trust revokes.
+        boolean changesTrust = draft.previous() != null
+                && !Objects.equals(draft.previous().external(), draft.next().external());
         List<String> changes = draft.next().changesSince(draft.previous());
         try {
-            records.putIfRoom(draft.previous(), draft.next(), draft.chunks(), conditions);
-            served.clearRefusal(name, changes);
+            teams.putNamespace(draft.previous(), draft.next(), draft.chunks(), conditions);
         } catch (ChangeRefusedException noRoom) {
-            served.reportRefusal(name, changes);
+            if (changesTrust) {
+                served.reportRefusal(name, changes);
+            }
             throw noRoom;
         }
+        updater.applyChanges();
     }
 
     /**
      * Imports a namespace's section of the configuration file. Unlike {@link #apply}, this replaces all of the
      * namespace's settings, and does not block on a slow key set URL.
      */
-    Outcome importSection(NamespaceDefinition.External definition, boolean isStarting) throws IOException {
-        ExternalTrust trust = definition.trust();
+    Outcome importSection(ExternalTrust trust, NamespaceSettings settings, boolean isStarting) throws IOException {
         try {
             NamespaceRecord previous = records.findLatest(trust.name().value()).orElse(null);
             if (importsWithoutRoom.remove(trust.name())) {
@@ -265,12 +336,12 @@ public final class NamespaceEditor {
                 // retry does not parse a large CRL only to fail again.
                 records.reserve(
                                 previous,
-                                draft(previous, Source.FILE, trust, definition.settings())
+                                draftExternal(previous, Source.FILE, trust, settings)
                                         .next())
                         .run();
             }
-            TrustMaterial material = loader.validate(config.get().identity(), trust);
-            Draft draft = draft(previous, Source.FILE, trust, definition.settings());
+            TrustMaterial material = loader.validate(updater.config().identity(), trust);
+            Draft draft = draftExternal(previous, Source.FILE, trust, settings);
             if (draft.next().equals(draft.previous())) {
                 return Outcome.UNCHANGED;
             }
@@ -282,10 +353,10 @@ public final class NamespaceEditor {
             // keys. Skip this test if the namespace is not served yet, as at startup, because the gateway must be able
             // to start while a token issuer is down.
             if (loader.policies().serves(trust.name())
-                    && !loader.probeKeys(config.get().identity(), trust, false)) {
+                    && !loader.probeKeys(updater.config().identity(), trust, false)) {
                 return Outcome.RETRY;
             }
-            records.putIfRoom(previous, draft.next(), draft.chunks(), List.of());
+            teams.putNamespace(previous, draft.next(), draft.chunks(), List.of());
             return Outcome.APPLIED;
         } catch (ChangeRefusedException noRoom) {
             importsWithoutRoom.add(trust.name());
@@ -297,7 +368,7 @@ public final class NamespaceEditor {
         }
     }
 
-    private Draft draft(
+    private Draft draftExternal(
             @Nullable NamespaceRecord previous, Source source, ExternalTrust trust, NamespaceSettings settings) {
         if (previous != null && previous.issued() != null) {
             throw new IllegalArgumentException("namespaces." + trust.name() + " is refused, because a managed"
@@ -306,7 +377,7 @@ public final class NamespaceEditor {
         }
         Map<String, String> chunks = new HashMap<>();
         StoredTrust stored = StoredTrust.of(trust, chunks::put);
-        String id = previous == null ? RandomIds.next(random) : previous.id();
+        String id = previous == null ? RandomIds.next(managed.random()) : previous.id();
         String team = previous == null ? null : previous.team();
         return new Draft(
                 previous, new NamespaceRecord(trust.name().value(), id, team, source, settings, null, stored), chunks);
@@ -327,7 +398,8 @@ public final class NamespaceEditor {
         if (previous != null) {
             ExternalTrust active = records.load(name, previous);
             List<String> regressions = new ArrayList<>(trust.omittedChecks(active));
-            regressions.addAll(material.checkReplacement(TrustPolicyLoader.stored(active, true), clock.instant()));
+            regressions.addAll(material.checkReplacement(
+                    TrustPolicyLoader.stored(active, true), managed.clock().instant()));
             // To force the change, the definition's force option must contain the ID of the currently stored CAs, CRL
             // and token options. That ID changes whenever they do, so a force option that is accidentally left in the
             // file cannot force a later change.
@@ -336,7 +408,8 @@ public final class NamespaceEditor {
                         + ExternalTrust.FORCE + ": " + previous.id() + "' to the namespace's definition");
             }
         } else if (draft.next().source() == Source.API) {
-            material.checkReplacement(TrustMaterial.ofManaged(name, List.of()), clock.instant());
+            material.checkReplacement(
+                    TrustMaterial.ofManaged(name, List.of()), managed.clock().instant());
         }
     }
 
@@ -363,36 +436,19 @@ public final class NamespaceEditor {
                 .collect(Collectors.toSet());
     }
 
-    /**
-     * Changes the given settings, and keeps the others.
-     *
-     * @param issuing the new rules for the credentials of a managed namespace, or null to keep them
-     */
-    public void configure(
-            Administrator by, NamespaceRecord previous, NamespaceSettings changes, @Nullable IssuanceRules issuing)
-            throws IOException, ChangeRefusedException {
-        NamespaceRecord next = requireEditable(previous).with(merge(previous, changes));
-        if (issuing != null) {
-            next = next.with(Objects.requireNonNull(previous.issued()).withSettings(issuing, clock.instant()));
-        }
-        records.putIfRoom(previous, next, Map.of(), by.conditions());
-        served.update(new NamespaceName(next.name()));
-    }
-
     /** Returns advice on how to change a namespace from the configuration file, as an imperative clause. */
     public String howToChangeImported() {
         // A development configuration is usually generated, and an edit would be overwritten at the next start.
-        return config.get().get(Setting.DEV)
+        return updater.config().get(Setting.DEV)
                 ? "restart the gateway with an option such as --node-timeout, or use a namespace from"
                         + " 'rollcall namespace create'"
                 : "edit that file";
     }
 
-    private NamespaceRecord requireEditable(NamespaceRecord record) throws ChangeRefusedException {
+    private void requireEditable(NamespaceRecord record) throws ChangeRefusedException {
         if (record.source() == Source.FILE) {
             throw new ChangeRefusedException("the gateway's configuration file defines the namespace " + record.name()
                     + "; to change it, " + howToChangeImported());
         }
-        return record;
     }
 }

@@ -7,7 +7,6 @@ import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarm.Subject;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.NamespaceConfig;
-import io.rollcall.server.base.config.NamespaceDefinition;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -111,9 +110,7 @@ public final class NamespaceImport implements Reloadable {
                 reports,
                 Subject.of(AlarmType.TRUST_POLICY, name),
                 () -> alarmText(loader.policies().serves(name)),
-                () -> editor.importSection(
-                        new NamespaceDefinition.External(section.trust().trustOnDisk(), section.settings()),
-                        isStarting));
+                () -> editor.importSection(section.trust().trustOnDisk(), section.settings(), isStarting));
     }
 
     @Override

@@ -18,16 +18,16 @@ import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.IdentityConfig;
+import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.reload.WatchedFiles.AlarmText;
-import io.rollcall.server.tenant.state.Authority;
-import io.rollcall.server.tenant.state.EnrollmentState;
-import io.rollcall.server.tenant.state.IssuanceRules;
-import io.rollcall.server.tenant.state.ManagedNamespace;
-import io.rollcall.server.tenant.state.NamespaceRecord;
-import io.rollcall.server.tenant.state.Namespaces;
-import io.rollcall.server.tenant.state.SigningKeys;
+import io.rollcall.server.tenant.authority.SigningKeys;
+import io.rollcall.server.tenant.identity.EnrollmentState;
+import io.rollcall.server.tenant.namespace.record.Authority;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
+import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
+import io.rollcall.server.tenant.namespace.record.Namespaces;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -93,6 +93,8 @@ public final class ServedNamespaces {
         boolean hasSameExternalTrust(@Nullable Applied other) {
             return other != null
                     && Objects.equals(namespace.external(), other.namespace.external())
+                    && namespace.settings().allowsDiscoveryWithoutToken()
+                            == other.namespace.settings().allowsDiscoveryWithoutToken()
                     && config.identity().equals(other.config.identity());
         }
     }
@@ -194,7 +196,7 @@ public final class ServedNamespaces {
     }
 
     private void apply(NamespaceName name, NamespaceRecord record) throws IOException {
-        ManagedNamespace issued = record.issued();
+        ManagedNamespace issued = record.managed();
         Applied before = applied.get(name.value());
         Applied wanted =
                 new Applied(record, issued == null ? List.of() : issued.trusted(clock.instant()), config.get());
@@ -205,7 +207,10 @@ public final class ServedNamespaces {
         if (issued != null) {
             loader.policies().put(policy(name, issued, wanted));
         } else if (!wanted.hasSameExternalTrust(before)) {
-            loader.apply(wanted.config().identity(), records.load(name, Objects.requireNonNull(record.external())));
+            loader.apply(
+                    wanted.config().identity(),
+                    records.load(name, Objects.requireNonNull(record.external())),
+                    record.settings().allowsDiscoveryWithoutToken());
             clearRefusal(name, record.changesSince(before == null ? null : before.namespace()));
             log.atInfo().addKeyValue("namespace", name).log("{}: loaded the trust bundle, CRL and signing keys", name);
         }
@@ -237,7 +242,7 @@ public final class ServedNamespaces {
      * Clears the alarm of {@link #reportRefusal} after a change was accepted. If a CRL was refused, only an accepted
      * CRL clears the alarm, because the revocations are missing until then.
      */
-    synchronized void clearRefusal(NamespaceName name, List<String> accepted) {
+    private void clearRefusal(NamespaceName name, List<String> accepted) {
         if (accepted.contains(ExternalTrust.CRL)
                 || !refused.getOrDefault(name, List.of()).contains(ExternalTrust.CRL)) {
             clearRefusal(name);
@@ -274,14 +279,14 @@ public final class ServedNamespaces {
                 Optional.of(SigningKeys.issuer(identity, name.value())),
                 true,
                 identity.audience(),
-                IssuanceRules.MAX_CREDENTIAL_LIFETIME,
+                NamespaceKey.MAX_CREDENTIAL_LIFETIME,
                 keys::get);
         return new TrustPolicy(
                 name,
                 identity.trustDomain(),
                 Suppliers.memoize(() -> parseCas(name, wanted.trusted())),
                 tokens,
-                issued.settings().certificateOnlyDiscovery(),
+                issued.settings().allowsDiscoveryWithoutToken(),
                 Optional.of(state.identities().keysOf(issued.ref())),
                 0);
     }

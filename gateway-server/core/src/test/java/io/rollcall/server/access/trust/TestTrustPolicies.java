@@ -30,7 +30,11 @@ public final class TestTrustPolicies {
         TrustPolicyLoader loader = loader(policies, clock, Executors.newSingleThreadScheduledExecutor(task -> {
             throw new AssertionError("loading keys from files must not start a thread");
         }));
-        config.namespaces().forEach(namespace -> loader.apply(config.identity(), namespace.trustOnDisk()));
+        config.namespaces()
+                .forEach(namespace -> loader.apply(
+                        config.identity(),
+                        namespace.trustOnDisk(),
+                        config.ownSettings().get(namespace.name()).allowsDiscoveryWithoutToken()));
         return policies;
     }
 

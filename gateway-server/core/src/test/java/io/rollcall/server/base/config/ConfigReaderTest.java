@@ -3,6 +3,8 @@ package io.rollcall.server.base.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Maps;
 import io.rollcall.server.access.limits.Quotas;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -101,7 +103,7 @@ class ConfigReaderTest {
         assertThat(config.get(Setting.JWKS_REFRESH)).isEqualTo(Duration.ofSeconds(60));
         assertThat(config.get(Setting.JWKS_OUTAGE_TOLERANCE)).isEqualTo(Duration.ofHours(1));
         assertThat(config.namespaces().get(0).trustOnDisk().crl()).isEmpty();
-        assertThat(config.namespaces().get(0).trustOnDisk().allowsCertificateOnlyDiscovery())
+        assertThat(config.ownSettings().get(config.namespaces().get(0).name()).allowsDiscoveryWithoutToken())
                 .isFalse();
         assertThat(config.get(Setting.MAX_CONNECTION_AGE)).isEqualTo(Duration.ofHours(1));
         assertThat(config.get(Setting.TLS_MIN_VERSION)).isEqualTo("1.2");
@@ -497,12 +499,13 @@ class ConfigReaderTest {
         GatewayConfig config = read(MINIMAL
                 + (gatewayInterval == null ? "" : "\nheartbeat-interval: " + gatewayInterval)
                 + (gatewayTimeout == null ? "" : "\nnode-timeout: " + gatewayTimeout));
-        NamespaceSettings initial = NamespaceSettings.NONE
-                .with(Setting.HEARTBEAT_INTERVAL, ownInterval)
-                .with(Setting.NODE_TIMEOUT, ownTimeout)
-                .withInitialTimeouts(config.explicitTimeouts());
-        Settings result =
-                NamespaceSettings.NONE.merge(initial, config.settings()).over(config.settings());
+        JsonNode own =
+                new ObjectMapper().valueToTree(Map.of("heartbeat-interval", ownInterval, "node-timeout", ownTimeout));
+        Settings result = NamespaceDocument.parse("alpha", own, Map.of())
+                .settings()
+                .withInitialTimeouts(config.explicitTimeouts())
+                .completed(NamespaceSettings.NONE, config.settings())
+                .over(config.settings());
         assertThat(result.text(Setting.HEARTBEAT_INTERVAL)).isEqualTo(interval);
         assertThat(result.text(Setting.NODE_TIMEOUT)).isEqualTo(timeout);
     }

@@ -4,9 +4,6 @@ import static io.rollcall.server.testing.GeneratedDocs.header;
 import static io.rollcall.server.testing.GeneratedDocs.row;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.rollcall.server.base.system.InputFile;
-import io.rollcall.server.base.system.Problems;
 import io.rollcall.server.store.audit.AuditEvent.Kind;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.GeneratedDocs;
@@ -26,7 +23,7 @@ import org.junit.jupiter.api.Test;
 @Tag("lint")
 class SettingsReferenceTest {
     private static final String PAGE = "docs/reference/settings.md";
-    private static final Pattern FIRST_CELL = Pattern.compile("(?m)^\\| `([a-z-]+)` \\|");
+    private static final String OPEN_API = "admin-ui/src/main/resources/io/rollcall/server/admin/web/json/openapi.yaml";
     private static final Pattern MENTION = Pattern.compile(
             "`(?:--)?((?:audit|cluster|etcd|jwks|keepalive|max|oidc|peer|quota|tls)-[a-z-]*[a-z])(?:`|: | )");
 
@@ -56,10 +53,65 @@ class SettingsReferenceTest {
 
     @Test
     void reference_describesEveryNamespaceKey() throws IOException {
-        String page = Files.readString(Checkout.path(PAGE));
-        String section = page.substring(page.indexOf("\n## Namespaces\n"));
-        assertThat(FIRST_CELL.matcher(section).results().map(cell -> cell.group(1)))
-                .containsExactlyInAnyOrderElementsOf(namespaceKeys());
+        StringBuilder text = new StringBuilder("\n" + header("Key", "Default", "Also set by", "Description"));
+        for (NamespaceKey<?> key : NamespaceKey.all()) {
+            String defaultValue = key.overridden().isPresent()
+                    ? "The gateway's"
+                    : key.ownDefault()
+                            .map(value -> "`" + Settings.format(value) + "`")
+                            .orElse("Not set");
+            text.append(row("`" + key + "`", defaultValue, otherSetters(key), description(key)));
+            for (NamespaceKey.Part part : key.parts()) {
+                text.append(row(
+                        "`" + key + "." + part.name() + "`",
+                        part.isRequired() ? "Required" : "Not set",
+                        otherSetters(key),
+                        part.description()));
+            }
+        }
+        GeneratedDocs.check(PAGE, "namespace keys", text + "\n");
+    }
+
+    @Test
+    void openApi_describesEveryNamespaceKey() throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (NamespaceKey<?> key : NamespaceKey.all()) {
+            String description = description(key).replace("*", "")
+                    + (otherSetters(key).isEmpty() ? "" : " Also set by: " + otherSetters(key) + ".");
+            text.append(key).append(":\n  description: \"").append(description).append("\"\n");
+            if (key.parts().isEmpty()) {
+                text.append(
+                        key.ownDefault().orElse(null) instanceof Boolean ? "  type: boolean\n" : "  type: string\n");
+                continue;
+            }
+            text.append(
+                    "  anyOf:\n    - {type: string, enum: [default]}\n    - type: object\n      additionalProperties: false\n");
+            text.append("      required: ")
+                    .append(key.parts().stream()
+                            .filter(NamespaceKey.Part::isRequired)
+                            .map(NamespaceKey.Part::name)
+                            .toList());
+            text.append("\n      properties:\n");
+            key.parts()
+                    .forEach(part -> text.append("        %s: {type: string, description: \"%s\"}\n"
+                            .formatted(part.name(), part.description())));
+        }
+        // The end marker is in a YAML comment.
+        GeneratedDocs.check(OPEN_API, "namespace keys", text.toString().indent(8) + "        # ");
+    }
+
+    private static String otherSetters(NamespaceKey<?> key) {
+        if (key.isSettableBy(NamespaceKey.Setter.NAMESPACE)) {
+            return "Its team, its administrators";
+        }
+        return key.isSettableBy(NamespaceKey.Setter.TEAM) ? "Its team" : "";
+    }
+
+    private static String description(NamespaceKey<?> key) {
+        return key.description()
+                + (key.existsIn(NamespaceKind.EXTERNAL) ? "" : " *Only if managed.*")
+                + (key.existsIn(NamespaceKind.MANAGED) ? "" : " *Only with an external CA.*")
+                + (key.isFixed() ? " *Set only at creation.*" : "");
     }
 
     @Test
@@ -73,7 +125,7 @@ class SettingsReferenceTest {
         }
         assertThat(mentioned).hasSizeGreaterThan(40);
         Setting.names().forEach(mentioned::remove);
-        mentioned.removeAll(namespaceKeys());
+        NamespaceKey.all().forEach(key -> mentioned.remove(key.name()));
         mentioned.remove("peer-tls"); // a setting of the adapters
         mentioned.remove("cluster-id"); // a line that a recipe's check prints
         mentioned.remove("max-workers"); // an option of the legacy server
@@ -95,17 +147,6 @@ class SettingsReferenceTest {
             }
         }
         assertThat(mentioned).isNotEmpty().isSubsetOf(Setting.names());
-    }
-
-    private static Set<String> namespaceKeys() {
-        NamespaceReader section =
-                new NamespaceReader("alpha", new ObjectMapper().createObjectNode(), Path.of(""), new Problems());
-        section.settings();
-        assertThat(section.trust()).isEmpty();
-        assertThat(section.isManaged()).isFalse();
-        assertThat(section.managed(NamespaceSettings.NONE, path -> InputFile.onDisk(Path.of(path))))
-                .isPresent();
-        return section.knownKeys();
     }
 
     private static String defaultValue(Setting<?> setting) {

@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.registry.NamespaceRegistry;
@@ -20,20 +22,19 @@ import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.audit.AuditTrailFixture;
+import io.rollcall.server.tenant.authority.Authorities;
+import io.rollcall.server.tenant.authority.ManagedNamespaces;
+import io.rollcall.server.tenant.authority.MasterKey;
+import io.rollcall.server.tenant.blocklist.CertificateBlocklist;
+import io.rollcall.server.tenant.change.Administrator;
+import io.rollcall.server.tenant.identity.EnrolledIdentity;
+import io.rollcall.server.tenant.identity.EnrollmentState;
+import io.rollcall.server.tenant.identity.Identities;
+import io.rollcall.server.tenant.identity.RenewalLog;
+import io.rollcall.server.tenant.jointoken.JoinTokens;
 import io.rollcall.server.tenant.namespace.TestNamespaces;
-import io.rollcall.server.tenant.state.Administrator;
-import io.rollcall.server.tenant.state.Authorities;
-import io.rollcall.server.tenant.state.CertificateBlocklist;
-import io.rollcall.server.tenant.state.EnrolledIdentity;
-import io.rollcall.server.tenant.state.EnrollmentState;
-import io.rollcall.server.tenant.state.Identities;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.IssuanceRules;
-import io.rollcall.server.tenant.state.JoinTokens;
-import io.rollcall.server.tenant.state.ManagedNamespaces;
-import io.rollcall.server.tenant.state.MasterKey;
-import io.rollcall.server.tenant.state.Namespaces;
-import io.rollcall.server.tenant.state.RenewalLog;
+import io.rollcall.server.tenant.namespace.record.Namespaces;
+import io.rollcall.server.tenant.team.Teams;
 import io.rollcall.server.testing.DiscardingAuditSink;
 import io.rollcall.server.testing.FakeRegistryStore;
 import io.rollcall.server.testing.ForwardingStore;
@@ -45,6 +46,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -138,7 +140,13 @@ class IdleCollectorTest extends AuditTrailFixture {
         base = new BasePart(null, null, alarms, name -> {}, null, null, budget.tenants(), clock, ticker);
         Deletions deletions = new Deletions(base, store, registry, log.audit);
         deleter = new NamespaceDeleter(
-                deletions, records, registry, new CertificateBlocklist(store, budget), store, clock);
+                deletions,
+                records,
+                new Teams(store, records, budget, new SecureRandom()),
+                registry,
+                new CertificateBlocklist(store, budget),
+                store,
+                clock);
         collector = newCollector();
         createThrowaway(NAME);
         nodes = registry.of(NAME);
@@ -180,7 +188,7 @@ class IdleCollectorTest extends AuditTrailFixture {
     void e7_aNamespaceWithoutARecord_refusesRegistrations() throws Exception {
         Registrations.register(nodes, 2, 22);
 
-        records.remove(records.find(NAME.value()).orElseThrow(), List.of());
+        records.remove(NAME.value(), records.find(NAME.value()).orElseThrow(), List.of());
 
         assertRefusesRegistrations();
     }
@@ -307,9 +315,8 @@ class IdleCollectorTest extends AuditTrailFixture {
 
     private void createThrowaway(NamespaceName name) throws Exception {
         Administrator admin = new Administrator("admin", List.of());
-        enrollment
-                .namespaces()
-                .create(admin, name, IssuanceRules.DEFAULT, NamespaceSettings.NONE, IDLE_TIME, unused -> List.of());
+        NamespaceSettings settings = NamespaceSettings.NONE.with(NamespaceKey.DELETE_WHEN_IDLE, IDLE_TIME);
+        records.put(null, enrollment.namespaces().draft(admin, name, settings), Map.of(), List.of());
         registry.serve(name);
     }
 

@@ -2,6 +2,7 @@ package io.rollcall.server.tenant.deletion;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.NodeDetails;
@@ -15,7 +16,6 @@ import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.tenant.deletion.IdleRule.Certificate;
 import io.rollcall.server.tenant.deletion.IdleRule.Observation;
 import io.rollcall.server.tenant.deletion.IdleRule.Verdict;
-import io.rollcall.server.tenant.state.IdentityName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.nimbusds.jose.util.Base64URL;
 import io.rollcall.issuer.Keys;
 import io.rollcall.server.access.token.TokenVerifier;
-import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.base.identity.IdentityName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -8,25 +8,26 @@ import com.google.common.util.concurrent.Striped;
 import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.limits.NamespaceBudget;
 import io.rollcall.server.access.limits.Quotas;
+import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.TestSettings;
+import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.records.RecordStore;
-import io.rollcall.server.tenant.state.Administrator;
-import io.rollcall.server.tenant.state.Authority;
-import io.rollcall.server.tenant.state.EnrolledIdentity;
-import io.rollcall.server.tenant.state.EnrolledIdentity.Pod;
-import io.rollcall.server.tenant.state.EnrollmentState;
-import io.rollcall.server.tenant.state.Identities;
-import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.IssuanceRules;
-import io.rollcall.server.tenant.state.JoinTokenOptions;
-import io.rollcall.server.tenant.state.JoinTokenRecord;
-import io.rollcall.server.tenant.state.JoinTokens;
-import io.rollcall.server.tenant.state.ManagedNamespace;
-import io.rollcall.server.tenant.state.RenewalLog;
+import io.rollcall.server.tenant.change.Administrator;
+import io.rollcall.server.tenant.identity.EnrolledIdentity;
+import io.rollcall.server.tenant.identity.EnrolledIdentity.Pod;
+import io.rollcall.server.tenant.identity.EnrollmentState;
+import io.rollcall.server.tenant.identity.Identities;
+import io.rollcall.server.tenant.identity.RenewalLog;
+import io.rollcall.server.tenant.jointoken.JoinTokenOptions;
+import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
+import io.rollcall.server.tenant.jointoken.JoinTokens;
+import io.rollcall.server.tenant.namespace.record.Authority;
+import io.rollcall.server.tenant.namespace.record.Issuance;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -39,8 +40,8 @@ import org.junit.jupiter.api.Test;
 
 class IdentityLimitTest {
     private static final Authority CA = Authority.of(1, "", "", "", NOW);
-    private static final ManagedNamespace ALPHA =
-            new ManagedNamespace("alpha", "id", "admin", NOW, IssuanceRules.DEFAULT, List.of(CA), NOW, null);
+    private static final ManagedNamespace ALPHA = new ManagedNamespace(
+            "alpha", "id", NamespaceSettings.NONE, new Issuance("admin", NOW, List.of(CA), NOW, null));
 
     private static final class MemoryStore implements RecordStore {
         private final Map<String, String> records = new HashMap<>();
@@ -113,8 +114,8 @@ class IdentityLimitTest {
         assertThatThrownBy(() -> new PodEnrollment(null, null, identities, collector, limits, null, clock)
                         .enroll(ALPHA, IdentityName.node(0), new Pod("web-0", "a", NOW), new Attempt("")))
                 .hasMessageContaining("its limit of 1002");
-        collector.makeSpace(
-                new ManagedNamespace("beta", "id", "admin", NOW, IssuanceRules.DEFAULT, List.of(CA), NOW, null));
+        collector.makeSpace(new ManagedNamespace(
+                "beta", "id", NamespaceSettings.NONE, new Issuance("admin", NOW, List.of(CA), NOW, null)));
     }
 
     @Test

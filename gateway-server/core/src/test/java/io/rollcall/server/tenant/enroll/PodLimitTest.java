@@ -3,8 +3,8 @@ package io.rollcall.server.tenant.enroll;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.base.identity.Tenants;
-import io.rollcall.server.tenant.state.EnrolledIdentity.Pod;
-import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
+import io.rollcall.server.tenant.identity.EnrolledIdentity.Pod;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace.Ref;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 

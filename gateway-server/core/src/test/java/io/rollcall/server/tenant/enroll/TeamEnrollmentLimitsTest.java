@@ -6,7 +6,7 @@ import io.rollcall.server.access.https.limits.FairPool.Permit;
 import io.rollcall.server.access.limits.Quotas;
 import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.identity.Tenants;
-import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace.Ref;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

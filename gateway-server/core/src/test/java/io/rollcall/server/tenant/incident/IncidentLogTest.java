@@ -7,7 +7,7 @@ import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.advice.Severity;
 import io.rollcall.server.registry.health.ClusterHealth;
-import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace.Ref;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -10,7 +10,7 @@ import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.namespace.TestNamespaces;
-import io.rollcall.server.tenant.state.Namespaces;
+import io.rollcall.server.tenant.namespace.record.Namespaces;
 import io.rollcall.server.testing.StoredFixtures;
 import java.io.IOException;
 import java.time.Clock;

@@ -27,22 +27,21 @@ import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.ConfigReader;
 import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.config.GatewayConfig;
-import io.rollcall.server.base.config.NamespaceDefinition;
+import io.rollcall.server.base.config.KubernetesRule;
+import io.rollcall.server.base.config.NamespaceDocument;
+import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.base.config.NodeIdRange;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.records.RecordStore.Kind;
-import io.rollcall.server.tenant.state.Administrator;
-import io.rollcall.server.tenant.state.Authority;
-import io.rollcall.server.tenant.state.ChangeRefusedException;
-import io.rollcall.server.tenant.state.IssuanceRules;
-import io.rollcall.server.tenant.state.KubernetesRule;
-import io.rollcall.server.tenant.state.ManagedNamespace;
-import io.rollcall.server.tenant.state.NamespaceRecord;
-import io.rollcall.server.tenant.state.Namespaces;
-import io.rollcall.server.tenant.state.NodeIdRange;
+import io.rollcall.server.tenant.change.ChangeRefusedException;
+import io.rollcall.server.tenant.namespace.record.Authority;
+import io.rollcall.server.tenant.namespace.record.Issuance;
+import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
+import io.rollcall.server.tenant.namespace.record.Namespaces;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -124,19 +123,15 @@ class NamespaceEditorTest {
         return gateway;
     }
 
-    private NamespaceDefinition.External definition(String crl) {
-        return (NamespaceDefinition.External) NamespaceDefinition.parse(
+    private NamespaceDocument definition(String crl) {
+        return NamespaceDocument.parse(
                 "alpha", section, Map.of("ca", bundle.getBytes(UTF_8), "keys", keys, "crl", crl.getBytes(UTF_8)));
     }
 
     private void apply(TestNamespaces gateway, String crl) {
         try {
             gateway.editor.apply(
-                    new Administrator("ana", List.of()),
-                    definition(crl),
-                    false,
-                    NamespaceEditor.Step.STORE,
-                    name -> List.of());
+                    TestNamespaces.toApply(definition(crl)), NamespaceEditor.Step.STORE, (name, kind) -> List.of());
         } catch (IOException | ChangeRefusedException e) {
             throw new AssertionError(e);
         }
@@ -184,12 +179,13 @@ class NamespaceEditorTest {
         apply(gateway, TestCrls.numbered(ca, 1, node));
         section.remove("crl");
 
-        assertThatThrownBy(() -> gateway.editor.importSection(definition(""), false))
+        assertThatThrownBy(() -> gateway.editor.importSection(definition("").trust(), NamespaceSettings.NONE, false))
                 .hasMessageContaining("the definition lacks the CRL of");
         assertRevoked();
 
         section.put("crl", "crl");
-        assertThat(gateway.editor.importSection(definition(TestCrls.numbered(ca, 2, node)), false))
+        assertThat(gateway.editor.importSection(
+                        definition(TestCrls.numbered(ca, 2, node)).trust(), NamespaceSettings.NONE, false))
                 .hasToString("APPLIED");
     }
 
@@ -239,8 +235,8 @@ class NamespaceEditorTest {
     private void update(String path, TestNamespaces gateway, String crl) throws IOException {
         switch (path) {
             case "apply" -> apply(gateway, crl);
-            case "reload" -> gateway.editor.importSection(definition(crl), false);
-            default -> start().editor.importSection(definition(crl), true);
+            case "reload" -> gateway.editor.importSection(definition(crl).trust(), NamespaceSettings.NONE, false);
+            default -> start().editor.importSection(definition(crl).trust(), NamespaceSettings.NONE, true);
         }
     }
 
@@ -347,7 +343,7 @@ class NamespaceEditorTest {
         gateway.state.prune();
         assertThat(store.rows.row(Kind.TRUST_CHUNK).keySet()).isNotEmpty().doesNotContainAnyElementsOf(first);
 
-        gateway.records.remove(gateway.records.find("alpha").orElseThrow(), List.of());
+        gateway.records.remove("alpha", gateway.records.find("alpha").orElseThrow(), List.of());
         clock.advance(Duration.ofMinutes(2));
         gateway.state.prune();
         assertThat(store.rows.columnKeySet()).isEmpty();
@@ -416,7 +412,7 @@ class NamespaceEditorTest {
         assertThatThrownBy(() -> apply(gateway, TestCrls.of(ca, node))).hasMessageContaining("could not be fetched");
 
         // A first import does not try the URL, so it stands in for a gateway that can reach it.
-        other.editor.importSection(definition(TestCrls.of(ca, node)), false);
+        other.editor.importSection(definition(TestCrls.of(ca, node)).trust(), NamespaceSettings.NONE, false);
         gateway.records.findLatest("alpha");
         gateway.served.update();
         assertRevoked();
@@ -490,9 +486,10 @@ class NamespaceEditorTest {
         String crl = TestCrls.numbered(ca, 2) + padding.apply("crl");
 
         assertThatThrownBy(() -> apply(gateway, crl)).hasMessageContaining("memory budget");
-        assertThatThrownBy(() -> gateway.editor.importSection(definition(crl), false))
+        assertThatThrownBy(() -> gateway.editor.importSection(definition(crl).trust(), NamespaceSettings.NONE, false))
                 .hasMessageContaining("memory budget");
-        assertThatThrownBy(() -> gateway.editor.importSection(definition(crl.replace("X509", "none")), false))
+        assertThatThrownBy(() -> gateway.editor.importSection(
+                        definition(crl.replace("X509", "none")).trust(), NamespaceSettings.NONE, false))
                 .as("a retry parses nothing")
                 .hasMessageContaining("memory budget");
         assertThat(store.rows).hasToString(stored);
@@ -510,18 +507,21 @@ class NamespaceEditorTest {
     void i4_aKubernetesRuleWithoutRoom_isRefused() throws IOException {
         TestNamespaces gateway = start();
         Instant now = clock.instant();
-        ManagedNamespace issued = new ManagedNamespace(
-                "beta", "id", "ana", now, IssuanceRules.DEFAULT, List.of(Authority.of(1, "", "", "", now)), now, null);
+        Issuance issued = new Issuance("ana", now, List.of(Authority.of(1, "", "", "", now)), now, null);
         NamespaceRecord beta = new NamespaceRecord(
                 "beta", "id", null, NamespaceRecord.Source.API, NamespaceSettings.NONE, issued, null);
         gateway.records.put(null, beta, Map.of(), List.of());
         exhaust(gateway);
         KubernetesRule rule =
                 new KubernetesRule("a", "a", "a", NodeIdRange.DEFAULT, "a", "https://a", bundle.repeat(10));
-        IssuanceRules rules = new IssuanceRules(Duration.ofDays(1), false, rule);
+        NamespaceSettings rules = NamespaceSettings.NONE
+                .with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofDays(1))
+                .with(NamespaceKey.KUBERNETES, rule);
 
-        assertThatThrownBy(() -> gateway.editor.configure(
-                        new Administrator("ana", List.of()), beta, NamespaceSettings.NONE, rules))
+        assertThatThrownBy(() -> gateway.editor.apply(
+                        TestNamespaces.toApply(new NamespaceDocument(new NamespaceName("beta"), rules)),
+                        NamespaceEditor.Step.STORE,
+                        (name, kind) -> List.of()))
                 .hasMessageContaining("memory budget");
         assertThat(gateway.records.findLatest("beta")).contains(beta);
     }
@@ -548,11 +548,14 @@ class NamespaceEditorTest {
 
     @Test
     void i4_atStartup_onlyALargeChangeWaitsForTheRegistry() throws IOException {
-        NamespaceDefinition.External large = definition(largeCrl(1));
+        NamespaceDocument large = definition(largeCrl(1));
 
-        assertThat(start().editor.importSection(large, true)).hasToString("RETRY");
-        assertThat(start().editor.importSection(large, false)).hasToString("APPLIED");
-        assertThat(start().editor.importSection(definition(largeCrl(2)), true)).hasToString("APPLIED");
+        assertThat(start().editor.importSection(large.trust(), NamespaceSettings.NONE, true))
+                .hasToString("RETRY");
+        assertThat(start().editor.importSection(large.trust(), NamespaceSettings.NONE, false))
+                .hasToString("APPLIED");
+        assertThat(start().editor.importSection(definition(largeCrl(2)).trust(), NamespaceSettings.NONE, true))
+                .hasToString("APPLIED");
     }
 
     @Test

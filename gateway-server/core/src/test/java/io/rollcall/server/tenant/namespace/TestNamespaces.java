@@ -7,18 +7,23 @@ import io.rollcall.server.access.trust.TrustPolicyLoader;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.NamespaceConfig;
-import io.rollcall.server.base.config.NamespaceDefinition;
+import io.rollcall.server.base.config.NamespaceDocument;
+import io.rollcall.server.base.config.NamespaceKind;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.reload.Reloadable;
 import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.records.RecordStore;
-import io.rollcall.server.tenant.state.EnrollmentState;
-import io.rollcall.server.tenant.state.Identities;
-import io.rollcall.server.tenant.state.JoinTokens;
-import io.rollcall.server.tenant.state.ManagedNamespaces;
-import io.rollcall.server.tenant.state.Namespaces;
-import io.rollcall.server.tenant.state.RenewalLog;
+import io.rollcall.server.tenant.authority.ManagedNamespaces;
+import io.rollcall.server.tenant.change.Administrator;
+import io.rollcall.server.tenant.identity.EnrollmentState;
+import io.rollcall.server.tenant.identity.Identities;
+import io.rollcall.server.tenant.identity.RenewalLog;
+import io.rollcall.server.tenant.jointoken.JoinTokens;
+import io.rollcall.server.tenant.kubernetes.KubernetesKeys;
+import io.rollcall.server.tenant.kubernetes.LocalCluster;
+import io.rollcall.server.tenant.namespace.record.Namespaces;
+import io.rollcall.server.tenant.team.Teams;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
@@ -28,6 +33,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** The parts of one gateway that store and serve namespaces. */
@@ -37,14 +44,16 @@ public final class TestNamespaces implements Reloadable {
     final ServedNamespaces served;
     final NamespaceEditor editor;
     final NamespaceQuotas quotas = TestQuotas.of(Map.of());
-    private GatewayConfig config;
+    private final NamespaceUpdater updater;
 
     public TestNamespaces(
             RecordStore store, GatewayConfig initial, TrustPolicyLoader loader, Alarms alarms, Clock clock) {
-        config = initial;
+        AtomicReference<GatewayConfig> config = new AtomicReference<>(initial);
+        Teams teams;
         SecureRandom random = new SecureRandom();
         try {
             records = new Namespaces(store, (record, before, after) -> {}, quotas.budget(), clock);
+            teams = new Teams(store, records, quotas.budget(), random);
             JoinTokens tokens = new JoinTokens(store, quotas.budget(), name -> {}, random, clock);
             Identities identities = new Identities(store, tokens, quotas.budget(), name -> {}, name -> {}, clock);
             ManagedNamespaces managed = new ManagedNamespaces(records, Optional.empty(), () -> "", random, clock);
@@ -53,14 +62,29 @@ public final class TestNamespaces implements Reloadable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        served = new ServedNamespaces(state, loader, quotas, () -> config, alarms, clock);
-        editor = new NamespaceEditor(state.namespaces(), served, loader, () -> config, random, clock);
+        served = new ServedNamespaces(state, loader, quotas, config::get, alarms, clock);
+        // Without a master key, the gateway fetches no keys for Kubernetes rules, so it needs no threads for that.
+        KubernetesKeys keys =
+                new KubernetesKeys(LocalCluster.ofThisProcess(), quotas.budget(), alarms, null, null, null);
+        updater = new NamespaceUpdater(state.namespaces(), served, keys, config);
+        editor = new NamespaceEditor(state.namespaces(), teams, updater, loader);
+    }
+
+    /** Returns a request by an administrator of all namespaces to create or update a namespace. */
+    public static NamespaceEditor.Request toApply(NamespaceDocument document) {
+        return new NamespaceEditor.Request(
+                new Administrator("ana", List.of()), document, NamespaceEditor.Mode.APPLY, record -> true);
+    }
+
+    /** Returns the document of a namespace with an external CA and no settings. */
+    public static NamespaceDocument documentOf(NamespaceConfig namespace) {
+        return new NamespaceDocument(
+                namespace.name(), NamespaceKind.EXTERNAL, NamespaceSettings.NONE, Set.of(), namespace.trustOnDisk());
     }
 
     public void importFiles(NamespaceConfig namespace) {
         try {
-            editor.importSection(
-                    new NamespaceDefinition.External(namespace.trustOnDisk(), NamespaceSettings.NONE), false);
+            editor.importSection(namespace.trustOnDisk(), NamespaceSettings.NONE, false);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -68,8 +92,7 @@ public final class TestNamespaces implements Reloadable {
 
     @Override
     public void configure(GatewayConfig changed) {
-        config = changed;
-        served.update();
+        updater.configure(changed);
     }
 
     /** Has etcd's limit on the size of a request, and notifies no listener. */

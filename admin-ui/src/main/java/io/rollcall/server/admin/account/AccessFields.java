@@ -1,0 +1,114 @@
+package io.rollcall.server.admin.account;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.collect.Lists;
+import io.javalin.http.Context;
+import io.rollcall.server.admin.viewer.AdminFacade;
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.admin.web.Parameters;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * The values of the form fields that select roles, and the teams and namespaces in which they apply. The account form
+ * and the API token form share these fields. The values are kept exactly as the user submitted them.
+ *
+ * @param rows the form's rows, each of which selects one role and where it applies. There are as many rows as roles, so
+ *     that a user can be given each role in different namespaces.
+ */
+public record AccessFields(List<Row> rows) {
+
+    public static final String ALL = "all";
+    public static final String NAMED = "named";
+
+    /** The values with which a new form starts. They grant the least privilege: the viewer role and no namespaces. */
+    static final AccessFields DEFAULTS = of(RoleBindings.NONE);
+
+    /**
+     * @param role the label of a role, such as {@code viewer}
+     * @param scope {@value AccessFields#ALL} or {@value AccessFields#NAMED}
+     * @param teams team names separated by spaces or commas
+     * @param namespaces namespace names separated by spaces or commas
+     */
+    public record Row(String role, String scope, String teams, String namespaces) {
+        public boolean isEmpty() {
+            return !scope.equals(ALL)
+                    && split(teams).isEmpty()
+                    && split(namespaces).isEmpty();
+        }
+
+        private RoleBindings toAccess(AdminFacade gateway) {
+            Role chosen = Role.withLabel(role).orElseThrow(() -> new IllegalArgumentException("Choose a role."));
+            if (scope.equals(ALL)) {
+                checkArgument(
+                        teams.isEmpty() && namespaces.isEmpty(),
+                        "To grant a role in all namespaces, leave its teams and namespaces empty.");
+                return RoleBindings.everywhere(chosen);
+            }
+            return RoleBindings.in(split(namespaces), chosen).union(gateway.teamRoles(split(teams), chosen));
+        }
+
+        private static List<String> split(String names) {
+            return Arrays.stream(names.split("[\\s,]+"))
+                    .filter(name -> !name.isEmpty())
+                    .toList();
+        }
+    }
+
+    /**
+     * Returns the field values that show the given roles in the form, with the highest role first.
+     *
+     * @param access the roles to show, from which the caller must have {@linkplain AdminFacade#withoutDeletedTeams
+     *     removed the roles in deleted teams}. The form identifies teams only by name. If it showed a role in a deleted
+     *     team, saving the form would grant that role in any new team of the same name.
+     */
+    static AccessFields of(RoleBindings access) {
+        List<Row> rows = new ArrayList<>();
+        for (Role role : Lists.reverse(List.of(Role.values()))) {
+            String teams = String.join(" ", access.teamsWith(role));
+            String namespaces = String.join(" ", access.namespacesWith(role));
+            rows.add(
+                    role == access.everywhere()
+                            ? new Row(role.label(), ALL, "", "")
+                            : new Row(role.label(), NAMED, teams, namespaces));
+        }
+        rows.removeIf(Row::isEmpty);
+        while (rows.size() < Role.values().length) {
+            rows.add(new Row(Role.VIEWER.label(), NAMED, "", ""));
+        }
+        return new AccessFields(List.copyOf(rows));
+    }
+
+    static AccessFields from(Context ctx) {
+        return new AccessFields(IntStream.range(0, Role.values().length)
+                .mapToObj(AccessFields::suffix)
+                .map(suffix -> new Row(
+                        Parameters.formValue(ctx, "role" + suffix),
+                        Parameters.formValue(ctx, "scope" + suffix),
+                        Parameters.formValue(ctx, "teams" + suffix),
+                        Parameters.formValue(ctx, "namespaces" + suffix)))
+                .toList());
+    }
+
+    /**
+     * Returns the suffix that distinguishes the field names of a row. The rows have the fields {@code role},
+     * {@code role2} and {@code role3}, for example.
+     */
+    public static String suffix(int row) {
+        return row == 0 ? "" : Integer.toString(row + 1);
+    }
+
+    /** @throws IllegalArgumentException if the fields are invalid; the message is suitable for display to the user */
+    RoleBindings toAccess(AdminFacade gateway) {
+        return rows.stream()
+                .filter(row -> !row.isEmpty())
+                .map(row -> row.toAccess(gateway))
+                .reduce(RoleBindings::union)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "Enter at least one namespace or team, or choose all namespaces."));
+    }
+}

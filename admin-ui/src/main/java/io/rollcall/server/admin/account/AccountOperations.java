@@ -1,0 +1,115 @@
+package io.rollcall.server.admin.account;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import io.javalin.http.ConflictResponse;
+import io.javalin.http.Context;
+import io.javalin.http.NotFoundResponse;
+import io.rollcall.server.admin.AccountChange;
+import io.rollcall.server.admin.ConsoleAudit.UserAction;
+import io.rollcall.server.admin.viewer.AdminFacade;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.admin.web.AuditedActions;
+import io.rollcall.server.store.records.RecordStore.Change;
+import java.time.Clock;
+import java.util.List;
+
+/**
+ * Validates, audits and applies changes to accounts. Both the console's pages and the API use this class.
+ *
+ * <p>This class does not check that the user may manage accounts, so a route must call
+ * {@link AuditedActions#requireAccountManager} before any method here. Otherwise, even a "name already exists" error
+ * would reveal another tenant's users.
+ */
+public record AccountOperations(Accounts accounts, ApiTokens tokens, AuditedActions actions, Clock clock) {
+
+    /** Returns all accounts for display, without their roles in deleted teams. */
+    public List<Account> list(Context ctx) {
+        AdminFacade gateway = Viewer.of(ctx).facade();
+        return accounts.all().stream()
+                .map(account -> account.showing(gateway.withoutDeletedTeams(account.access())))
+                .toList();
+    }
+
+    /** Returns an account. Responds with 404 if it does not exist. */
+    public Account existing(String name) {
+        return accounts.find(name)
+                .orElseThrow(
+                        () -> new NotFoundResponse("There is no account with this name. It may have been removed."));
+    }
+
+    /**
+     * Creates an account with a one-time password.
+     *
+     * @throws IllegalArgumentException if the name is invalid or taken; the message is meant for the user
+     */
+    public IssuedSecret add(Context ctx, String name, RoleBindings access) {
+        actions.requireMayGrantAccess(ctx);
+        if (!Accounts.isValidName(name)) {
+            throw new IllegalArgumentException(
+                    "A user name must have 1 to 64 characters (letters, digits and . _ @ + -)"
+                            + " and start with a letter or digit.");
+        }
+        checkArgument(accounts.find(name).isEmpty(), "An account named %s already exists.", name);
+        UserAction action = AccountChange.ADD_ACCOUNT.action(name + ": " + access.describe());
+        return new IssuedSecret(name, actions.execute(ctx, action, () -> accounts.add(name, access, conditions(ctx))));
+    }
+
+    /**
+     * Returns the credentials, such as join tokens and API tokens, whose secrets the account's user may know. They keep
+     * working after the account is reduced to the {@code remaining} roles, so the console shows them to the
+     * administrator, who can revoke them.
+     */
+    List<IssuedCredential> credentials(Context ctx, Account account, RoleBindings remaining) {
+        return IssuedCredential.of(
+                account, remaining, tokens.all(), Viewer.of(ctx).facade(), clock.instant());
+    }
+
+    /**
+     * Replaces the account's roles, and returns the {@link #credentials} that an administrator may now want to revoke.
+     */
+    public List<IssuedCredential> changeAccess(Context ctx, Account account, RoleBindings access) {
+        actions.requireMayGrantAccess(ctx);
+        if (!access.canManageAccounts()) {
+            requireAnotherManager(account);
+        }
+        String details = account.name() + ": " + access.describe() + " (was "
+                + account.access().describe() + ")";
+        actions.execute(ctx, AccountChange.CHANGE_ACCOUNT.action(details), () -> {
+            accounts.setAccess(account, access, conditions(ctx));
+            return access;
+        });
+        return credentials(ctx, account, access);
+    }
+
+    /** Gives the account a new one-time password. */
+    public IssuedSecret resetPassword(Context ctx, Account account) {
+        actions.requireMayGrantAccess(ctx);
+        UserAction action = AccountChange.RESET_PASSWORD.action(
+                account.name() + ": " + account.access().describe());
+        return new IssuedSecret(
+                account.name(), actions.execute(ctx, action, () -> accounts.resetPassword(account, conditions(ctx))));
+    }
+
+    /** Removes the account, and returns the {@link #credentials} that an administrator may now want to revoke. */
+    public List<IssuedCredential> remove(Context ctx, Account account) {
+        requireAnotherManager(account);
+        actions.execute(ctx, AccountChange.REMOVE_ACCOUNT.action(account.name()), () -> {
+            accounts.remove(account, conditions(ctx));
+            return account;
+        });
+        return credentials(ctx, account, RoleBindings.NONE);
+    }
+
+    private void requireAnotherManager(Account account) {
+        if (accounts.isLastManager(account)) {
+            throw new ConflictResponse("The last account that can manage accounts is " + account.name()
+                    + ". Make another account an administrator of all namespaces first.");
+        }
+    }
+
+    private static List<Change> conditions(Context ctx) {
+        return Viewer.of(ctx).conditions();
+    }
+}

@@ -1,0 +1,137 @@
+package io.rollcall.server.admin.account;
+
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.HttpStatus;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.admin.web.ApiEquivalent;
+import io.rollcall.server.admin.web.FormVersion;
+import io.rollcall.server.admin.web.PageUser;
+import io.rollcall.server.admin.web.Pages;
+import io.rollcall.server.admin.web.Parameters;
+import java.time.Clock;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves {@code /accounts}, the page for managing the console's accounts. It requires the administrator role in all
+ * namespaces.
+ *
+ * <p>A user who administers only some namespaces cannot open the page, because even a "name already exists" error would
+ * reveal another tenant's users.
+ */
+public record AccountsPage(AccountOperations operations, Pages pages, Clock clock) {
+
+    private static final String PATH = "/accounts";
+    private static final String ACCOUNT_PATH = PATH + "/{user}";
+
+    /**
+     * The view model of the page that an administrator sees after removing an account or one of its roles. The page
+     * lists the credentials that the account's user may still hold.
+     */
+    public record Reduced(String title, String user, List<IssuedCredential> credentials) {}
+
+    public void register(RoutesConfig routes) {
+        routes.before(PATH, operations.actions()::requireAccountManager);
+        routes.before(PATH + "/*", operations.actions()::requireAccountManager);
+        routes.get(PATH, ctx -> showList(ctx, null, "", AccessFields.DEFAULTS, ""));
+        routes.post(PATH, this::add);
+        routes.get(ACCOUNT_PATH, ctx -> {
+            Account account = requestedAccount(ctx);
+            RoleBindings access = Viewer.of(ctx).facade().withoutDeletedTeams(account.access());
+            showAccount(ctx, account, AccessFields.of(access), "");
+        });
+        routes.post(ACCOUNT_PATH + "/access", this::changeAccess);
+        routes.post(ACCOUNT_PATH + "/password", this::resetPassword);
+        routes.post(ACCOUNT_PATH + "/remove", this::remove);
+    }
+
+    private void add(Context ctx) {
+        String name = Parameters.formValue(ctx, "user").toLowerCase(Locale.ROOT);
+        AccessFields fields = AccessFields.from(ctx);
+        try {
+            showIssued(
+                    ctx,
+                    operations.add(ctx, name, fields.toAccess(Viewer.of(ctx).facade())));
+        } catch (IllegalArgumentException e) {
+            showList(ctx.status(HttpStatus.UNPROCESSABLE_CONTENT), null, name, fields, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void showIssued(Context ctx, IssuedSecret password) {
+        showList(ctx, password, "", AccessFields.DEFAULTS, "");
+    }
+
+    private void changeAccess(Context ctx) {
+        Account account = editedAccount(ctx);
+        AccessFields fields = AccessFields.from(ctx);
+        try {
+            RoleBindings access = fields.toAccess(Viewer.of(ctx).facade());
+            showReduced(ctx, "Changed the roles of ", account, operations.changeAccess(ctx, account, access));
+        } catch (IllegalArgumentException e) {
+            showAccount(ctx.status(HttpStatus.UNPROCESSABLE_CONTENT), account, fields, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void resetPassword(Context ctx) {
+        showIssued(ctx, operations.resetPassword(ctx, editedAccount(ctx)));
+    }
+
+    private void remove(Context ctx) {
+        Account account = editedAccount(ctx);
+        showReduced(ctx, "Removed ", account, operations.remove(ctx, account));
+    }
+
+    private void showReduced(Context ctx, String outcome, Account account, List<IssuedCredential> credentials) {
+        if (credentials.isEmpty()) {
+            ctx.redirect(PATH, HttpStatus.SEE_OTHER);
+        } else {
+            Reduced model = new Reduced(outcome + account.name(), account.name(), credentials);
+            pages.renderStatic(ctx, model.title(), "users", "account-reduced.jte", model);
+        }
+    }
+
+    private Account editedAccount(Context ctx) {
+        Account account = requestedAccount(ctx);
+        FormVersion.requireCurrent(ctx, account.editVersion());
+        return account;
+    }
+
+    private Account requestedAccount(Context ctx) {
+        return operations.existing(ctx.pathParam("user"));
+    }
+
+    private void showList(
+            Context ctx, @Nullable IssuedSecret issued, String name, AccessFields access, String refusal) {
+        PageUser user = PageUser.of(ctx).orElseThrow();
+        pages.renderStatic(
+                ctx,
+                "Accounts",
+                "users",
+                new ApiEquivalent("/api/v1/accounts"),
+                "accounts.jte",
+                new AccountsModel(
+                        user.user(),
+                        user.csrf(),
+                        operations.list(ctx),
+                        clock.instant(),
+                        issued,
+                        name,
+                        access,
+                        refusal));
+    }
+
+    private void showAccount(Context ctx, Account account, AccessFields access, String refusal) {
+        boolean isLastManager = operations.accounts().isLastManager(account);
+        String csrf = PageUser.of(ctx).orElseThrow().csrf();
+        List<IssuedCredential> issued = operations.credentials(ctx, account, RoleBindings.NONE);
+        pages.renderStatic(
+                ctx,
+                account.name(),
+                "users",
+                "account-edit.jte",
+                new AccountModel(csrf, account, isLastManager, issued, access, refusal));
+    }
+}

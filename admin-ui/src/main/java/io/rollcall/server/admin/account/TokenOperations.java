@@ -1,0 +1,157 @@
+package io.rollcall.server.admin.account;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import io.javalin.http.Context;
+import io.javalin.http.ForbiddenResponse;
+import io.javalin.http.NotFoundResponse;
+import io.rollcall.server.admin.AccountChange;
+import io.rollcall.server.admin.CallerNames;
+import io.rollcall.server.admin.ConsoleAudit.UserAction;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.admin.web.AuditedActions;
+import io.rollcall.server.store.records.RecordStore.Change;
+import io.rollcall.server.tenant.change.ChangeRefusedException;
+import io.rollcall.text.Durations;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/**
+ * Authorizes, validates, audits and applies changes to API tokens, for the pages and the API. An invalid name or
+ * lifetime causes an {@link IllegalArgumentException}, whose message is meant for the user.
+ */
+public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions actions, Clock clock) {
+
+    public static final Duration DEFAULT_LIFETIME = Duration.ofDays(90);
+    private static final Duration MIN_LIFETIME = Duration.ofDays(1);
+    private static final Duration MAX_LIFETIME = Duration.ofDays(366);
+
+    private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9._-]{0,63}");
+
+    /** Returns the tokens that the user may see and revoke. */
+    public List<ApiTokens.Listed> list(Context ctx) {
+        Viewer viewer = Viewer.of(ctx);
+        return tokens.list(token -> token.owner().isManagedBy(viewer));
+    }
+
+    /** Creates a token for automation, which belongs to {@linkplain TokenOwner#ofAutomation a team or the gateway}. */
+    public IssuedSecret create(Context ctx, String name, RoleBindings access, Duration lifetime)
+            throws ChangeRefusedException {
+        TokenOwner owner = TokenOwner.ofAutomation(access);
+        if (!owner.isManagedBy(Viewer.of(ctx))) {
+            throw refuseTeam(ctx);
+        }
+        Instant now = clock.instant();
+        ApiToken token =
+                new ApiToken(name, owner, access, Viewer.of(ctx).name(), now, now.plus(requireValidLifetime(lifetime)));
+        return issue(ctx, token, access, List.of());
+    }
+
+    /**
+     * Returns the 403 error for a user who tries to create a token for a team without being its administrator. The
+     * error does not reveal whether the team exists.
+     */
+    ForbiddenResponse refuseTeam(Context ctx) {
+        return actions.forbidden(ctx, "Only a team's administrators can create its tokens.");
+    }
+
+    /**
+     * Creates a personal token for the signed-in user. For an OIDC user, {@code lifetime} is ignored, because the token
+     * always expires a fixed time after the user signed in.
+     */
+    IssuedSecret createPersonal(Context ctx, String name, Duration lifetime) throws ChangeRefusedException {
+        SignIns.SignIn signIn = signIns.of(ctx);
+        Viewer viewer = Viewer.of(ctx);
+        Instant now = clock.instant();
+        Instant end = signIn.end().orElseGet(() -> now.plus(requireValidLifetime(lifetime)));
+        ApiToken token = new ApiToken(name, signIn.owner(), signIn.access(), viewer.name(), now, end);
+        return issue(ctx, token, viewer.facade().granted(), List.of(signIn.condition()));
+    }
+
+    /** Returns {@code lifetime} if a token can last that long, and throws {@link IllegalArgumentException} otherwise. */
+    public static Duration requireValidLifetime(Duration lifetime) {
+        checkArgument(
+                lifetime.compareTo(MIN_LIFETIME) >= 0 && lifetime.compareTo(MAX_LIFETIME) <= 0,
+                "The token lifetime must be 1d to 366d.");
+        return lifetime;
+    }
+
+    /** Returns {@code name} if it is a valid token name, and throws {@link IllegalArgumentException} otherwise. */
+    public static String requireValidName(String name) {
+        checkArgument(
+                NAME.matcher(name).matches(),
+                "A token name must have 1 to 64 characters (letters, digits and . _ -) and start with a letter or digit.");
+        return name;
+    }
+
+    private IssuedSecret issue(Context ctx, ApiToken token, RoleBindings audited, List<Change> further)
+            throws ChangeRefusedException {
+        actions.requireMayGrantAccess(ctx);
+        requireValidName(token.name());
+        tokens.requireRoom(token);
+        Duration lifetime = Duration.between(token.createdAt(), token.end()).truncatedTo(ChronoUnit.SECONDS);
+        String details = token.qualifiedName() + ": " + audited.describe() + " for " + Durations.format(lifetime);
+        List<Change> conditions = new ArrayList<>(Viewer.of(ctx).conditions());
+        conditions.addAll(further);
+        UserAction action = action(ctx, AccountChange.CREATE_API_TOKEN, "create-own-token", details);
+        return new IssuedSecret(token.name(), actions.execute(ctx, action, () -> tokens.create(token, conditions)));
+    }
+
+    /**
+     * Revokes the token with the given owner and name, provided that {@code filter} accepts it. Responds with 404 if
+     * there is no such token, or if the user may not manage it.
+     *
+     * @param owner the {@linkplain TokenOwner#name name of the token's owner}, or an empty string for the gateway
+     */
+    public void revoke(Context ctx, String owner, String name, Predicate<ApiToken> filter) {
+        if (owner.isEmpty()) {
+            actions.requireAccountManager(ctx);
+        }
+        ApiTokens.Listed found = list(ctx).stream()
+                .filter(listed -> listed.token().owner().name().equals(owner)
+                        && listed.token().name().equals(name)
+                        && filter.test(listed.token()))
+                .findFirst()
+                .orElseThrow(() -> new NotFoundResponse("No API token has this name and owner. It may already have been"
+                        + " revoked. For a personal or team token, also give its owner."));
+        Viewer viewer = Viewer.of(ctx);
+        ApiToken token = found.token();
+        UserAction action = action(ctx, AccountChange.REVOKE_API_TOKEN, "revoke-own-token", token.qualifiedName());
+        actions.execute(ctx, action, () -> {
+            // If an administrator revokes an OIDC user's token, also end that user's sessions and remove the user's
+            // other tokens. Otherwise, the user could create a new token from an open session. The administrator cannot
+            // prevent that by removing the account, because an OIDC user has none.
+            if (token.owner().type() == TokenOwner.Type.OIDC_USER
+                    && !owner.equals(CallerNames.principal(viewer.name()))) {
+                signIns.endAllOf(owner, viewer.conditions());
+                for (ApiTokens.Listed other :
+                        tokens.list(it -> it.owner().name().equals(owner))) {
+                    tokens.remove(other.key(), viewer.conditions());
+                }
+            }
+            tokens.remove(found.key(), viewer.conditions());
+            return name;
+        });
+    }
+
+    /**
+     * Returns the action to record in the audit log when a token is created or revoked. For an administrator of all
+     * namespaces, it is recorded as an {@link AccountChange}. For any other user, it is an ordinary action.
+     *
+     * <p>The audit log keeps account changes in a separate hash chain of limited size. If tenants could write to that
+     * chain, they could push older records out of it by creating many tokens.
+     *
+     * @param central the account change to record for an administrator of all namespaces
+     * @param ofTenant the name of the action to record for any other user
+     */
+    private static UserAction action(Context ctx, AccountChange central, String ofTenant, String details) {
+        return Viewer.isGlobalAdministrator(ctx) ? central.action(details) : new UserAction(ofTenant, details);
+    }
+}

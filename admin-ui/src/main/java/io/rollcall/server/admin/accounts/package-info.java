@@ -1,5 +1,0 @@
-/** Console accounts and API tokens, each of which grants a role in some or all namespaces. */
-@NullMarked
-package io.rollcall.server.admin.accounts;
-
-import org.jspecify.annotations.NullMarked;

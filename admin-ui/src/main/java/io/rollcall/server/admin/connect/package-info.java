@@ -1,5 +1,0 @@
-/** The page that guides a user through connecting a new node. */
-@NullMarked
-package io.rollcall.server.admin.connect;
-
-import org.jspecify.annotations.NullMarked;

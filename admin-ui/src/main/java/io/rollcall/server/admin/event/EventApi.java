@@ -1,0 +1,69 @@
+package io.rollcall.server.admin.event;
+
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.BadRequestResponse;
+import io.rollcall.server.admin.view.EventKind;
+import io.rollcall.server.admin.view.EventPage;
+import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.GatewayEvent;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.admin.web.Parameters;
+import io.rollcall.server.admin.web.json.JsonLists;
+import io.rollcall.server.admin.web.json.JsonObject;
+import java.util.List;
+
+/**
+ * Serves {@code /api/v1/audit}, which accepts the same filters as the Events page, and {@code /api/v1/audit/{event}}.
+ * Unlike the page, it lists all kinds by default and does not combine repeated events, so that a program misses no
+ * event.
+ */
+public final class EventApi {
+    private static final int MAX_EVENTS = 10_000;
+
+    /** The approximate size of an event in memory. */
+    private static final long EVENT_BYTES = 1_024;
+
+    public void register(RoutesConfig routes) {
+        routes.get("/api/v1/audit", ctx -> {
+            EventFacade log = Viewer.of(ctx).facade().events();
+            EventQuery query = EventRequests.query(ctx, EventKind.ALL, MAX_EVENTS, MAX_EVENTS);
+            if (query.period().isReversed()) {
+                throw new BadRequestResponse("to: " + query.period().to().orElseThrow()
+                        + " (expected: a time that is not earlier than from)");
+            }
+            EventPage page = log.find(query);
+            JsonObject envelope = new JsonObject()
+                    .put("since", page.since())
+                    .put("has_older", page.hasOlder())
+                    .put("audit_head", log.auditHead())
+                    .put("events", List.of());
+            JsonLists.respond(
+                    ctx,
+                    envelope,
+                    page.events(),
+                    EventApi::json,
+                    EVENT_BYTES * page.events().size());
+        });
+        routes.get("/api/v1/audit/{event}", ctx -> ctx.json(json(EventRequests.event(ctx))));
+    }
+
+    private static JsonObject json(GatewayEvent event) {
+        return new JsonObject()
+                .put("id", event.id().toString())
+                .put("line", event.line().isEmpty() ? null : event.line().getAsLong())
+                .put("time", event.time())
+                .put("kind", Parameters.enumValue(event.kind()))
+                .put("namespace", event.namespace())
+                .put("descriptions", event.descriptions())
+                .put("caller", event.caller())
+                .put("from", event.address())
+                .put("serial", event.certificate())
+                .put("method", event.method())
+                .put("reason", event.reason())
+                .put("cause", event.cause())
+                .put("message", event.message())
+                .put("remedy", event.remedy())
+                .put("nodes", event.nodes())
+                .put("origin", Parameters.enumValue(event.origin()));
+    }
+}

@@ -1,0 +1,87 @@
+package io.rollcall.server.admin.event;
+
+import com.google.common.collect.ImmutableBiMap;
+import io.javalin.http.BadRequestResponse;
+import io.javalin.http.Context;
+import io.javalin.http.NotFoundResponse;
+import io.rollcall.server.admin.view.EventId;
+import io.rollcall.server.admin.view.EventKind;
+import io.rollcall.server.admin.view.EventPeriod;
+import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.GatewayEvent;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.admin.web.Parameters;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/** Parses the path and query parameters of requests for events. */
+public final class EventRequests {
+
+    /** The values of the parameter {@code kind}, in the order in which the Events page offers them. */
+    static final ImmutableBiMap<String, Set<EventKind>> KINDS = kinds();
+
+    private EventRequests() {}
+
+    private static ImmutableBiMap<String, Set<EventKind>> kinds() {
+        ImmutableBiMap.Builder<String, Set<EventKind>> kinds = ImmutableBiMap.builder();
+        kinds.put("activity", EventKind.ACTIVITY).put("all", EventKind.ALL);
+        for (EventKind kind : EventKind.values()) {
+            kinds.put(Parameters.enumValue(kind), Set.of(kind));
+        }
+        return kinds.buildOrThrow();
+    }
+
+    /**
+     * Parses the query parameters that filter a list of events.
+     *
+     * @param defaultKinds the kinds of events to list if the request has neither a {@code kind} nor a {@code reason}
+     *     parameter
+     * @param defaultSize the page size to use if the request has no {@code size} parameter
+     */
+    public static EventQuery query(Context ctx, Set<EventKind> defaultKinds, int defaultSize, int maxSize) {
+        Parameters parameters = new Parameters(ctx);
+        int node = parameters.number("node", -1, 0, Integer.MAX_VALUE);
+        String reason = parameters.text("reason");
+        return new EventQuery(
+                Optional.empty(),
+                Optional.of(parameters.text("namespace")).filter(name -> !name.isEmpty()),
+                parameters.choice("kind", KINDS).orElse(reason.isEmpty() ? defaultKinds : EventKind.ALL),
+                node < 0 ? OptionalInt.empty() : OptionalInt.of(node),
+                reason,
+                parameters.text("text"),
+                new EventPeriod(parameters.instant("from"), parameters.instant("to")),
+                before(parameters.text("before")),
+                parameters.number("size", defaultSize, 1, maxSize));
+    }
+
+    private static Optional<EventId> before(String text) {
+        Optional<EventId> id = EventId.parse(text);
+        if (id.isEmpty() && !text.isEmpty()) {
+            throw new BadRequestResponse("before: " + text + " (expected: the ID of an event)");
+        }
+        return id;
+    }
+
+    /**
+     * Returns the event whose ID is in the request path.
+     *
+     * @throws NotFoundResponse if the event does not exist or the user may not see it
+     */
+    public static GatewayEvent event(Context ctx) {
+        EventFacade log = Viewer.of(ctx).facade().events();
+        return EventId.parse(ctx.pathParam("event"))
+                .flatMap(id -> find(log, id))
+                .orElseThrow(() -> new NotFoundResponse(
+                        "This event is not in this gateway's audit log. Retention may have deleted it."));
+    }
+
+    private static Optional<GatewayEvent> find(EventFacade log, EventId id) {
+        EventQuery query = EventQuery.newest(1)
+                .inNamespace(id.namespace())
+                .olderThan(new EventId(id.namespace(), id.number() + 1));
+        return log.find(query).events().stream()
+                .filter(event -> event.id().equals(id))
+                .findFirst();
+    }
+}

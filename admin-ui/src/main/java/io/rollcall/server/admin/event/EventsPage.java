@@ -1,0 +1,70 @@
+package io.rollcall.server.admin.event;
+
+import io.javalin.config.RoutesConfig;
+import io.rollcall.server.admin.view.EventKind;
+import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.GatewayEvent;
+import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.viewer.AdminFacade;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.admin.web.ApiEquivalent;
+import io.rollcall.server.admin.web.NamespaceTabs;
+import io.rollcall.server.admin.web.Pages;
+import io.rollcall.server.admin.web.Part;
+import io.rollcall.server.admin.web.View;
+import java.time.Clock;
+import java.util.Optional;
+
+/**
+ * Serves {@code /events}, the event list filtered by query parameters, and {@code /events/{event}}, a single event.
+ */
+public record EventsPage(Pages pages, Clock clock) {
+    private static final int PAGE_SIZE = 100;
+    private static final int MAX_PAGE_SIZE = 1_000;
+
+    public void register(RoutesConfig routes) {
+        routes.get("/events", ctx -> {
+            EventQuery query = EventRequests.query(ctx, EventKind.ACTIVITY, PAGE_SIZE, MAX_PAGE_SIZE);
+            pages.renderLive(ctx, () -> listView(Viewer.of(ctx).facade(), query));
+        });
+        routes.get("/namespaces/{name}/events", ctx -> {
+            EventQuery query = EventRequests.query(ctx, EventKind.ACTIVITY, PAGE_SIZE, MAX_PAGE_SIZE);
+            pages.renderLive(ctx, () -> tabView(Viewer.of(ctx), ctx.pathParam("name"), query));
+        });
+        routes.get(
+                "/events/{event}",
+                ctx -> pages.renderLive(ctx, () -> detailView(Viewer.of(ctx).facade(), EventRequests.event(ctx))));
+    }
+
+    private View listView(AdminFacade facade, EventQuery query) {
+        var namespaces = facade.summaries();
+        EventsModel model = new EventsModel(
+                query,
+                facade.events().folded(query),
+                facade.events().auditHead(),
+                false,
+                facade.gateways().dataDirArgument());
+        ApiEquivalent api = new ApiEquivalent("/api/v1/audit" + model.queryString());
+        return View.ofAll(namespaces, "Events", "events", api, new Part("page", "events.jte", model));
+    }
+
+    private static View tabView(Viewer viewer, String name, EventQuery filter) {
+        NamespaceSummary summary = viewer.summary(name);
+        EventQuery query = filter.inNamespace(name);
+        EventsModel model = new EventsModel(
+                query,
+                viewer.facade().events().folded(query),
+                Optional.empty(),
+                true,
+                viewer.facade().gateways().dataDirArgument());
+        ApiEquivalent api = new ApiEquivalent("/api/v1/audit" + model.queryString());
+        return NamespaceTabs.view(viewer, summary, "Events", api, new Part("page", "events.jte", model));
+    }
+
+    private View detailView(AdminFacade facade, GatewayEvent event) {
+        EventModel model = new EventModel(event, clock.instant());
+
+        ApiEquivalent api = new ApiEquivalent("/api/v1/audit/" + event.id());
+        return View.ofAll(facade.summaries(), "Event", "events", api, new Part("page", "event.jte", model));
+    }
+}

@@ -1,0 +1,93 @@
+package io.rollcall.server.admin.incident;
+
+import com.google.common.collect.Comparators;
+import io.rollcall.server.admin.backend.Backend;
+import io.rollcall.server.admin.view.IncidentReport;
+import io.rollcall.server.admin.view.IncidentReport.Period;
+import io.rollcall.server.admin.viewer.Actor;
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.tenant.change.ChangeRefusedException;
+import io.rollcall.server.tenant.incident.IncidentLog;
+import io.rollcall.server.tenant.incident.Mute;
+import io.rollcall.server.tenant.incident.Mutes;
+import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The part of {@link AdminFacade} for the recorded incidents (H5), and for mutes. Queries never block. */
+public final class IncidentFacade {
+    private static final Comparator<Period> BY_END = Comparator.comparing(
+                    (Period period) -> period.end().orElse(Instant.MAX))
+            .thenComparing(Period::start);
+
+    private final Backend backend;
+    private final RoleBindings access;
+
+    public IncidentFacade(Backend backend, RoleBindings access) {
+        this.backend = backend;
+        this.access = access;
+    }
+
+    /**
+     * Returns the newest incidents of the user's namespaces, and the gaps in which no incidents could be recorded.
+     * Those that ended before {@code from} are omitted.
+     */
+    public IncidentReport ofAll(Instant from, int limit) {
+        Stream<IncidentLog> logs = backend.registry().all().stream()
+                .map(NamespaceRegistry::name)
+                .filter(name -> access.canView(name.value()))
+                .flatMap(name -> backend.tenants().incidents().of(name).stream());
+        return report(logs, Instant.MIN, from, limit);
+    }
+
+    /** Like {@link #ofAll}, for one namespace. Returns empty if the namespace does not exist. */
+    public Optional<IncidentReport> of(String namespace, Instant from, int limit) {
+        return access.visible(namespace)
+                .filter(name -> backend.registry().find(name).isPresent())
+                .flatMap(backend.tenants().incidents()::of)
+                .map(log -> report(Stream.of(log), completeSince(log), from, limit));
+    }
+
+    private Instant completeSince(IncidentLog log) {
+        return Optional.ofNullable(log.droppedUntil())
+                .or(() -> backend.managed().find(log.namespace().name()).map(managed -> managed.issuance()
+                        .createdAt()))
+                .orElse(Instant.MIN);
+    }
+
+    private IncidentReport report(Stream<IncidentLog> logs, Instant completeSince, Instant from, int limit) {
+        Instant now = backend.clock().instant();
+        Stream<Period> incidents = logs.flatMap(log -> log.incidents().stream()
+                .map(incident -> Period.of(log.namespace().name(), incident)));
+        Stream<Period> gaps = backend.tenants().observedTime().gaps(now).stream()
+                .map(Period::of)
+                .filter(gap -> gap.lastsBeyond(completeSince));
+        List<Period> newest = Stream.concat(incidents, gaps)
+                .filter(period -> period.lastsBeyond(from))
+                .collect(Comparators.greatest(limit + 1, BY_END));
+        return new IncidentReport(
+                newest.stream().limit(limit).toList(),
+                newest.size() > limit,
+                Comparators.max(completeSince, backend.tenants().observedTime().since(now)));
+    }
+
+    /** See {@link Mutes#start}. */
+    public Mute mute(Actor actor, NamespaceRecord namespace, Duration duration, String reason)
+            throws IOException, ChangeRefusedException {
+        access.require(Role.OPERATOR, namespace.name());
+        return backend.tenants().mutes().start(actor.administrator(), namespace, duration, reason);
+    }
+
+    /** See {@link Mutes#end}. */
+    public void unmute(Actor actor, NamespaceRecord namespace) throws IOException, ChangeRefusedException {
+        access.require(Role.OPERATOR, namespace.name());
+        backend.tenants().mutes().end(actor.administrator(), namespace);
+    }
+}

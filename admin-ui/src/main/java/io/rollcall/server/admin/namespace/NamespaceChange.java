@@ -1,0 +1,71 @@
+package io.rollcall.server.admin.namespace;
+
+import io.rollcall.server.admin.backend.Backend;
+import io.rollcall.server.admin.viewer.Actor;
+import io.rollcall.server.base.config.NamespaceDocument;
+import io.rollcall.server.tenant.change.ChangeRefusedException;
+import io.rollcall.server.tenant.namespace.NamespaceEditor.Mode;
+import io.rollcall.server.tenant.namespace.NamespaceEditor.Request;
+import io.rollcall.server.tenant.namespace.NamespaceEditor.Result;
+import io.rollcall.server.tenant.namespace.NamespaceEditor.Step;
+import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One user's request to create or update a namespace, together with the permission that was decided for it.
+ */
+public final class NamespaceChange {
+    private final Backend backend;
+    private final NamespaceDocument document;
+    private final Mode mode;
+    private final @Nullable NamespaceRecord seen;
+    private final NamespacePermission permission;
+
+    /** @param seen the record from which the permission was decided, or null if the namespace had none */
+    NamespaceChange(
+            Backend backend,
+            NamespaceDocument document,
+            Mode mode,
+            @Nullable NamespaceRecord seen,
+            NamespacePermission permission) {
+        this.backend = backend;
+        this.document = document;
+        this.mode = mode;
+        this.seen = seen;
+        this.permission = permission;
+    }
+
+    NamespaceDocument document() {
+        return document;
+    }
+
+    NamespacePermission permission() {
+        return permission;
+    }
+
+    /** Returns whether the request is expected to create the namespace, judging only from the cache. */
+    boolean isCreation() {
+        return mode == Mode.CREATE || seen == null;
+    }
+
+    /** See {@link NamespaceEditor#apply}. */
+    public Result apply(Actor actor, Step last) throws IOException, ChangeRefusedException {
+        Request request = new Request(permission.authorize(actor), document, mode, this::covers);
+        try {
+            return backend.tenants().editor().apply(request, last, backend.deleter()::requireUnused);
+        } catch (IllegalArgumentException e) {
+            throw new ChangeRefusedException("invalid_settings", String.valueOf(e.getMessage()));
+        }
+    }
+
+    /**
+     * An update must not overwrite settings that the user has not seen. Nor may it reach a later namespace of the same
+     * name, in which the user may have no role.
+     */
+    private boolean covers(NamespaceRecord latest) {
+        boolean isAsSeen =
+                seen != null && seen.id().equals(latest.id()) && seen.settings().equals(latest.settings());
+        return (mode != Mode.UPDATE || isAsSeen) && permission.covers(latest);
+    }
+}

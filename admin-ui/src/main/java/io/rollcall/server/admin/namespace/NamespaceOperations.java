@@ -1,0 +1,126 @@
+package io.rollcall.server.admin.namespace;
+
+import io.javalin.http.ConflictResponse;
+import io.javalin.http.Context;
+import io.javalin.http.ServiceUnavailableResponse;
+import io.rollcall.server.admin.ConsoleAudit.UserAction;
+import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.viewer.AdminFacade;
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.admin.web.AuditedActions;
+import io.rollcall.server.admin.web.Operation;
+import io.rollcall.server.admin.web.Operation.Done;
+import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.store.records.WriteConflictException;
+import io.rollcall.server.tenant.change.ChangeRefusedException;
+import io.rollcall.server.tenant.namespace.NamespaceEditor.Result;
+import io.rollcall.server.tenant.namespace.NamespaceEditor.Step;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
+import java.io.IOException;
+import java.util.stream.Collectors;
+
+/** The operations on a namespace, which the pages and the API share. */
+public final class NamespaceOperations {
+    private NamespaceOperations() {}
+
+    /**
+     * Checks the user's permission, records a creation or an update in the audit log, and stores it. A request that changes nothing
+     * leaves no audit record, and neither does a dry run.
+     *
+     * @param reason the user's reason, or an empty string
+     * @throws ChangeRefusedException if the document is refused; the namespace is then unchanged
+     */
+    public static Result perform(
+            Context ctx, AuditedActions actions, NamespaceChange change, String reason, boolean isDryRun)
+            throws ChangeRefusedException {
+        String keys = change.document().keys().stream().map(NamespaceKey::name).collect(Collectors.joining(", "));
+        actions.requireRole(ctx, operation(change, change.isCreation(), keys));
+        Result planned;
+        try {
+            planned = change.apply(Viewer.actor(ctx), isDryRun ? Step.VALIDATE : Step.COMPARE);
+        } catch (WriteConflictException e) {
+            throw new ConflictResponse(WriteConflictException.MESSAGE);
+        } catch (IOException e) {
+            throw new ServiceUnavailableResponse("Nothing was changed: the store cannot be read: " + e.getMessage());
+        }
+        return isDryRun || planned.changes().isEmpty()
+                ? planned
+                : actions.perform(ctx, operation(change, planned.isNew(), planned.description()), reason);
+    }
+
+    private static Operation<Result> operation(NamespaceChange change, boolean isNew, String details) {
+        String name = change.document().name().value();
+        return change.permission()
+                .operation(
+                        new UserAction(
+                                isNew ? "create-namespace" : "configure-namespace",
+                                name,
+                                name + (details.isEmpty() ? "" : ": " + details)),
+                        (gateway, actor, reason) -> change.apply(actor, Step.STORE));
+    }
+
+    /** See {@link NamespaceFacade#rotateCa}. */
+    public static Operation<ManagedNamespace> rotateCa(String namespace, boolean immediately) {
+        return new Operation<>(
+                new UserAction("rotate-ca", namespace, namespace + (immediately ? ", immediately" : "")),
+                Role.ADMINISTRATOR,
+                immediately ? NamespaceName.GATEWAY : namespace,
+                (gateway, actor, reason) -> gateway.namespaces().rotateCa(actor, namespace, immediately));
+    }
+
+    /** See {@link NamespaceFacade#forceRotation}. */
+    public static Operation<ManagedNamespace> forceRotation(String namespace) {
+        return new Operation<>(
+                new UserAction("rotate-ca", namespace, namespace + ", next step forced"),
+                Role.ADMINISTRATOR,
+                namespace,
+                (gateway, actor, reason) -> gateway.namespaces().forceRotation(actor, namespace));
+    }
+
+    /** See {@link NamespaceFacade#resetBootstrap}. */
+    public static Operation<Done> resetBootstrap(String namespace, long epoch, boolean force) {
+        return Operation.withoutResult(
+                new UserAction("reset-cluster", namespace, namespace + ", epoch " + epoch),
+                Role.OPERATOR,
+                namespace,
+                (gateway, actor, reason) ->
+                        gateway.namespaces().resetBootstrap(actor, namespace, epoch, force, reason));
+    }
+
+    /** See {@link NamespaceFacade#clearLeader}. */
+    public static Operation<Done> clearLeader(NamespaceSummary namespace) {
+        String name = namespace.name();
+        return Operation.withoutResult(
+                new UserAction("clear-leader", name, name + ", term " + namespace.term()),
+                Role.OPERATOR,
+                name,
+                (gateway, actor, reason) -> gateway.namespaces().clearLeader(actor, name, reason));
+    }
+
+    /**
+     * Returns {@code name} if the gateway serves that namespace, or still stores data for it. Responds with 404
+     * otherwise.
+     */
+    public static String servedOrStoredNamespace(Viewer viewer, String name) {
+        AdminFacade facade = viewer.facade();
+        if (facade.summary(name).isEmpty()
+                && facade.managed(name).isEmpty()
+                && facade.namespaces().unserved().stream()
+                        .noneMatch(stored -> stored.name().value().equals(name))) {
+            throw Viewer.noSuchNamespace();
+        }
+        return name;
+    }
+
+    /** See {@link NamespaceFacade#delete}. */
+    public static Operation<Boolean> delete(Viewer viewer, String namespace, boolean force) {
+        return viewer.facade()
+                .namespaces()
+                .permissionToDelete(namespace)
+                .operation(
+                        new UserAction("delete-namespace", namespace, namespace + (force ? ", forced" : "")),
+                        (gateway, actor, reason) -> gateway.namespaces().delete(actor, namespace, force));
+    }
+}

@@ -1,0 +1,85 @@
+package io.rollcall.server.admin.namespace;
+
+import io.javalin.config.RoutesConfig;
+import io.rollcall.server.admin.node.NodeSelection;
+import io.rollcall.server.admin.node.NodeTableQuery;
+import io.rollcall.server.admin.view.EventKind;
+import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.GatewayView;
+import io.rollcall.server.admin.view.NamespaceDetail;
+import io.rollcall.server.admin.viewer.AdminFacade;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.admin.web.NamespaceTabs;
+import io.rollcall.server.admin.web.Pages;
+import io.rollcall.server.admin.web.Parameters;
+import io.rollcall.server.admin.web.Part;
+import io.rollcall.server.admin.web.View;
+import io.rollcall.server.admin.web.chart.ChartFacade;
+import io.rollcall.server.admin.web.chart.FleetMap;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Serves {@code /namespaces/{name}}, which shows a namespace's leader, node counts, issues, cluster diagram, latest
+ * changes, quotas, incidents, charts and filtered node list.
+ */
+public record NamespacePage(Pages pages, Clock clock) {
+    private static final int MAX_CHANGES = 5;
+
+    /**
+     * The maximum number of periods that the page requests for its timeline of incidents. A period is either an
+     * incident or a time in which nothing was recorded. The maximum is high enough to include all periods that are
+     * stored for one namespace.
+     */
+    private static final int MAX_PERIODS = 100;
+
+    public void register(RoutesConfig routes) {
+        routes.get("/namespaces/{name}", ctx -> {
+            String name = ctx.pathParam("name");
+            NodeTableQuery query = NodeTableQuery.of(new Parameters(ctx));
+            pages.renderLive(ctx, () -> view(Viewer.of(ctx), name, query));
+        });
+    }
+
+    private View view(Viewer viewer, String name, NodeTableQuery query) {
+        AdminFacade facade = viewer.facade();
+        NamespaceDetail detail = viewer.namespace(name);
+        ChartFacade charts = facade.charts();
+        GatewayView gateway = facade.gateway();
+        Instant now = clock.instant();
+        NamespaceModel model = new NamespaceModel(
+                detail,
+                NodeSelection.of(facade.nodes().rows(detail), query),
+                facade.namespaces().quotas(name),
+                facade.events()
+                        .folded(EventQuery.newest(MAX_CHANGES).inNamespace(name).ofKinds(EventKind.ACTIVITY)),
+                FleetMap.of(
+                        RingDiagram.fits(detail.summary().cluster()) ? List.of() : List.of(detail.summary()), charts),
+                facade.incidents().of(name, Instant.MIN, MAX_PERIODS).orElseThrow(Viewer::noSuchNamespace),
+                charts.history(name)
+                        .map(hour -> HourCharts.of(hour, charts.gatewayHistory().interval(), detail, gateway, now)),
+                facade.managed(name).isPresent(),
+                facade.namespaces().idleStatus(name, detail.summary().cluster(), now),
+                viewer.access(),
+                gateway,
+                now);
+        return NamespaceTabs.view(
+                viewer,
+                detail.summary(),
+                "Nodes",
+                model.api(),
+                new Part("namespace-state", "namespace/state.jte", model),
+                new Part("namespace-nodes", "namespace/nodes.jte", model),
+                new Part("namespace-picture", "namespace/picture.jte", model),
+                // The node grid's data is a separate part of the page, so that a refresh can update the data
+                // without replacing the canvas element on which the grid is drawn.
+                new Part("namespace-cells", "fleet/cells.jte", model.map()),
+                new Part("namespace-history", "namespace/history.jte", model),
+                new Part("namespace-side", "namespace/side.jte", model),
+                new Part(
+                        "namespace-xds",
+                        "namespace/xds.jte",
+                        facade.namespaces().xds(name)));
+    }
+}

@@ -1,0 +1,104 @@
+package io.rollcall.server.admin.namespace;
+
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.HttpStatus;
+import io.rollcall.server.admin.view.NamespaceDetail;
+import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.viewer.AdminFacade;
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.admin.web.ApiEquivalent;
+import io.rollcall.server.admin.web.AuditedActions;
+import io.rollcall.server.admin.web.EnrollmentLinks;
+import io.rollcall.server.admin.web.FormVersion;
+import io.rollcall.server.admin.web.NamespaceTabs;
+import io.rollcall.server.admin.web.PageUser;
+import io.rollcall.server.admin.web.Pages;
+import io.rollcall.server.admin.web.Part;
+import io.rollcall.server.admin.web.View;
+import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
+import java.time.Clock;
+import java.util.Optional;
+
+/** Serves a namespace's Settings tab, whose form has one field for each setting. */
+public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock clock) {
+    private static final String PATH = "/namespaces/{name}/settings";
+
+    /** @param obstacle explains why nobody can use the form, or is empty */
+    public record Model(NamespaceForm form, String version, String csrf, String obstacle) {}
+
+    /** The model of the cards beside the form. Unlike the form, they are refreshed while the page is open. */
+    public record Cards(NamespaceSummary summary, Optional<AuthoritiesModel> enrollment, boolean mayReset) {}
+
+    public void register(RoutesConfig routes) {
+        routes.get(PATH, ctx -> show(ctx, ""));
+        routes.post(PATH, this::submit);
+    }
+
+    /**
+     * Returns a value that changes with the namespace's settings. The form submits this value, and is refused if
+     * somebody else has changed the settings since it was loaded.
+     */
+    private static String version(NamespaceRecord namespace) {
+        return namespace.id() + "-"
+                + Integer.toHexString(namespace.settings().toJson().toString().hashCode());
+    }
+
+    private void submit(Context ctx) {
+        NamespaceRecord namespace = Viewer.of(ctx).record(ctx.pathParam("name"));
+        FormVersion.requireCurrent(ctx, version(namespace));
+        NamespaceFacade namespaces = Viewer.of(ctx).facade().namespaces();
+        NamespaceForm.submit(
+                        ctx,
+                        actions,
+                        namespace.name(),
+                        namespace.settings(),
+                        document -> namespaces.update(namespace, document))
+                .ifPresentOrElse(
+                        refusal -> show(ctx, refusal),
+                        () -> ctx.redirect(
+                                EnrollmentLinks.settings(namespace.name()) + "#saved", HttpStatus.SEE_OTHER));
+    }
+
+    private void show(Context ctx, String refusal) {
+        Viewer viewer = Viewer.of(ctx);
+        NamespaceFacade namespaces = viewer.facade().namespaces();
+        NamespaceRecord namespace = viewer.record(ctx.pathParam("name"));
+        boolean isImported = namespace.source() == NamespaceRecord.Source.FILE;
+        NamespaceForm form = new NamespaceForm(
+                NamespaceKey.settingsOf(namespace.kind()).stream()
+                        .filter(key ->
+                                !key.isFixed() || namespace.settings().keys().contains(key))
+                        .toList(),
+                key -> !isImported && !key.isFixed() && namespaces.maySet(namespace, key),
+                namespace.settings().toJson().setAll(NamespaceForm.submitted(ctx, namespace.settings())),
+                namespaces.defaults(namespace.kind()),
+                namespaces.quotas(namespace.name()),
+                refusal);
+        String obstacle = isImported
+                ? "The gateway's configuration file defines this namespace. To change a setting, "
+                        + namespaces.howToChangeImported() + "."
+                : "";
+        Model model = new Model(
+                form, version(namespace), PageUser.of(ctx).orElseThrow().csrf(), obstacle);
+        pages.renderLive(ctx, () -> view(viewer, namespace.name()), "namespace/settings.jte", model);
+    }
+
+    private View view(Viewer viewer, String name) {
+        NamespaceDetail detail = viewer.namespace(name);
+        AdminFacade facade = viewer.facade();
+        Optional<AuthoritiesModel> enrollment = facade.managed(name)
+                .map(managed -> new AuthoritiesModel(
+                        managed,
+                        facade.nodes().rows(detail),
+                        viewer.access(),
+                        facade.namespaces().permissionToDelete(name).isGranted(),
+                        clock.instant()));
+        Cards cards = new Cards(detail.summary(), enrollment, viewer.access().allows(Role.OPERATOR, name));
+        ApiEquivalent api = new ApiEquivalent("/api/v1/namespaces/" + name, "rollcall namespace show " + name);
+        return NamespaceTabs.view(
+                viewer, detail.summary(), "Settings", api, new Part("settings-cards", "namespace/cards.jte", cards));
+    }
+}

@@ -1,0 +1,60 @@
+package io.rollcall.server.admin.node;
+
+import io.javalin.http.BadRequestResponse;
+import io.rollcall.server.admin.web.Parameters;
+import io.rollcall.server.admin.web.QueryString;
+
+/**
+ * The filter, sort order and page of a node list, as given in a query string.
+ *
+ * <pre>
+ *   ?state=failed&amp;capability=gpu&amp;text=zone%3Dnorth&amp;order=heartbeat&amp;descending=true&amp;page=2&amp;size=50
+ * </pre>
+ *
+ * @param page the page number, starting at 1
+ * @param size the number of rows per page, 1 to {@value #MAX_PAGE_SIZE}
+ */
+public record NodeTableQuery(NodeFilter filter, NodeOrder order, boolean descending, int page, int size) {
+    static final int DEFAULT_PAGE_SIZE = 100;
+    static final int MAX_PAGE_SIZE = 1_000;
+
+    /** @throws BadRequestResponse if a parameter is invalid; the message names the parameter */
+    public static NodeTableQuery of(Parameters parameters) {
+        return new NodeTableQuery(
+                new NodeFilter(
+                        parameters.enumValue("state", NodeFilter.State.class),
+                        parameters.text("capability"),
+                        parameters.text("text")),
+                parameters.enumValue("order", NodeOrder.class).orElse(NodeOrder.NODE),
+                parameters.flag("descending"),
+                parameters.number("page", 1, 1, Integer.MAX_VALUE),
+                parameters.number("size", DEFAULT_PAGE_SIZE, 1, MAX_PAGE_SIZE));
+    }
+
+    public NodeTableQuery onPage(int otherPage) {
+        return new NodeTableQuery(filter, order, descending, otherPage, size);
+    }
+
+    /**
+     * Returns this query sorted by the given column. If the query is already sorted by that column, the direction is
+     * reversed.
+     */
+    public NodeTableQuery sortedBy(NodeOrder column) {
+        return new NodeTableQuery(filter, column, column == order && !descending, 1, size);
+    }
+
+    /**
+     * Returns the query string with its leading question mark, or an empty string if the query has only defaults.
+     */
+    public String queryString() {
+        return new QueryString()
+                .with("state", filter.state().map(Parameters::enumValue).orElse(""))
+                .with("capability", filter.capability())
+                .with("text", filter.text())
+                .with("order", order == NodeOrder.NODE ? "" : Parameters.enumValue(order))
+                .with("descending", descending ? "true" : "")
+                .with("page", page == 1 ? "" : Integer.toString(page))
+                .with("size", size == DEFAULT_PAGE_SIZE ? "" : Integer.toString(size))
+                .toString();
+    }
+}

@@ -1,5 +1,0 @@
-/** Sign-in through an OpenID Connect (OIDC) provider. This is the only console package that depends on Nimbus. */
-@NullMarked
-package io.rollcall.server.admin.oidc;
-
-import org.jspecify.annotations.NullMarked;

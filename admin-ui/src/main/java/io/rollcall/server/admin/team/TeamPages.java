@@ -1,0 +1,149 @@
+package io.rollcall.server.admin.team;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.collect.Maps;
+import com.google.common.primitives.Ints;
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.HttpStatus;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.admin.web.ActionForm;
+import io.rollcall.server.admin.web.ActionPage;
+import io.rollcall.server.admin.web.FormVersion;
+import io.rollcall.server.admin.web.Operation;
+import io.rollcall.server.admin.web.PageUser;
+import io.rollcall.server.admin.web.Parameters;
+import io.rollcall.server.tenant.change.ChangeRefusedException;
+import io.rollcall.server.tenant.deletion.NamespaceDeletion;
+import io.rollcall.server.tenant.team.Team;
+import io.rollcall.text.ActionWarnings;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
+
+/** Serves {@code /teams}, each team's page, and the forms that create, configure and delete a team. */
+public record TeamPages(TeamOperations operations, ActionPage page) {
+    private static final String MAXIMUM = "max_namespaces";
+
+    /** @param refusal the error message for a refused submission, or empty */
+    public record Form(String name, String maximum, boolean adopt, String csrf, String refusal) {}
+
+    /** @param namespaces the number of namespaces of each team, in the order of the teams' names */
+    public record ListModel(Map<Team, Integer> namespaces, boolean mayManage, Form form) {}
+
+    /**
+     * The model of a team's page.
+     *
+     * @param roles the accounts, API tokens and OIDC groups that have a role in the team; empty unless the user
+     *     administers the team
+     * @param deleted a namespace name that filters the page's list of deleted namespaces, or empty for no filter
+     */
+    public record Model(
+            Team team,
+            int namespaces,
+            List<TeamFacade.Usage> usage,
+            Optional<List<RoleHolders.RoleHolder>> roles,
+            List<NamespaceDeletion.Entry> deletions,
+            String deleted,
+            boolean mayManage,
+            Form form) {}
+
+    public void register(RoutesConfig routes) {
+        routes.get("/teams", ctx -> showList(ctx, ""));
+        routes.post("/teams", this::create);
+        routes.get("/teams/{team}", ctx -> show(ctx, ""));
+        routes.post("/teams/{team}", this::configure);
+        routes.get("/teams/{team}/delete", ctx -> page.show(ctx, deletionForm(managed(ctx))));
+        routes.post("/teams/{team}/delete", ctx -> {
+            Team team = managed(ctx);
+            page.execute(ctx, deletionForm(team), operations.delete(team));
+        });
+    }
+
+    private Team managed(Context ctx) {
+        page.actions().requireGatewayAdministrator(ctx, TeamOperations.ACTIVITY);
+        return TeamOperations.requested(ctx);
+    }
+
+    private void create(Context ctx) {
+        page.actions().requireGatewayAdministrator(ctx, TeamOperations.ACTIVITY);
+        String name = Parameters.formValue(ctx, "name");
+        submit(
+                ctx,
+                name,
+                maximum -> operations.create(Team.requireValidName(name), maximum, adopts(ctx)),
+                this::showList);
+    }
+
+    private void configure(Context ctx) {
+        Team team = managed(ctx);
+        FormVersion.requireCurrent(ctx, team.id());
+        submit(ctx, team.name(), maximum -> operations.configure(team, maximum), this::show);
+    }
+
+    private void submit(
+            Context ctx, String team, IntFunction<Operation<?>> operation, BiConsumer<Context, String> showRefusal) {
+        try {
+            int maximum = Objects.requireNonNullElse(Ints.tryParse(Parameters.formValue(ctx, MAXIMUM)), -1);
+            checkArgument(maximum >= 0 && maximum <= Team.LIMIT, "the maximum must be from 0 to %s", Team.LIMIT);
+            page.actions().perform(ctx, operation.apply(maximum), "");
+            ctx.redirect("/teams/" + team, HttpStatus.SEE_OTHER);
+        } catch (IllegalArgumentException e) {
+            showRefusal.accept(
+                    ctx.status(HttpStatus.UNPROCESSABLE_CONTENT), "Nothing was changed: " + e.getMessage() + ".");
+        } catch (ChangeRefusedException e) {
+            showRefusal.accept(ctx.status(HttpStatus.CONFLICT), String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void showList(Context ctx, String refusal) {
+        TeamFacade teams = Viewer.of(ctx).facade().teams();
+        ListModel model = new ListModel(
+                Maps.toMap(teams.all(), team -> teams.namespaces(team).size()),
+                Viewer.isGlobalAdministrator(ctx),
+                form(ctx, Team.DEFAULT_MAX_NAMESPACES, refusal));
+        page.pages().renderStatic(ctx, "Teams", "teams", "teams.jte", model);
+    }
+
+    private void show(Context ctx, String refusal) {
+        Team team = TeamOperations.requested(ctx);
+        TeamFacade teams = Viewer.of(ctx).facade().teams();
+        String deleted = new Parameters(ctx).text("deleted");
+        Model model = new Model(
+                team,
+                teams.namespaces(team).size(),
+                teams.usage(team),
+                operations.roleHolders().visibleTo(Viewer.of(ctx), team),
+                teams.deletions(team, deleted),
+                deleted,
+                Viewer.isGlobalAdministrator(ctx),
+                form(ctx, team.maxNamespaces(), refusal));
+        page.pages().renderStatic(ctx, "Team " + team.name(), "teams", "team.jte", model);
+    }
+
+    private static Form form(Context ctx, int maximum, String refusal) {
+        return new Form(
+                Parameters.formValue(ctx, "name"),
+                refusal.isEmpty() ? Integer.toString(maximum) : Parameters.formValue(ctx, MAXIMUM),
+                adopts(ctx),
+                PageUser.of(ctx).orElseThrow().csrf(),
+                refusal);
+    }
+
+    private static boolean adopts(Context ctx) {
+        return "yes".equals(ctx.formParam("adopt"));
+    }
+
+    private static ActionForm deletionForm(Team team) {
+        return new ActionForm(
+                        "Delete the team " + team.name() + "?",
+                        ActionWarnings.OF_DELETING_A_TEAM,
+                        "Delete team",
+                        "/teams")
+                .withVersion(team.id());
+    }
+}

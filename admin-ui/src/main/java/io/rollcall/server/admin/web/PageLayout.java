@@ -1,0 +1,16 @@
+package io.rollcall.server.admin.web;
+
+/**
+ * The model of the layout that surrounds a page's content.
+ *
+ * @param active the key of the navigation entry to highlight for this page
+ * @param events the path of the event stream that triggers refreshes, or empty for a static page
+ */
+public record PageLayout(
+        Assets assets, String title, String active, String user, String csrf, String events, String version) {
+
+    /** Returns whether the page refreshes automatically. */
+    public boolean live() {
+        return !events.isEmpty();
+    }
+}

@@ -1,0 +1,48 @@
+package io.rollcall.server.admin.namespace;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import gg.jte.ContentType;
+import gg.jte.TemplateEngine;
+import gg.jte.output.StringOutput;
+import io.rollcall.server.admin.view.XdsReport;
+import io.rollcall.server.admin.view.XdsReport.ExcludedNode;
+import io.rollcall.server.admin.view.XdsReport.XdsNack;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests the xDS section of a namespace's page. */
+class XdsCardTest {
+    @Test
+    void streamsAreCounted_andAtMostEightExcludedNodesAreListed() {
+        assertThat(render(new XdsReport(2, excluded(10), 0, null)))
+                .contains("2 xDS streams open.", "node 1 (registered by host name), node 2 (", " and 2 more.")
+                .doesNotContain("node 9");
+        assertThat(render(new XdsReport(1, excluded(8), 0, null)))
+                .contains("1 xDS stream open.", "node 8 (registered by host name).");
+        assertThat(render(new XdsReport(0, excluded(1), 0, null))).isBlank();
+    }
+
+    @Test
+    void aClientsErrorMessage_isHtmlEscaped() {
+        XdsNack nack = new XdsNack(Instant.EPOCH, "node 1", "endpoints", "<i>sparse</i> priorities");
+        assertThat(render(new XdsReport(0, List.of(), 1, nack)))
+                .contains("node 1 rejected the endpoints", "&lt;i&gt;sparse&lt;/i&gt; priorities");
+    }
+
+    private static List<ExcludedNode> excluded(int count) {
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(node -> new ExcludedNode(node, "registered by host name"))
+                .toList();
+    }
+
+    private static String render(XdsReport report) {
+        StringOutput html = new StringOutput();
+        TemplateEngine.createPrecompiled(
+                        null, ContentType.Html, XdsReport.class.getClassLoader(), "io.rollcall.server.admin.jte")
+                .render("namespace/xds.jte", report, html);
+        return html.toString();
+    }
+}

@@ -1,0 +1,30 @@
+package io.rollcall.server.tenant.namespace.record;
+
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a {@link NamespaceRecord} that only a {@link ManagedNamespace} has. This record is stored as JSON, so
+ * renaming a component changes the stored format.
+ *
+ * @param authorities the CAs, oldest first; never empty
+ * @param longerCredentialsUntil if an administrator has reduced the lifetime of credentials, the time by which all
+ *     credentials with the previous, longer lifetime have expired
+ * @param closingSince null unless a throwaway namespace is about to be deleted (E7). It is then the time at which the
+ *     owning gateway began to check once more that the namespace is idle. No node can register, enroll or renew during
+ *     that check.
+ */
+public record Issuance(
+        String createdBy,
+        Instant createdAt,
+        List<Authority> authorities,
+        Instant longerCredentialsUntil,
+        @Nullable Instant closingSince) {
+    public Issuance {
+        if (authorities.stream().allMatch(ca -> ca.retiresAt() != null)) {
+            throw new IllegalArgumentException("a managed namespace needs a CA that does not retire");
+        }
+        authorities = List.copyOf(authorities);
+    }
+}

@@ -1,0 +1,126 @@
+package io.rollcall.server.tenant.namespace.record;
+
+import com.google.common.collect.Sets;
+import io.rollcall.server.access.limits.NamespaceBudget;
+import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.base.config.NamespaceKind;
+import io.rollcall.server.base.config.NamespaceSettings;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything that defines a namespace. This record is stored as JSON, so renaming a component changes the stored
+ * format.
+ *
+ * @param id a random value that distinguishes this namespace from deleted ones of the same name
+ * @param team the ID of the team that owns the namespace, or null. Once it is set, it never changes.
+ * @param issued the CAs of a managed namespace, or null if the namespace has its own CA
+ * @param external the CAs, CRL and token signing keys of a namespace with its own CA and token issuer, or null for a
+ *     managed namespace
+ */
+public record NamespaceRecord(
+        String name,
+        String id,
+        @Nullable String team,
+        Source source,
+        NamespaceSettings settings,
+        @Nullable Issuance issued,
+        @Nullable StoredTrust external) {
+    /** Where the namespace is defined. A namespace from the configuration file cannot be changed through the API. */
+    public enum Source {
+        API,
+        /** The configuration file of a single gateway. */
+        FILE,
+        /**
+         * The namespace has been removed from the configuration file. The gateway no longer serves it, but keeps its
+         * data and its last CRL.
+         */
+        RETIRED
+    }
+
+    public NamespaceRecord {
+        if ((issued == null) == (external == null)) {
+            throw new IllegalArgumentException("a namespace needs either issued or external trust");
+        }
+    }
+
+    public boolean isServed() {
+        return source != Source.RETIRED;
+    }
+
+    public boolean isThrowaway() {
+        return settings.find(NamespaceKey.DELETE_WHEN_IDLE).isPresent();
+    }
+
+    public NamespaceKind kind() {
+        return issued == null ? NamespaceKind.EXTERNAL : NamespaceKind.MANAGED;
+    }
+
+    /** Returns null if the namespace has its own CA. */
+    public @Nullable ManagedNamespace managed() {
+        return issued == null ? null : new ManagedNamespace(name, id, settings, issued);
+    }
+
+    public NamespaceRecord with(NamespaceSettings changed) {
+        return new NamespaceRecord(name, id, team, source, changed, issued, external);
+    }
+
+    public NamespaceRecord with(ManagedNamespace changed) {
+        return new NamespaceRecord(name, id, team, source, changed.settings(), changed.issuance(), external);
+    }
+
+    public NamespaceRecord withTeam(@Nullable String owner) {
+        return new NamespaceRecord(name, id, owner, source, settings, issued, external);
+    }
+
+    /**
+     * Estimates how many more bytes of memory this record needs than {@code previous}. The result is negative if this
+     * record is smaller.
+     */
+    public long growthSince(@Nullable NamespaceRecord previous) {
+        return estimatedBytes() - (previous == null ? 0 : previous.estimatedBytes());
+    }
+
+    /** Estimates the memory in bytes of the record's parts that can be large: the trust and the Kubernetes rule. */
+    long estimatedBytes() {
+        int rule = settings.toJson()
+                .path(NamespaceKey.KUBERNETES.name())
+                .toString()
+                .length();
+        return (external == null ? 0 : external.estimatedBytes()) + NamespaceBudget.PARSED_FACTOR * rule;
+    }
+
+    Set<String> chunks() {
+        return external == null ? Set.of() : external.chunks();
+    }
+
+    public NamespaceRecord retired() {
+        return new NamespaceRecord(name, id, team, Source.RETIRED, settings, issued, external);
+    }
+
+    /**
+     * Returns the sorted keys of the namespace's document whose values differ from the previous record. Returns all
+     * keys if there is no previous record.
+     */
+    public List<String> changesSince(@Nullable NamespaceRecord previous) {
+        Map<String, Object> before = previous == null ? Map.of() : previous.values();
+        return Sets.symmetricDifference(before.entrySet(), values().entrySet()).stream()
+                .map(Map.Entry::getKey)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private Map<String, Object> values() {
+        Map<String, Object> values = new HashMap<>();
+        if (external != null) {
+            values.putAll(external.options());
+            values.putAll(external.files());
+        }
+        settings.values().forEach((key, value) -> values.put(key.name(), value));
+        return values;
+    }
+}

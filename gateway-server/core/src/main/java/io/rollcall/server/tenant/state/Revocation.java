@@ -1,6 +1,0 @@
-package io.rollcall.server.tenant.state;
-
-import java.time.Instant;
-
-/** Who revoked a join token or an enrolled identity, when, and why. */
-public record Revocation(String by, Instant at, String reason) {}

@@ -1,0 +1,290 @@
+package io.rollcall.server.tenant.identity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.base.config.NodeIdRange;
+import io.rollcall.server.base.config.TestQuotas;
+import io.rollcall.server.base.identity.IdentityName;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.store.DamagedRecords;
+import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.store.sqlite.SqliteLibrary;
+import io.rollcall.server.store.sqlite.SqliteRecordStore;
+import io.rollcall.server.tenant.authority.Authorities;
+import io.rollcall.server.tenant.authority.ManagedNamespaces;
+import io.rollcall.server.tenant.authority.MasterKey;
+import io.rollcall.server.tenant.change.Administrator;
+import io.rollcall.server.tenant.jointoken.JoinTokenOptions;
+import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
+import io.rollcall.server.tenant.jointoken.JoinTokens;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
+import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
+import io.rollcall.server.tenant.namespace.record.Namespaces;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests what is written to the store over time, and what is deleted again. */
+class EnrollmentStateTest {
+    private static final Administrator ADMIN = new Administrator("admin", List.of());
+
+    private final TestClock clock = new TestClock(Instant.parse("2030-01-01T00:00:00Z"));
+
+    @TempDir
+    private Path dir;
+
+    private SqliteRecordStore store;
+    private EnrollmentState state;
+
+    @BeforeEach
+    void open() throws IOException {
+        SqliteLibrary.require();
+        store = SqliteRecordStore.open(dir);
+        SecureRandom random = new SecureRandom();
+        MasterKey key = MasterKey.load(Files.writeString(dir.resolve("master.key"), MasterKey.generate(random)));
+        JoinTokens tokens = new JoinTokens(store, TestQuotas.unlimitedBudget(), name -> {}, random, clock);
+        Identities identities =
+                new Identities(store, tokens, TestQuotas.unlimitedBudget(), name -> {}, name -> {}, clock);
+        state = new EnrollmentState(
+                new ManagedNamespaces(
+                        new Namespaces(store, (record, before, after) -> {}, TestQuotas.unlimitedBudget(), clock),
+                        Optional.of(new Authorities(key, clock)),
+                        () -> "example.org",
+                        random,
+                        clock),
+                tokens,
+                identities,
+                new RenewalLog(identities, Instant.MIN),
+                new DamagedRecords(store));
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        store.close();
+    }
+
+    private ManagedNamespace create(String name) throws Exception {
+        NamespaceRecord created = state.namespaces().draft(ADMIN, new NamespaceName(name), NamespaceSettings.NONE);
+        state.namespaces().records().put(null, created, Map.of(), List.of());
+        return state.namespaces().find(name).orElseThrow();
+    }
+
+    private EnrolledIdentity enroll(ManagedNamespace namespace, String key) throws Exception {
+        JoinTokenRecord token = state.tokens()
+                .create(ADMIN, namespace.ref(), JoinTokenOptions.DEFAULT)
+                .stored();
+        IdentityName name = IdentityName.node(1);
+        EnrolledIdentity identity = new EnrolledIdentity(
+                namespace.ref(),
+                name,
+                key,
+                token.id(),
+                token.createdBy(),
+                null,
+                null,
+                false,
+                null,
+                clock.instant(),
+                clock.instant(),
+                1,
+                "",
+                null);
+        state.identities()
+                .enroll(
+                        token,
+                        null,
+                        state.identities().find(namespace.ref(), name).orElse(null),
+                        identity);
+        return identity;
+    }
+
+    private Set<String> stored(Kind kind) throws IOException {
+        return store.all(kind, (key, json) -> {}).keySet();
+    }
+
+    private EnrolledIdentity renewAfter(Duration time, int authority, EnrolledIdentity identity) {
+        clock.advance(time);
+        state.renewals().renewed(identity, clock.instant(), authority);
+        state.renewals().flush();
+        return state.identities().find(identity.namespace(), identity.name()).orElseThrow();
+    }
+
+    @Test
+    void aRenewal_isStoredEveryTenMinutes_orWhenTheCaHasChanged() throws Exception {
+        EnrolledIdentity identity = enroll(create("alpha"), "key");
+
+        assertThat(renewAfter(Duration.ofMinutes(9), 1, identity)).isEqualTo(identity);
+        assertThat(state.renewals().withLastRenewal(identity).renewedAt()).isEqualTo(clock.instant());
+        EnrolledIdentity later = renewAfter(Duration.ofMinutes(1), 1, identity);
+        assertThat(later.renewedAt()).isEqualTo(clock.instant());
+        assertThat(renewAfter(Duration.ofMinutes(1), 2, later).authority()).isEqualTo(2);
+    }
+
+    @Test
+    void e4_storingARenewal_doesNotUndoARevocationThatCameInBetween() throws Exception {
+        EnrolledIdentity identity = enroll(create("alpha"), "key");
+        state.identities().revoke(ADMIN, identity, "stolen");
+
+        assertThat(renewAfter(Duration.ofDays(2), 1, identity).revocation()).isNotNull();
+    }
+
+    @Test
+    void aForgottenKey_isDeletedWithItsToken_butAReplacedKeyIsNot() throws Exception {
+        ManagedNamespace alpha = create("alpha");
+        state.identities().forget(ADMIN, enroll(alpha, "forgotten"));
+        enroll(alpha, "replaced");
+        enroll(alpha, "current");
+
+        clock.advance(Duration.ofDays(7));
+        state.prune();
+        assertThat(stored(Kind.ENROLLED_KEY)).hasSize(3);
+
+        clock.advance(Duration.ofDays(1));
+        state.prune();
+        assertThat(stored(Kind.JOIN_TOKEN)).isEmpty();
+        assertThat(stored(Kind.ENROLLED_KEY))
+                .containsOnly(alpha.ref().key("replaced"), alpha.ref().key("current"));
+    }
+
+    @Test
+    void e4_aRevokedKey_isRememberedUntilItsNamespaceIsDeleted_evenIfItsIdentityIsForgotten() throws Exception {
+        ManagedNamespace alpha = create("alpha");
+        EnrolledIdentity stolen = enroll(alpha, "stolen");
+        clock.advance(Duration.ofDays(8));
+        state.prune();
+        state.identities().revoke(ADMIN, stolen, "stolen");
+
+        state.identities().forget(ADMIN, state.identity("alpha", stolen.name()).orElseThrow());
+        state.prune();
+        assertThat(state.identities().findKey(alpha.ref(), "stolen")).isPresent();
+
+        state.namespaces().records().remove(alpha.name(), record(alpha), List.of());
+        state.prune();
+        assertThat(stored(Kind.ENROLLED_KEY)).isEmpty();
+    }
+
+    @Test
+    void theRecordsOfADeletedNamespace_areDeleted_butNotThoseOfItsSuccessor() throws Exception {
+        ManagedNamespace deleted = create("alpha");
+        enroll(deleted, "old");
+        state.namespaces().records().remove(deleted.name(), record(deleted), List.of());
+        ManagedNamespace successor = create("alpha");
+        enroll(successor, "new");
+
+        state.prune();
+
+        for (Kind kind : List.of(Kind.JOIN_TOKEN, Kind.ENROLLED_IDENTITY, Kind.ENROLLED_KEY)) {
+            assertThat(stored(kind))
+                    .singleElement()
+                    .asString()
+                    .startsWith(successor.ref().key(""));
+        }
+    }
+
+    @Test
+    void aRotation_waitsForCredentialsOfAnEarlierLongerLifetime_andEndsWithDeletingTheOldKeys() throws Exception {
+        Instant start = clock.instant();
+        NamespaceRecord alpha = record(create("alpha"));
+        NamespaceSettings shorter =
+                NamespaceSettings.NONE.with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofMinutes(1));
+        state.namespaces()
+                .records()
+                .put(alpha, alpha.with(alpha.managed().withSettings(shorter, start)), Map.of(), List.of());
+
+        ManagedNamespace rotated = state.namespaces()
+                .rotateCa(ADMIN, state.namespaces().find("alpha").orElseThrow(), false);
+
+        assertThat(rotated.newest().signsFrom()).isEqualTo(start.plus(Duration.ofHours(24)));
+        clock.advance(Duration.ofHours(24).plusMinutes(1));
+        state.prune();
+        assertThat(state.namespaces().find("alpha").orElseThrow().authorities()).containsExactly(rotated.newest());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            pod       |       |       | PT1H
+            pod       |       | PT72H | PT72H
+            pod       | PT72H |       | PT72H
+            pod       | PT24H |       | PT24H
+            pod       | PT10M |       | PT1H
+            ephemeral | PT72H | PT72H | PT1H
+            ephemeral | PT72H | PT10M | PT1H
+            machine   |       |       | PT24H
+            machine   | PT72H |       | PT72H
+            """)
+    void theLastExpiry_coversTheLifetimesBeforeAndAfterAChange(
+            String kind, Duration before, Duration after, Duration expected) throws Exception {
+        Instant now = clock.instant();
+        ManagedNamespace alpha = create("alpha");
+        var pod = kind.equals("pod") ? new EnrolledIdentity.Pod("web-0", "uid", now) : null;
+        boolean isEphemeral = kind.equals("ephemeral");
+        EnrolledIdentity identity = new EnrolledIdentity(
+                alpha.ref(),
+                IdentityName.node(1),
+                "key",
+                null,
+                null,
+                pod,
+                null,
+                isEphemeral,
+                null,
+                now,
+                now,
+                1,
+                "",
+                null);
+        ManagedNamespace changed = new ManagedNamespace("alpha", "id", withLifetime(before), alpha.issuance())
+                .withSettings(withLifetime(after), now);
+
+        assertThat(identity.lastExpiryIn(changed, now)).isEqualTo(now.plus(expected));
+    }
+
+    @Test
+    void afterARestore_anIdentityMayHoldACertificateThatTheBackupLacks() throws Exception {
+        ManagedNamespace alpha = create("alpha");
+        EnrolledIdentity identity = enroll(alpha, "key");
+        clock.advance(Duration.ofDays(3));
+
+        assertThat(state.renewals().lastExpiry(alpha, identity)).isBefore(clock.instant());
+        assertThat(new RenewalLog(state.identities(), clock.instant()).lastExpiry(alpha, identity))
+                .isEqualTo(clock.instant().plus(Duration.ofDays(1)));
+    }
+
+    @Test
+    void theFirstFreeId_skipsEnrolledNodesAndThoseOfPods() throws Exception {
+        ManagedNamespace alpha = create("alpha");
+        enroll(alpha, "key");
+
+        assertThat(state.identities().firstFree(alpha.ref(), NodeIdRange.DEFAULT, new NodeIdRange(2, 9)))
+                .contains(IdentityName.node(10));
+        assertThat(state.identities()
+                        .firstFree(alpha.ref(), NodeIdRange.DEFAULT, new NodeIdRange(2, Integer.MAX_VALUE)))
+                .isEmpty();
+    }
+
+    private NamespaceRecord record(ManagedNamespace namespace) {
+        return state.namespaces().records().find(namespace.name()).orElseThrow();
+    }
+
+    private static NamespaceSettings withLifetime(Duration lifetime) {
+        return lifetime == null
+                ? NamespaceSettings.NONE
+                : NamespaceSettings.NONE.with(NamespaceKey.CREDENTIAL_LIFETIME, lifetime);
+    }
+}
