@@ -911,6 +911,87 @@ components:
       additionalProperties: false
       properties:
         # <!-- generated: namespace keys -->
+        managed:
+          description: "Whether the gateway issues the credentials. Otherwise, the namespace needs trust-bundle and jwks. Set only at creation. Also set by: Its team."
+          type: boolean
+        bootstrap-policy:
+          description: "With once, the cluster bootstraps again only after a reset. With when-empty, it also does so when no ready member is left. Never use when-empty for a cluster with disks. Also set by: Its team, its administrators."
+          type: string
+        heartbeat-interval:
+          description: "Interval at which nodes send heartbeats, from 1s to 1h. Also set by: Its team, its administrators."
+          type: string
+        node-timeout:
+          description: "Time without a heartbeat after which a node fails. It is at least twice the interval plus 3s, and at most 1d. Also set by: Its team, its administrators."
+          type: string
+        credential-lifetime:
+          description: "Lifetime of certificates and tokens, from 30s to 7d. Pods get 1h unless this is set, and ephemeral nodes get at most 1h. Issued credentials keep their lifetime. Only if managed. Also set by: Its team."
+          type: string
+        discovery-credentials:
+          description: "Whether xDS clients need both a certificate and a token, or only a certificate. Also set by: Its team."
+          type: string
+        delete-when-idle:
+          description: "Time without a lease, enrollment or renewal after which the gateway deletes the namespace, from 10s to 30d. Only if managed. Set only at creation. Also set by: Its team."
+          type: string
+        kubernetes:
+          description: "Lets the pods of one StatefulSet enroll with their service account token, without a secret. Anyone who can start pods under that account can take any of the node IDs. Only if managed."
+          anyOf:
+            - {type: string, enum: [default]}
+            - type: object
+              additionalProperties: false
+              required: [namespace, service-account, stateful-set, node-ids]
+              properties:
+                namespace: {type: string, description: "Kubernetes namespace of the pods."}
+                service-account: {type: string, description: "Service account of the pods."}
+                stateful-set: {type: string, description: "Name of the StatefulSet."}
+                node-ids: {type: string, description: "A range, such as 1-5. A pod gets the first ID plus its ordinal."}
+                issuer: {type: string, description: "Issuer of the tokens, if the pods run outside the gateway's Kubernetes cluster."}
+                jwks: {type: string, description: "HTTPS URL of that issuer's key set."}
+                jwks-ca: {type: string, description: "PEM certificates that verify that URL, instead of the JVM's trust store."}
+        quota-nodes:
+          description: "Maximum number of live nodes per namespace, across all gateways."
+          type: string
+        quota-connections:
+          description: "Maximum number of open connections per namespace on each gateway. The limits on watches, calls and their memory are proportional to this value, but never lower than for 1000 connections."
+          type: string
+        quota-node-ids:
+          description: "Maximum number of distinct node ids that a namespace may ever use. The limit exists because the registry keeps a permanent record for every id."
+          type: string
+        quota-metadata:
+          description: "Maximum total size of node metadata, capabilities and addresses per namespace, across all gateways."
+          type: string
+        quota-write-rate:
+          description: "Maximum writes per second per namespace, across all gateways."
+          type: string
+        quota-read-rate:
+          description: "Maximum reads per second per namespace on each gateway. Heartbeats are not counted."
+          type: string
+        quota-node-write-rate:
+          description: "Maximum writes per second from one node, with bursts of up to 60 seconds' worth."
+          type: string
+        trust-bundle:
+          description: "PEM file with the CAs that issue client certificates. Required. Only with an external CA."
+          type: string
+        crl:
+          description: "PEM or DER file with the CRLs of those CAs. Only with an external CA."
+          type: string
+        jwks:
+          description: "Path or HTTPS URL of the key set that verifies tokens. Required. Only with an external CA."
+          type: string
+        jwks-ca:
+          description: "PEM file with the CAs that verify the URL of the key set, instead of the JVM's trust store. Only with an external CA."
+          type: string
+        jwks-rsa-algorithm:
+          description: "Algorithm of the RSA keys that have no alg parameter. Only with an external CA."
+          type: string
+        issuer:
+          description: "Value of every token's iss claim. Required with token binding. Only with an external CA."
+          type: string
+        require-token-binding:
+          description: "Whether tokens must be bound to the client certificate. Only with an external CA."
+          type: boolean
+        force-replace:
+          description: "The gateway refuses an update that undoes a revocation or ends a check, and prints an ID. To apply the update anyway, set this key to that ID. Only with an external CA."
+          type: string
         # <!-- end -->
     CaRotation:
       type: object

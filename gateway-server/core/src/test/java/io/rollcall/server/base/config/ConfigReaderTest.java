@@ -234,7 +234,7 @@ class ConfigReaderTest {
         assertThat(defaults.get(Setting.QUOTA_READ_RATE)).isEqualTo(500);
         assertThat(defaults.get(Setting.QUOTA_NODE_WRITE_RATE)).isEqualTo(1);
 
-        Settings overridden = TestQuotas.settingsIn(read(MINIMAL + "    quotas: {nodes: 5, read-rate: 7}\n" + """
+        Settings overridden = TestQuotas.settingsIn(read(MINIMAL + "    quota-nodes: 5\n    quota-read-rate: 7\n" + """
                 quota-nodes: 3
                 quota-node-ids: 9
                 quota-connections: 4
@@ -263,7 +263,7 @@ class ConfigReaderTest {
     })
     void i4_theLimitsOnCalls_followTheConnections_downToAFloor(
             String connections, int watchers, int calls, long callMemory, long buffered) throws IOException {
-        GatewayConfig config = read(MINIMAL + "    quotas: {connections: " + connections + "}");
+        GatewayConfig config = read(MINIMAL + "    quota-connections: " + connections);
         assertThat(Quotas.from(TestQuotas.settingsIn(config).get(new NamespaceName("alpha"))))
                 .extracting(Quotas::watchers, Quotas::calls, Quotas::callMemory, Quotas::bufferedBytes)
                 .containsExactly(watchers, calls, callMemory, buffered);
@@ -315,10 +315,10 @@ class ConfigReaderTest {
 
     @Test
     void invalidQuotas_areReported() {
-        assertThatThrownBy(() -> read(MINIMAL + "    quotas: {node: 5, read-rate: none}\n"))
-                .hasMessageContaining("namespaces.alpha.quotas.node: unknown key; did you mean 'nodes'?")
+        assertThatThrownBy(() -> read(MINIMAL + "    quota-node: 5\n    quota-read-rate: none\n"))
+                .hasMessageContaining("namespaces.alpha.quota-node: unknown key; did you mean 'quota-nodes'?")
                 .hasMessageContaining(
-                        "namespaces.alpha.quotas.read-rate: 'none' (expected a number from 1 to 10000000)");
+                        "namespaces.alpha.quota-read-rate: 'none' (expected a number from 1 to 10000000)");
     }
 
     @Test

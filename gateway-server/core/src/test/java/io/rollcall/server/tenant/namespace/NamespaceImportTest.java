@@ -486,7 +486,7 @@ class NamespaceImportTest {
     void gatewayWideSettings_reachANamespace_unlessItsSectionHasItsOwn() throws IOException {
         start();
         String shared = "quota-nodes: 7\nbootstrap-policy: when-empty\n" + validContents.get(yaml);
-        Files.writeString(yaml, shared.replace("  beta:\n", "  beta:\n    quotas: {nodes: 9}\n"));
+        Files.writeString(yaml, shared.replace("  beta:\n", "  beta:\n    quota-nodes: 9\n"));
         reloader.check();
         assertThat(namespaces.quotas.of(ALPHA).registry().nodes()).isEqualTo(7);
         assertThat(namespaces.quotas.bootstrapPolicy(ALPHA)).isEqualTo(BootstrapPolicy.WHEN_EMPTY);
