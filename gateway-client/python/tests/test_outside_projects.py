@@ -199,7 +199,7 @@ class OutsideProjectTest(GatewayCase):
         guides = [code_blocks(CLIENT_GUIDE, language)[-2:] for language in ("Node.js", "Go")]
         for build, _ in guides:
             self.run_in_project(build)
-        gateway.administer("", name=name, credential_lifetime=30)
+        gateway.administer("", name=name, document={"credential-lifetime": "30s"})
         token = gateway.administer(f"/{name}/join-tokens", node_ids="0-2", max_uses=3)["token"]
         directories = [self.directory / f"enrolled-{node_id}" for node_id in range(3)]
         # These clients renew the directories, as 'rollcall enroll --keep' does.

@@ -56,7 +56,7 @@ class TransportTests:
         namespace = namespace or self.name
         if namespace not in self.namespaces:
             self.namespaces.add(namespace)
-            self.gateway.administer("", name=namespace, credential_lifetime=self.lifetime)
+            self.gateway.administer("", name=namespace, document={"credential-lifetime": f"{self.lifetime}s"})
         token = self.gateway.administer(f"/{namespace}/join-tokens", identity=identity)["token"]
         enroll(token, self.directory / namespace / identity, timeout=TIMEOUT)
         return self.directory / namespace / identity

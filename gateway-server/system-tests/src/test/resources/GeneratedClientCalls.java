@@ -29,6 +29,7 @@ public class GeneratedClientCalls {
         teams(new TeamsApi(client));
         apiTokens(new AccountsApi(client));
         namespaces(new NamespacesApi(client));
+        documents(new EnrollmentApi(client), new NamespacesApi(client));
         assertThat(new NodesApi(client).getNode(NAME, 1).getHeartbeatAge()).matches("[0-9]+m?s");
         assertThat(new NodesApi(client).listTargets(NAME, null, null)).hasSize(1);
         assertThat(new GatewayApi(client).listGateways().getGateways()).isNotEmpty();
@@ -73,5 +74,28 @@ public class GeneratedClientCalls {
         assertThat(api.getNamespace(NAME).getManaged()).isTrue();
         assertThat(api.getHistory(NAME).getInterval()).isEqualTo("10s");
         assertThat(api.listNamespaces(NAME, null, "name").getNamespaces()).hasSize(1);
+    }
+
+    private static void documents(EnrollmentApi enrollment, NamespacesApi api) throws ApiException {
+        String name = "documented";
+        NamespaceDocumentKubernetesAnyOf rule =
+                new NamespaceDocumentKubernetesAnyOf().namespace("db").serviceAccount("a").statefulSet("a").nodeIds("1-5");
+        NamespaceDocument document =
+                new NamespaceDocument().credentialLifetime("2h").kubernetes(new NamespaceDocumentKubernetes(rule));
+        NamespaceChangeResult created = enrollment.createNamespace(new NewNamespace().name(name).document(document), null);
+        assertThat(created.getResult()).isEqualTo(NamespaceChangeResult.ResultEnum.CREATED);
+        assertThat(created.getSettings().getKubernetes().getActualInstance()).isEqualTo(rule);
+
+        NamespaceDocument update = new NamespaceDocument().quotaNodes("7").kubernetes(new NamespaceDocumentKubernetes("default"));
+        NamespaceChange change = new NamespaceChange().document(update);
+        assertThat(api.configureNamespace(name, change, true).getChanges()).containsExactly("kubernetes", "quota-nodes");
+        assertThat(api.configureNamespace(name, change, null).getResult())
+                .isEqualTo(NamespaceChangeResult.ResultEnum.UPDATED);
+
+        NamespaceDocument shown = api.getNamespace(name).getDocument();
+        assertThat(shown.getCredentialLifetime()).isEqualTo("2h");
+        assertThat(shown.getQuotaNodes()).isEqualTo("7");
+        assertThat(api.applyNamespace(name, new NamespaceChange().document(shown), null, null).getResult())
+                .isEqualTo(NamespaceChangeResult.ResultEnum.UNCHANGED);
     }
 }

@@ -3,6 +3,7 @@ package io.rollcall.server.app;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.access.transport.DirectMemory;
 import io.rollcall.server.admin.AdminConsole;
+import io.rollcall.server.admin.namespace.NamespaceFacade;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
@@ -11,6 +12,8 @@ import io.rollcall.server.base.config.ConfigSource;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.NamespaceConfig;
 import io.rollcall.server.base.config.NamespaceDocument;
+import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.base.config.NamespaceKind;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.logging.LogLevel;
 import io.rollcall.server.base.reload.SimulatedHangUp;
@@ -26,6 +29,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
@@ -116,11 +120,11 @@ public final class EmbeddedGateway {
         return () -> hasEnded.complete(null);
     }
 
-    /** Returns the operations behind the console's enrollment pages, for an administrator of all namespaces. */
+    /** Returns the operations behind the console's pages, for an administrator of all namespaces. */
     public AdminFacade enrollment() {
         try {
             AdminFacade.Factory facades = (AdminFacade.Factory) field(gateway.admin, "facades");
-            return facades.forRoles(RoleBindings.everywhere(Role.ADMINISTRATOR)).enrollment();
+            return facades.forRoles(RoleBindings.everywhere(Role.ADMINISTRATOR));
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("Gateway has no field admin.facades", e);
         }
@@ -129,13 +133,20 @@ public final class EmbeddedGateway {
     /** Applies the namespaces of a single gateway's configuration file, without an audit record. */
     public void apply(Path file) {
         // Reading the file gives each namespace an explicit policy, which must not override this gateway's option.
-        String policy = enrollment().defaults().get(Setting.BOOTSTRAP_POLICY);
+        NamespaceFacade namespaces = enrollment().namespaces();
+        String policy = namespaces.defaults(NamespaceKind.EXTERNAL).get(NamespaceKey.BOOTSTRAP_POLICY);
         GatewayConfig source = new ConfigSource(file, Map.of(Setting.BOOTSTRAP_POLICY.name(), policy)).read();
         try {
             for (NamespaceConfig namespace : source.namespaces()) {
-                NamespaceDocument definition = new NamespaceDocument(
-                        namespace.trustOnDisk(), source.ownSettings().get(namespace.name()));
-                enrollment().applyNamespace(EnrollingGateway.ADMIN, definition, false, NamespaceEditor.Step.STORE);
+                NamespaceDocument document = new NamespaceDocument(
+                        namespace.name(),
+                        NamespaceKind.EXTERNAL,
+                        source.ownSettings().get(namespace.name()),
+                        Set.of(),
+                        namespace.trustOnDisk());
+                namespaces
+                        .change(document, NamespaceEditor.Mode.APPLY)
+                        .apply(EnrollingGateway.ADMIN, NamespaceEditor.Step.STORE);
             }
         } catch (IOException | ChangeRefusedException e) {
             throw new AssertionError("cannot apply " + file, e);

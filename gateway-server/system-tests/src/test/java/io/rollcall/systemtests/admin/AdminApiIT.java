@@ -54,7 +54,7 @@ class AdminApiIT {
             "POST /namespaces/{name}/mute",
             "{'duration': '1m', 'reason': 'a test'}",
             "PATCH /namespaces/{name}",
-            "{'node_timeout': '3h'}",
+            "{'document': {'node-timeout': '3h'}}",
             "POST /certificates/block",
             CERTIFICATE,
             "POST /certificates/unblock",
@@ -89,12 +89,15 @@ class AdminApiIT {
 
     @Test
     void everyEnrollmentOperation_matchesItsSchemas_andRevealsNoSecret() throws Exception {
-        String rule = "{'namespace': 'db', 'service_account': 'raft', 'stateful_set': 'raft', 'node_ids': '0-4',"
-                + " 'issuer': 'https://example.org', 'jwks': 'https://localhost:1/keys', 'jwks_ca': ''}";
-        api.ok("POST /namespaces", "{'name': 'schemas', 'credential_lifetime': 600, 'kubernetes': " + rule + "}");
-        JsonNode configured = api.ok("PATCH /namespaces/schemas", "{'discovery_credentials': 'certificate'}");
-        assertThat(configured.get("credential_lifetime").asInt()).isEqualTo(600);
-        assertThat(configured.at("/kubernetes/node_ids").asText()).isEqualTo("0-4");
+        String rule = "{'namespace': 'db', 'service-account': 'raft', 'stateful-set': 'raft', 'node-ids': '0-4',"
+                + " 'issuer': 'https://example.org', 'jwks': 'https://localhost:1/keys'}";
+        api.ok(
+                "POST /namespaces",
+                "{'name': 'schemas', 'document': {'credential-lifetime': '10m', 'kubernetes': " + rule + "}}");
+        JsonNode configured =
+                api.ok("PATCH /namespaces/schemas", "{'document': {'discovery-credentials': 'certificate'}}");
+        assertThat(configured.at("/settings/credential-lifetime").asText()).isEqualTo("10m");
+        assertThat(configured.at("/settings/kubernetes/node-ids").asText()).isEqualTo("0-4");
         JoinToken token = JoinToken.parse(
                 api.ok("POST /namespaces/schemas/join-tokens", "{'node_ids': '7-9', 'max_uses': 2, 'lifetime': '1m'}")
                         .get("token")
@@ -268,6 +271,7 @@ class AdminApiIT {
                         details.get("revision"),
                         details.get("mute"),
                         details.get("enrollment"),
+                        details.get("settings"),
                         backend.admin().joinTokens().all(namespace).stream()
                                 .map(JoinTokenRecord::revocation)
                                 .toList(),
@@ -284,7 +288,7 @@ class AdminApiIT {
     @Test
     void theCommands_enrollRotateRevokeAndDelete() throws Exception {
         AdminCli cli = AdminCli.create(dir, gateway.consoleUrl() + "/", ca, TOKEN);
-        assertThat(cli.ok("namespace create shop --credential-lifetime 10m").err())
+        assertThat(cli.ok("namespace create shop --set credential-lifetime=10m").err())
                 .contains("rollcall join-token create shop --admin ");
         Result created = cli.ok("join-token create shop --uses 3 --node-ids 0-7 --lifetime 2h");
         assertThat(created.out()).hasLineCount(1);
@@ -305,7 +309,7 @@ class AdminApiIT {
                 .containsPattern("alpha +" + TYPE_OF_ALPHA);
 
         assertThat(cli.ok("namespace rotate-ca shop").out())
-                .containsPattern("credential lifetime +10m")
+                .containsPattern("credential-lifetime +10m")
                 .containsPattern("identities +2 enrolled, 2 outdated")
                 .containsPattern("CA 1 +signs since \\S+, retires by ")
                 .containsPattern("CA 2 +trusted, signs by ");
@@ -350,13 +354,14 @@ class AdminApiIT {
         assertThat(unconfirmed.err()).contains("only one Kubernetes rule", "stateful-set=raft", "pass --yes");
         assertThat(cli.ok("namespace show shop").out()).contains("stateful-set=raft,node-ids=10-19");
         assertThat(cli.ok(second + " --yes").out()).contains("stateful-set=web", "rollcall/rollcall.dev/shop");
-        assertThat(cli.ok("namespace configure shop --credential-lifetime default")
+        assertThat(cli.ok("namespace configure shop --set credential-lifetime=default")
                         .out())
-                .containsPattern("credential lifetime +1d")
+                .containsPattern("credential-lifetime +1d")
                 .containsPattern("lifetime for pods +1h");
-        assertThat(cli.ok("namespace configure shop --credential-lifetime 10m").out())
+        assertThat(cli.ok("namespace configure shop --set credential-lifetime=10m")
+                        .out())
                 .containsPattern("lifetime for pods +10m");
-        AdminCli.Result removal = cli.ok("namespace configure shop --kubernetes none");
+        AdminCli.Result removal = cli.ok("namespace configure shop --kubernetes default");
         assertThat(removal.out()).contains("10m").doesNotContain("pods");
         assertThat(removal.err()).contains("does not stop the pods", "revoke their nodes");
 
@@ -376,9 +381,9 @@ class AdminApiIT {
                 .contains(TYPE_OF_ALPHA)
                 .containsPattern("bootstrap-policy +once");
         cli.ok("namespace create cache --bootstrap-policy when-empty");
-        cli.ok("namespace configure cache --credential-lifetime 2h --set node-timeout=3h");
+        cli.ok("namespace configure cache --set credential-lifetime=2h --set node-timeout=3h");
         assertThat(cli.ok("namespace show cache").out())
-                .containsPattern("(?s)node-timeout +3h.*bootstrap-policy +when-empty");
+                .containsPattern("(?s)bootstrap-policy +when-empty.*node-timeout +3h");
         assertThat(backend.activePolicy("cache")).isEqualTo("when-empty");
 
         assertThat(cli.ok("namespace configure cache --bootstrap-policy once").err())
@@ -387,8 +392,7 @@ class AdminApiIT {
         assertThat(cli.ok("namespace configure cache --bootstrap-policy when-empty")
                         .err())
                 .contains("Never use when-empty for a cluster with disks");
-        assertThat(new AuditLines(gateway.dataDir()).text())
-                .contains("cache: bootstrap-policy when-empty (was bootstrap-policy once)");
+        assertThat(new AuditLines(gateway.dataDir()).text()).contains("cache: bootstrap-policy when-empty (was once)");
 
         api.ok("DELETE /namespaces/cache", "{'confirm': 'cache'}");
         await().until(() -> cli.run("namespace create cache").exitCode() == 0);
@@ -406,13 +410,10 @@ class AdminApiIT {
         cli.assertFails("namespace create " + name + " --set quota-nodes=1", 1, "Nothing was changed");
         cli.assertFails("namespace create Upper", 2, "name: ", "lower-case");
         cli.assertFails(
-                "namespace create odd --bootstrap-policy always", 2, "bootstrap_policy: ", "[once, when-empty]");
-        cli.assertFails("namespace create brief --credential-lifetime 1s", 2, "30s to 7d");
-        cli.assertFails(
-                "namespace create pods --kubernetes namespace=db",
-                2,
-                "kubernetes.service_account: this field is required");
-        cli.assertFails("namespace create pods --kubernetes sts=db", 2, "'sts=db' is unknown");
+                "namespace create odd --bootstrap-policy always", 2, "bootstrap-policy: ", "[once, when-empty]");
+        cli.assertFails("namespace create brief --set credential-lifetime=1s", 2, "30s to 7d");
+        cli.assertFails("namespace create pods --kubernetes namespace=db", 2, "kubernetes: service-account is missing");
+        cli.assertFails("namespace create pods --kubernetes sts=db", 2, "sts is an unknown key");
         cli.assertFails("join-token create " + name + " --node-id 1 --reader a", 2, "only one of");
         cli.assertFails("join-token create " + name + " --node-id 1 --uses 2", 2, "can be used only once");
         cli.assertFails("node revoke " + name + " 9 --json", 5, "{\"error\":\"node/9 is not listed");

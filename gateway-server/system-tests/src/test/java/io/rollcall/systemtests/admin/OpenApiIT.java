@@ -51,7 +51,6 @@ class OpenApiIT {
             Map.entry("/teams/{team}", "PATCH /teams/{team}"),
             Map.entry("/teams/{team}/delete", "DELETE /teams/{team}"),
             Map.entry("/create-namespace", "POST /namespaces"),
-            Map.entry("/namespaces/{name}/configure", "PATCH /namespaces/{name}"),
             Map.entry("/namespaces/{name}/delete", "DELETE /namespaces/{name}"),
             Map.entry("/accounts/{user}/remove", "DELETE /accounts/{user}"));
 
@@ -136,7 +135,7 @@ class OpenApiIT {
         new TestEnrollment(fixture).create("generated");
         fixture.register("generated", 1, List.of(TestNode.leader(1)));
         Path tools = Checkout.path("gateway-server/system-tests/target/openapi-generator");
-        Path document = Checkout.path("admin-ui/src/main/resources/io/rollcall/server/admin/api/openapi.yaml");
+        Path document = Checkout.path("admin-ui/src/main/resources/io/rollcall/server/admin/web/json/openapi.yaml");
         Path calls = Checkout.path("gateway-server/system-tests/src/test/resources/GeneratedClientCalls.java");
         String sources = dir.resolve("src/main/java").toString();
         String classPath = System.getProperty("java.class.path") + ":" + tools.resolve("jakarta.annotation-api.jar");
@@ -185,7 +184,7 @@ class OpenApiIT {
         String reason = "{'reason': 'a test'}";
         String certificate = "{'member': 'alpha/node/7', 'serial': '1F:2E', 'reason': 'stolen'}";
         api.ok("POST /certificates/block", certificate);
-        api.ok("PATCH /namespaces/alpha", "{'quota_nodes': '5', 'reason': 'a test'}");
+        api.ok("PATCH /namespaces/alpha", "{'document': {'quota-nodes': '5'}, 'reason': 'a test'}");
         api.ok("POST /accounts", "{'user': 'anna', 'role': 'viewer', 'namespaces': ['alpha']}");
         api.ok("POST /api-tokens", "{'name': 'job', 'role': 'operator', 'all_namespaces': true, 'lifetime': '1d'}");
 
@@ -211,7 +210,7 @@ class OpenApiIT {
                 .encodeToString(Files.readAllBytes(fixture.certs.dir().resolve("alpha/jwks.json")));
         api.ok(
                 "PUT /namespaces/applied",
-                "{'definition': {'trust-bundle': 'ca', 'jwks': 'keys', 'issuer': 'a'}, 'files': {'ca': '" + ca
+                "{'document': {'trust-bundle': 'ca', 'jwks': 'keys', 'issuer': 'a'}, 'files': {'ca': '" + ca
                         + "', 'keys': '" + keys + "'}}");
         api.ok("POST /namespaces/alpha/evict-nodes", "{'nodes': ['2'], 'reason': 'a test'}");
         TestEnrollment enrollment = new TestEnrollment(fixture);

@@ -121,14 +121,14 @@ class ProvisioningIT {
         runScript();
 
         assertThat(state()).isEqualTo(before);
-        assertThat(admin.ok("namespace create alpha --json").out()).contains("\"changed\":false");
+        assertThat(admin.ok("namespace create alpha --json").out()).contains("\"result\":\"unchanged\"");
     }
 
     @Test
     void otherArguments_areRefused_withAStableReason() {
         admin.ok("namespace create brief --set node-timeout=6s");
         assertReason(admin, "namespace create brief --set node-timeout=7s", 1, "already_exists");
-        assertReason(admin, "namespace create brief --credential-lifetime 2h", 1, "already_exists");
+        assertReason(admin, "namespace create brief --set credential-lifetime=2h", 1, "already_exists");
         String create = "api-token create alpha-admin --namespace alpha --output ";
         assertReason(admin, create + tenant.adminFile() + " --role viewer", 1, "already_exists");
         assertReason(admin, create + dir.resolve("other.json"), 1, "already_exists");

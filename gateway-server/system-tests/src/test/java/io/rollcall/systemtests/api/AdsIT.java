@@ -58,7 +58,7 @@ class AdsIT {
     static void start() throws Exception {
         files = new TenantFiles(dir);
         TenantFiles.write(
-                files.yaml, files.original(files.yaml).replace("  beta:\n", "  beta:\n    quotas: {read-rate: 40}\n"));
+                files.yaml, files.original(files.yaml).replace("  beta:\n", "  beta:\n    quota-read-rate: 40\n"));
         // These nodes send no heartbeats. Use long timeouts so that no node becomes suspected, which would cause an
         // unexpected xDS update.
         gateway = files.gateway(dir)

@@ -135,7 +135,7 @@ class ClusterIT {
                     .as("links and commands use the external URL")
                     .contains("href=\"https://b.example/\"", "https://b.example/api/v1/gateways");
 
-            Map<String, String> quota = Map.of("quota_nodes", "2");
+            Map<String, String> quota = Map.of("quota-nodes", "2");
             assertThat(firstConsole.submit("/namespaces/alpha/settings", quota).statusCode())
                     .isEqualTo(303);
             await().untilAsserted(() -> assertThat(standbyConsole.page("/api/v1/namespaces/alpha/quotas"))

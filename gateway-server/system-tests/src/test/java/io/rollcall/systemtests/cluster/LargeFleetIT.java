@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
-import com.google.common.base.Joiner;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
@@ -33,6 +32,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -63,13 +63,11 @@ class LargeFleetIT {
     void createFiles() throws IOException {
         files = new TenantFiles(dir);
         files.certs.issue(NodeRange.of("alpha", 1, NODES));
-        Map<String, String> timeouts = NamespaceSettings.NONE
-                .withInitialTimeouts(NamespaceSettings.NONE)
-                .values();
-        TenantFiles.write(
-                files.yaml,
-                files.withAlphaSetting(
-                        Joiner.on("\n    ").withKeyValueSeparator(": ").join(timeouts)));
+        NamespaceSettings timeouts = NamespaceSettings.NONE.withInitialTimeouts(NamespaceSettings.NONE);
+        String lines = timeouts.keys().stream()
+                .map(key -> key + ": " + timeouts.text(key))
+                .collect(Collectors.joining("\n    "));
+        TenantFiles.write(files.yaml, files.withAlphaSetting(lines));
     }
 
     @AfterEach

@@ -66,7 +66,7 @@ class ConsoleAdmissionIT {
             assertThat(connectAndGetTlsAlert(gateway)).isEqualTo(CERTIFICATE_REVOKED);
             sibling.assertStillConnected();
 
-            submitSuccessfully(admin, NODE_QUOTA_PATH, Map.of("quota_nodes", "2"));
+            submitSuccessfully(admin, NODE_QUOTA_PATH, Map.of("quota-nodes", "2"));
             assertQuotaExceeded(gateway);
         }
         try (RunningGateway gateway = builder.start()) {
@@ -82,7 +82,7 @@ class ConsoleAdmissionIT {
                     admin,
                     "/certificates/unblock?member=" + blocked.get("member") + "&serial=" + blocked.get("serial"),
                     Map.of());
-            submitSuccessfully(admin, NODE_QUOTA_PATH, Map.of("quota_nodes", ""));
+            submitSuccessfully(admin, NODE_QUOTA_PATH, Map.of("quota-nodes", ""));
             try (MemberChannel unblocked = NodeCalls.node(gateway, 1);
                     MemberChannel third = NodeCalls.node(gateway, 3)) {
                 assertThat(NodeCalls.register(unblocked, 1, 11).getStatus()).isEqualTo("registered");
@@ -148,7 +148,7 @@ class ConsoleAdmissionIT {
                     .isEqualTo(303);
             assertThat(submit(user, "/certificates/block", sibling).statusCode())
                     .isEqualTo(403);
-            assertThat(submit(user, NODE_QUOTA_PATH, Map.of("quota_nodes", "500"))
+            assertThat(submit(user, NODE_QUOTA_PATH, Map.of("quota-nodes", "500"))
                             .statusCode())
                     .isIn(403, 404);
         }

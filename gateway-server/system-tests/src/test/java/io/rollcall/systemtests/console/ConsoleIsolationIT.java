@@ -115,7 +115,7 @@ class ConsoleIsolationIT {
                         Map.entry("namespace", namespace),
                         Map.entry("name", namespace),
                         Map.entry("lifetime", "1h"),
-                        Map.entry("bootstrap_policy", "once")));
+                        Map.entry("bootstrap-policy", "once")));
     }
 
     /**

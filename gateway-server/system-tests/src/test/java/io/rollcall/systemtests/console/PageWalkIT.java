@@ -64,7 +64,6 @@ class PageWalkIT extends ChromiumIT {
             "/create-namespace",
             "/namespaces/managed/join-tokens",
             "/namespaces/managed/settings",
-            "/namespaces/managed/configure",
             "/namespaces/managed/delete",
             "/namespaces/managed/rotate-ca",
             "/namespaces/managed/join-tokens/usable000000/revoke",
@@ -229,7 +228,7 @@ class PageWalkIT extends ChromiumIT {
         fixture.submit(
                 "/certificates/block",
                 Map.of("member", name + "/node/11", "serial", "77aa01", "reason", "the disk was stolen"));
-        fixture.submit("/namespaces/" + name + "/settings", Map.of("quota_nodes", "8"));
+        fixture.submit("/namespaces/" + name + "/settings", Map.of("quota-nodes", "8"));
     }
 
     /** Adds the namespace "managed" during a CA rotation, with join tokens and identities in every state. */

@@ -62,21 +62,49 @@ class SetupPagesIT {
     @Test
     void theSettings_keepTheChosenPolicy_whileAnInvalidQuotaIsCorrected() throws Exception {
         open("/namespaces/" + namespace + "/settings");
-        assertThat(page.getByLabel("Metadata size")).isHidden();
+        assertThat(page.getByLabel("quota-metadata")).isHidden();
         check("settings");
         page.getByLabel("In-memory cluster").check();
         page.click("#quota-settings summary");
-        page.getByLabel("Metadata size").fill("much");
+        page.getByLabel("quota-metadata").fill("much");
         page.getByText("Save settings").click();
-        assertThat(page.getByLabel("Metadata size")).hasAttribute("aria-invalid", "true");
+        assertThat(page.getByLabel("quota-metadata")).hasAttribute("aria-invalid", "true");
         check("settings-refused");
 
-        page.getByLabel("Metadata size").fill("1MiB");
+        page.getByLabel("quota-metadata").fill("1MiB");
         page.getByText("Save settings").click();
 
         assertThat(page.locator("#saved")).isVisible();
-        assertThat(page.getByLabel("Metadata size")).hasValue("1MiB");
+        assertThat(page.getByLabel("quota-metadata")).hasValue("1MiB");
         assertThat(admin.activePolicy(namespace)).isEqualTo("when-empty");
+    }
+
+    @Test
+    void theCreationForm_keepsItsValues_whileAnIncompleteRuleIsCorrected() {
+        open("/create-namespace");
+        assertThat(page.getByLabel("node-timeout")).isHidden();
+        page.fill("#name", "pods");
+        page.click("#more-settings > summary");
+        page.getByLabel("discovery-credentials").selectOption("certificate");
+        page.click("#quota-settings summary");
+        page.getByLabel("quota-nodes").fill("7");
+        page.click("#kubernetes summary");
+        Map.of("namespace", "db", "service-account", "raft", "stateful-set", "raft")
+                .forEach((part, value) -> page.fill("[name='kubernetes." + part + "']", value));
+        page.getByText("Create namespace").click();
+        assertThat(page.locator(".refusal")).containsText("node-ids is missing");
+        assertThat(page.getByLabel("quota-nodes")).isVisible();
+        check("creation-refused");
+
+        page.fill("[name='kubernetes.node-ids']", "1-5");
+        page.getByText("Create namespace").click();
+        page.waitForURL("**/connect?*");
+
+        open("/namespaces/pods/settings");
+        assertThat(page.getByLabel("discovery-credentials")).hasValue("certificate");
+        assertThat(page.getByLabel("quota-nodes")).hasValue("7");
+        assertThat(page.locator("[name='kubernetes.stateful-set']")).hasValue("raft");
+        check("settings-with-rule");
     }
 
     @Test

@@ -147,7 +147,7 @@ class UpgradeIT {
     }
 
     private void createTenants() throws Exception {
-        run("old/bin/rollcall namespace create db --credential-lifetime 1m");
+        run("old/bin/rollcall namespace create db --set credential-lifetime=1m");
         run("old/bin/rollcall namespace create web --bootstrap-policy when-empty --set node-timeout=2m");
         run("old/bin/rollcall api-token create tenant --namespace web --role viewer --output tenant.json");
         memberToken = createToken("db --uses 3");
@@ -173,10 +173,10 @@ class UpgradeIT {
             state.putAll(fields(
                     "namespace show " + namespace,
                     "name",
-                    "/enrollment/credential_lifetime",
+                    "/settings/credential-lifetime",
                     "/enrollment/cas/0/certificate",
                     "/bootstrap_policy",
-                    "/node_timeout",
+                    "/settings/node-timeout",
                     "/epoch"));
             state.putAll(fields("join-token list " + namespace, "id", "/state", "/uses", "/max_uses", "/expires_at"));
             state.putAll(fields(

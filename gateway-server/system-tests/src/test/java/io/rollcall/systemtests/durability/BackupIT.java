@@ -104,8 +104,7 @@ class BackupIT {
     private void backUpAndRestore(String from, String to) throws Exception {
         DevCerts certs = DevCerts.in(dir.resolve("a/certs"));
         certs.issue(NodeRange.of("alpha", 1, 5));
-        String text =
-                Files.readString(certs.configuration()).replace("  alpha:\n", "  alpha:\n    quotas: {nodes: 2}\n");
+        String text = Files.readString(certs.configuration()).replace("  alpha:\n", "  alpha:\n    quota-nodes: 2\n");
         String withQuota = "--config=" + Files.writeString(certs.dir().resolve("quota.yaml"), text);
         GatewayBuilder source = gateway("a", from).certs(certs).options(withQuota);
         // If either store is etcd, the trust and the quota must come from the backup.

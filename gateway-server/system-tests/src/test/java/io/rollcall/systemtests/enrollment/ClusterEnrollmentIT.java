@@ -1,6 +1,5 @@
 package io.rollcall.systemtests.enrollment;
 
-import static io.rollcall.systemtests.harness.EnrollingGateway.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -10,8 +9,8 @@ import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.protocol.JoinToken;
+import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceSettings;
-import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.testing.FakeFreshness;
@@ -115,12 +114,7 @@ class ClusterEnrollmentIT {
                     replies.stream().map(ClusterEnrollmentIT::outcome).toList().indexOf("node/1"));
             await().until(() -> key.renew(second, "node/1").status() == 200);
 
-            admin.admin()
-                    .configureNamespace(
-                            ADMIN,
-                            admin.admin().record(namespace).orElseThrow(),
-                            NamespaceSettings.NONE.with(Setting.BOOTSTRAP_POLICY, "when-empty"),
-                            null);
+            admin.configure(namespace, NamespaceSettings.NONE.with(NamespaceKey.BOOTSTRAP_POLICY, "when-empty"));
             try (MemberChannel node = key.renew(second, "node/1").connect(second)) {
                 await("the other gateway to apply the policy")
                         .until(() -> NodeCalls.bootstrapPolicy(node).equals("when-empty"));

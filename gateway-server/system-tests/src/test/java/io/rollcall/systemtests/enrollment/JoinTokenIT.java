@@ -448,12 +448,7 @@ class JoinTokenIT {
         assertThatThrownBy(() -> admin.admin().namespaces().rotateCa(ADMIN, namespace, false))
                 .hasMessageContaining("in progress");
         // Credentials that are issued now must not outlive the old CA.
-        admin.admin()
-                .configureNamespace(
-                        ADMIN,
-                        admin.admin().record(namespace).orElseThrow(),
-                        NamespaceSettings.NONE,
-                        NamespaceSettings.NONE.with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofDays(7)));
+        admin.configure(namespace, NamespaceSettings.NONE.with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofDays(7)));
 
         gateway.clock().stepWallClock(Duration.ofHours(24).minusMinutes(1));
         Reply withOldCa = key.renew(gateway, "node/1");
@@ -551,20 +546,23 @@ class JoinTokenIT {
 
     @Test
     void aNameThatIsInvalidOrInUse_isRefused() {
-        Map<String, String> problems = Map.of(
+        Map<String, String> inUse = Map.of(
                 namespace,
                 "already exists",
                 "alpha",
-                GatewayBuilder.isEtcdRun() ? "already exists" : "configuration file",
-                "gateway",
-                "reserved",
-                "Alpha",
-                "characters from a-z");
-        problems.forEach(
-                (name, message) -> assertThatThrownBy(() -> admin.createNamespace(name, NamespaceSettings.NONE))
-                        .as(name)
-                        .isInstanceOf(ChangeRefusedException.class)
-                        .hasMessageContaining(message));
+                GatewayBuilder.isEtcdRun() ? "already exists" : "configuration file");
+        Map<String, String> invalid = Map.of("gateway", "reserved", "Alpha", "characters from a-z");
+
+        inUse.forEach((name, message) -> assertCreationFails(name, ChangeRefusedException.class, message));
+        invalid.forEach((name, message) -> assertCreationFails(name, IllegalArgumentException.class, message));
+    }
+
+    private void assertCreationFails(String name, Class<? extends Exception> type, String message) {
+        // Without a setting that differs, creating an existing managed namespace again would succeed.
+        assertThatThrownBy(() -> admin.createNamespace(name, NamespaceSettings.NONE.with(NamespaceKey.QUOTA_NODES, 1)))
+                .as(name)
+                .isInstanceOf(type)
+                .hasMessageContaining(message);
     }
 
     private void assertRefused(Reply credentials) throws Exception {

@@ -55,7 +55,7 @@ class NamespaceDeletionIT {
             ApiClient oldUser = api.withNewToken("old", "administrator", "shop");
             api.ok("POST /accounts", "{'user': 'anna', 'role': 'viewer', 'namespaces': ['shop', 'beta']}");
 
-            api.ok("PATCH /namespaces/shop", "{'quota_nodes': '4711', 'reason': 'old secret'}");
+            api.ok("PATCH /namespaces/shop", "{'document': {'quota-nodes': '4711'}, 'reason': 'old secret'}");
             assertThat(oldUser.ok("GET /audit").toString()).contains("old secret");
 
             assertThat(oldUser.send("DELETE /namespaces/shop", "{'confirm': 'shop'}")
@@ -217,7 +217,7 @@ class NamespaceDeletionIT {
             runWithBackupFile("backup", builder);
             admin.delete("shop");
             new Tenant(gateway, "shop").close();
-            admin.api().ok("PATCH /namespaces/shop", "{'quota_nodes': '9', 'reason': 'a secret'}");
+            admin.api().ok("PATCH /namespaces/shop", "{'document': {'quota-nodes': '9'}, 'reason': 'a secret'}");
         }
 
         runWithBackupFile("restore", builder.options("--etcd-prefix=/" + UUID.randomUUID() + "/"));
@@ -225,7 +225,7 @@ class NamespaceDeletionIT {
         try (InProcessGateway gateway = builder.start()) {
             ApiClient api = admin.at(gateway).api();
             ApiClient tenant = api.withNewToken("restored", "viewer", "shop");
-            api.ok("PATCH /namespaces/shop", "{'quota_nodes': '8', 'reason': 'restored'}");
+            api.ok("PATCH /namespaces/shop", "{'document': {'quota-nodes': '8'}, 'reason': 'restored'}");
             assertThat(tenant.ok("GET /namespaces/shop/nodes").get("nodes")).hasSize(1);
             assertThat(tenant.ok("GET /audit").toString()).contains("restored").doesNotContain("a secret");
             assertThat(api.ok("GET /audit").toString()).contains("a secret");

@@ -94,9 +94,7 @@ class PodEnrollmentIT {
     }
 
     private void configure(NamespaceSettings settings) throws Exception {
-        admin.admin()
-                .configureNamespace(
-                        ADMIN, admin.admin().record(namespace).orElseThrow(), NamespaceSettings.NONE, settings);
+        admin.configure(namespace, settings, NamespaceKey.KUBERNETES);
     }
 
     private EnrollmentClient newKey() {
@@ -157,9 +155,9 @@ class PodEnrollmentIT {
     @ParameterizedTest
     @CsvSource({", PT1H", "PT10M, PT10M", "PT24H, PT24H", "PT72H, PT72H"})
     void aPodsCredentials_lastOneHour_unlessALifetimeIsSet(Duration explicit, Duration expected) throws Exception {
-        configure(NamespaceSettings.NONE
-                .with(NamespaceKey.CREDENTIAL_LIFETIME, explicit)
-                .with(NamespaceKey.KUBERNETES, rule(keyServer.url(), CA_PEM).kubernetes()));
+        if (explicit != null) {
+            admin.configure(namespace, NamespaceSettings.NONE.with(NamespaceKey.CREDENTIAL_LIFETIME, explicit));
+        }
 
         assertThat(Long.parseLong(send(newKey(), token("web-0", "a", 0)).field("renew_after")))
                 .isCloseTo(expected.toSeconds() / 2, withinPercentage(10));

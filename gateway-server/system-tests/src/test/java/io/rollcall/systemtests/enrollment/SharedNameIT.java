@@ -41,8 +41,7 @@ class SharedNameIT {
             nodes.add(new EnrollmentClient("alpha").enroll(admin.gateway(), token));
             nodes.add(new EnrollmentClient("alpha").enroll(admin.gateway(), token));
 
-            TenantFiles.write(
-                    files.yaml, files.withAlphaSetting("quotas: {nodes: 1}\n    bootstrap-policy: when-empty"));
+            TenantFiles.write(files.yaml, files.withAlphaSetting("quota-nodes: 1\n    bootstrap-policy: when-empty"));
             admin.gateway().sendSighup();
             admin.gateway().awaitLogged(REFUSED);
             assertOnlyEnrolledNodesAreServed(admin.gateway());

@@ -213,7 +213,7 @@ class TeamExperimentsIT {
     }
 
     private String useName(String name) throws Exception {
-        api.ok("POST /namespaces", "{'name': '" + name + "', 'delete_when_idle': 15}");
+        api.ok("POST /namespaces", "{'name': '" + name + "', 'document': {'delete-when-idle': '15s'}}");
         JsonNode created = api.ok("POST /namespaces/" + name + "/join-tokens", "{}");
         JoinToken token = JoinToken.parse(created.get("token").asText());
         EnrollmentClient.Reply credentials = new EnrollmentClient(name).enroll(gateway, token);

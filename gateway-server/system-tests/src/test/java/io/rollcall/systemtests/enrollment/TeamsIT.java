@@ -89,23 +89,23 @@ class TeamsIT {
                     .contains("created, with 2 of 4");
             assertThat(admin.ok("team create ml --adopt").out()).contains("unchanged");
             admin.ok("team create shop");
-            admin.ok(apply("ml-pki", trust + ", quotas: {nodes: 7}"));
-            admin.ok(apply("ml-old", "managed: true, quotas: {nodes: 9}"));
+            admin.ok(apply("ml-pki", trust + ", quota-nodes: 7"));
+            admin.ok(apply("ml-old", "managed: true, quota-nodes: 9"));
             adopted.assertUndisturbed();
             assertThat(admin.ok("namespace show ml-old").out()).containsPattern("team +ml");
 
             AdminCli team = cli(gateway, "administrator");
             AdminCli operator = cli(gateway, "operator");
             team.ok("namespace create ml-db --delete-when-idle 1h --set node-timeout=1m --bootstrap-policy once");
-            team.ok("namespace configure ml-db --credential-lifetime 2h");
+            team.ok("namespace configure ml-db --set credential-lifetime=2h");
             team.ok(apply("ml-ci", "managed: true, discovery-credentials: certificate"));
             for (String command : List.of("create ml-x", "configure ml-db")) {
                 team.assertFails("namespace " + command + " --set quota-nodes=9", 1, "cannot set quota-nodes");
                 team.assertFails("namespace " + command + " --kubernetes " + RULE, 1, "cannot set kubernetes");
-                operator.assertFails("namespace " + command + " --credential-lifetime 3h", 1, "administrator role");
+                operator.assertFails("namespace " + command + " --set credential-lifetime=3h", 1, "administrator role");
             }
             for (String option : List.of("", " --dry-run")) {
-                team.assertFails(apply("ml-old", "managed: true, quotas: {nodes: default}") + option, 1, "quota-nodes");
+                team.assertFails(apply("ml-old", "managed: true, quota-nodes: default") + option, 1, "quota-nodes");
                 team.assertFails(apply("ml-x", trust) + option, 1, "cannot set trust-bundle");
                 team.assertFails(apply("shop-x", "managed: true") + option, 1, "start with ml-");
                 team.assertFails(apply("ml-x", "managed: true") + option, 1, "maximum number of namespaces");

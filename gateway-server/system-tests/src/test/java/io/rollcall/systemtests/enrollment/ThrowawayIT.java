@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when the gateway deletes an idle namespace, and when it must not (E7). */
 class ThrowawayIT {
-    private static final String CREATE = "namespace create trial --delete-when-idle 1m --credential-lifetime 5m";
+    private static final String CREATE = "namespace create trial --delete-when-idle 1m --set credential-lifetime=5m";
 
     private final GatewayClock clock = new GatewayClock();
     private final EnrollmentClient key = new EnrollmentClient("trial");
@@ -219,9 +219,9 @@ class ThrowawayIT {
                         "create other --uses 2",
                         "require --join-token",
                         "configure db --set delete-when-idle=1h",
-                        "only when a managed namespace is created",
+                        "only when the namespace is created",
                         "configure alpha --set delete-when-idle=1h",
-                        "only when a managed namespace is created",
+                        GatewayBuilder.isEtcdRun() ? "only a managed namespace has this key" : "configuration file",
                         "apply -f " + file,
                         "delete-when-idle")
                 .forEach((command, message) -> {
@@ -229,15 +229,15 @@ class ThrowawayIT {
                     assertThat(result.exitCode()).as(command).isNotZero();
                     assertThat(result.err()).as(command).contains(message);
                 });
-        assertThat(api().send("PATCH /namespaces/trial", "{'delete_when_idle': null}")
+        assertThat(api().send("PATCH /namespaces/trial", "{'document': {'delete-when-idle': 'default'}}")
                         .message())
-                .contains("only when a managed namespace is created");
+                .contains("only when the namespace is created");
 
         cli.apply(Files.writeString(file, "namespaces: {trial: {managed: true, credential-lifetime: 1h}}"));
-        cli.ok("namespace configure trial --credential-lifetime 2h");
+        cli.ok("namespace configure trial --set credential-lifetime=2h");
         cli.ok("namespace rotate-ca trial");
 
-        assertThat(cli.ok("namespace show trial").out()).containsPattern("delete when idle +1m");
+        assertThat(cli.ok("namespace show trial").out()).containsPattern("delete-when-idle +1m");
         assertDeletedAfter(60);
     }
 

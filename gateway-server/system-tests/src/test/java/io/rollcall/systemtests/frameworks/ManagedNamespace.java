@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Node;
+import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import java.nio.file.Files;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.awaitility.core.ConditionFactory;
 
@@ -31,8 +31,9 @@ final class ManagedNamespace implements AutoCloseable {
         this.name = name;
         gatewayPort = gateway.gateway().port();
         dir = Files.createDirectories(parent.resolve(name));
-        NamespaceSettings settings =
-                new NamespaceSettings(Map.of("bootstrap-policy", policy)).withInitialTimeouts(NamespaceSettings.NONE);
+        NamespaceSettings settings = NamespaceSettings.NONE
+                .with(NamespaceKey.BOOTSTRAP_POLICY, policy)
+                .withInitialTimeouts(NamespaceSettings.NONE);
         gateway.createNamespace(name, settings);
         for (int id = 1; id < OBSERVER; id++) {
             enroll(gateway, id).close();

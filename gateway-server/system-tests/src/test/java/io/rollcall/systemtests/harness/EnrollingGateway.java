@@ -3,15 +3,22 @@ package io.rollcall.systemtests.harness;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.protocol.JoinToken;
+import io.rollcall.server.admin.namespace.NamespaceFacade;
 import io.rollcall.server.admin.viewer.Actor;
 import io.rollcall.server.admin.viewer.AdminFacade;
+import io.rollcall.server.base.config.NamespaceDocument;
+import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.base.config.NamespaceKind;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.NodeIdRange;
 import io.rollcall.server.base.identity.IdentityName;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.authority.MasterKey;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
 import io.rollcall.server.tenant.identity.EnrolledIdentity;
 import io.rollcall.server.tenant.jointoken.JoinTokenOptions;
+import io.rollcall.server.tenant.namespace.NamespaceEditor.Mode;
+import io.rollcall.server.tenant.namespace.NamespaceEditor.Step;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,6 +28,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -62,8 +70,36 @@ public record EnrollingGateway(InProcessGateway gateway) implements AutoCloseabl
 
     public String newNamespace(NamespaceSettings settings) throws IOException, ChangeRefusedException {
         String name = "managed-" + NAMES.incrementAndGet();
-        admin().createNamespace(ADMIN, name, settings, NamespaceSettings.NONE, null);
+        createNamespace(name, settings);
         return name;
+    }
+
+    /**
+     * Creates a managed namespace. Unless the settings have their own timeouts, it gets the gateway's instead of the
+     * shorter ones of a managed namespace, because most tests register nodes that send no heartbeats.
+     */
+    public void createNamespace(String name, NamespaceSettings settings) throws IOException, ChangeRefusedException {
+        NamespaceFacade namespaces = admin().namespaces();
+        NamespaceSettings gateways = timeouts(namespaces.defaults(NamespaceKind.EXTERNAL));
+        boolean needsTimeouts = !NamespaceSettings.includesTimeout(settings.keys())
+                && !gateways.equals(timeouts(namespaces.defaults(NamespaceKind.MANAGED)));
+        NamespaceDocument document =
+                new NamespaceDocument(new NamespaceName(name), needsTimeouts ? settings.withAll(gateways) : settings);
+        namespaces.change(document, Mode.CREATE).apply(ADMIN, Step.STORE);
+    }
+
+    private static NamespaceSettings timeouts(NamespaceSettings settings) {
+        return settings.only(key -> NamespaceSettings.includesTimeout(List.of(key)));
+    }
+
+    /** Resets the keys {@code resets}, and then applies the settings. Other keys keep their values. */
+    public void configure(String name, NamespaceSettings settings, NamespaceKey<?>... resets)
+            throws IOException, ChangeRefusedException {
+        NamespaceDocument document =
+                new NamespaceDocument(new NamespaceName(name), null, settings, Set.of(resets), null);
+        admin().namespaces()
+                .update(admin().record(name).orElseThrow(), document)
+                .apply(ADMIN, Step.STORE);
     }
 
     /** Creates a token for the next free node ids. */

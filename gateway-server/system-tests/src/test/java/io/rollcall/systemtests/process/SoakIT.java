@@ -99,7 +99,7 @@ class SoakIT {
         long before = reloads(gateway);
         files.renew(files.certs.serverIssuer().certificate(CertificateSpec.server("CN=gateway " + minute)));
         TenantFiles.write(files.crl, TestCrls.of(files.alpha.issuer()));
-        TenantFiles.write(files.yaml, files.withAlphaSetting("quotas: {nodes: " + (NODES + minute) + "}"));
+        TenantFiles.write(files.yaml, files.withAlphaSetting("quota-nodes: " + (NODES + minute)));
         gateway.sendSighup();
         await("the reload").until(() -> reloads(gateway) > before);
     }

@@ -388,7 +388,7 @@ class ReloadIT {
                     trust-bundle: gamma/ca.pem
                     jwks: gamma/jwks.json
                     issuer: %s
-                    quotas: {nodes: 1}
+                    quota-nodes: 1
                 """.formatted(gamma.name().issuer()));
 
         awaitLogged("reloaded the configuration file");
@@ -403,7 +403,7 @@ class ReloadIT {
 
     @Test
     void aChangedQuota_appliesToTheNextCall() throws Exception {
-        TenantFiles.write(files.yaml, files.withAlphaSetting("quotas: {nodes: 1}"));
+        TenantFiles.write(files.yaml, files.withAlphaSetting("quota-nodes: 1"));
         awaitImportOfAlpha();
         assertNodeQuotaExceeded(files.alpha.node(4), 4);
         assertThat(register(files.beta.node(4), 4)).isEqualTo("registered");
@@ -422,7 +422,7 @@ class ReloadIT {
 
     @Test
     void i3_anUnknownKey_changesNothing_andTheAlarmSuggestsTheNearestKey() throws Exception {
-        TenantFiles.write(files.yaml, "quota-nods: 5\n" + files.withAlphaSetting("quotas: {nodes: 1}"));
+        TenantFiles.write(files.yaml, "quota-nods: 5\n" + files.withAlphaSetting("quota-nodes: 1"));
         ExpectedAlarm alarm = new ExpectedAlarm("configuration", "gateway", "quota-nods: unknown key; did you mean");
         awaitAlarm(alarm);
         awaitLogged("did you mean 'quota-nodes'?");

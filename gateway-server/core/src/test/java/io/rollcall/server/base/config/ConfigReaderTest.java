@@ -234,7 +234,8 @@ class ConfigReaderTest {
         assertThat(defaults.get(Setting.QUOTA_READ_RATE)).isEqualTo(500);
         assertThat(defaults.get(Setting.QUOTA_NODE_WRITE_RATE)).isEqualTo(1);
 
-        Settings overridden = TestQuotas.settingsIn(read(MINIMAL + "    quota-nodes: 5\n    quota-read-rate: 7\n" + """
+        Settings overridden = TestQuotas.settingsIn(
+                        read(MINIMAL + "    quota-nodes: 5\n    quota-read-rate: 7\n" + """
                 quota-nodes: 3
                 quota-node-ids: 9
                 quota-connections: 4

@@ -86,14 +86,13 @@ class ChartIT {
                         .lines())
                 .contains("quota-nodes: 1000000", "peer-ca: both.pem", "etcd-compact: \"off\"", "log-format: text")
                 .noneMatch(line -> line.startsWith("namespaces"));
-        String tenant =
-                "{config: {namespaces: {alpha: {require-token-binding: false, quotas: {node-ids: 100000000}}}}}";
+        String tenant = "{config: {namespaces: {alpha: {require-token-binding: false, quota-node-ids: 100000000}}}}";
         assertThat(render("ConfigMap", tenant)
                         .at("/data/gateway.yaml")
                         .asText()
                         .lines()
                         .map(String::strip))
-                .contains("node-ids: 100000000", "require-token-binding: false");
+                .contains("quota-node-ids: 100000000", "require-token-binding: false");
     }
 
     @Test

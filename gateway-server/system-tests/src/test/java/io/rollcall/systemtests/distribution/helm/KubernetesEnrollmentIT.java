@@ -179,7 +179,7 @@ class KubernetesEnrollmentIT {
     @Test
     void severalGateways_enrollAndRenewPods_andAcceptNoOtherToken() throws Exception {
         List<Pod> gateways = installTwoGateways();
-        createTheNamespace(block(RULE, 0).replace("--credential-lifetime 3d", "--credential-lifetime 1m"));
+        createTheNamespace(block(RULE, 0).replace("--set credential-lifetime=3d", "--set credential-lifetime=1m"));
         administer(block(EXAMPLE, 1).replace("| kubectl", "| sed 's/replicas: 3/replicas: 1/' | kubectl"));
         Pod pod = cluster.pod("demo", "raft-0");
 
