@@ -291,7 +291,7 @@ class HazelcastIT extends InMemoryScenarios {
         await().until(() -> !replaced.isRunning());
         assertThat(logged("Rollcall is shutting down"))
                 .satisfiesExactly(first -> assertThat(first).contains("evicted"), next -> assertThat(next)
-                        .contains("the same node ID"));
+                        .contains("another process has registered as this node"));
     }
 
     @Test
