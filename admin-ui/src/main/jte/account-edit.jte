@@ -33,12 +33,12 @@
     <h2>Remove account</h2>
     <p>${name} is signed out of all sessions and cannot sign in again. All personal tokens stop working.</p>
     @if(model.issued().isEmpty())
-      <p class="muted" data-testid="credentials">No valid API token, join token, operator or reader is known to come from ${name}, and the account's teams and namespaces have no tokens.</p>
+      <p class="muted" data-testid="credentials">No usable credential is known to come from ${name}, and the account's teams and namespaces have no tokens.</p>
     @else
       <p><strong>These credentials keep working</strong> if you remove the account, change its role or reset its password. Either ${name} may have created them, directly or with an API token, or they are tokens of the account's teams and namespaces. After you remove the account or a role, the console shows the final list. Revoke those that ${name} may still hold.</p>
       @template.part.credentials(credentials = model.issued())
     @endif
-    <p class="small">Nodes, accounts and Kubernetes rules that ${name} added also keep working. Look for them in <a href="/events">Events</a>.</p>
+    <p class="small">Kubernetes rules and external CAs that ${name} added also keep working. Look for them in <a href="/events">Events</a>.</p>
     <form method="post" action="/accounts/${name}/remove">
         <input type="hidden" name="csrf" value="${model.csrf()}">
         <input type="hidden" name="version" value="${model.account().editVersion()}">

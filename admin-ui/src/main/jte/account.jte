@@ -24,4 +24,11 @@
     <p class="small">Changing your password signs you out of your other sessions, and revokes your personal tokens.</p>
 </section>
 @endif
+@if(!model.credentials().isEmpty())
+<details class="card narrow">
+    <summary>Credentials that you created</summary>
+    <p class="small">They keep working when you change your password or sign out. If somebody else has used your account, revoke those that you do not recognize.</p>
+    @template.part.credentials(credentials = model.credentials())
+</details>
+@endif
 </div>

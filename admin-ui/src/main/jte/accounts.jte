@@ -1,4 +1,5 @@
 @import io.rollcall.server.admin.account.AccountsModel
+@import io.rollcall.server.admin.account.OidcUserPage
 @param AccountsModel model
 <div class="page">
 <h1>Accounts</h1>
@@ -16,6 +17,13 @@
                     <th scope="row" class="wrap"><a href="/accounts/${account.name()}">${account.name()}</a>@if(account.name().equals(model.user())) <span class="tag">you</span>@endif</th>
                     <td data-label="Access" class="wrap">${account.access().describe()}</td>
                     <td data-label="Password">@if(account.hasOneTimePassword())one-time password@if(account.isPasswordExpired(model.now())) <span class="tag">expired</span>@endif@else<span class="muted">set by user</span>@endif</td>
+                </tr>
+            @endfor
+            @for(var user : model.oidcUsers())
+                <tr data-user="${user.user()}">
+                    <th scope="row" class="wrap"><a href="${OidcUserPage.path(user.user())}">${user.displayName()}</a> <span class="small">${user.user()}</span>@if(user.user().equals(model.user())) <span class="tag">you</span>@endif</th>
+                    <td data-label="Access" class="wrap">${user.signedIn() ? "signed in" : user.apiTokens() > 0 ? "has a personal token" : "created credentials that still work"}</td>
+                    <td data-label="Password"><span class="muted">OIDC provider</span></td>
                 </tr>
             @endfor
             </tbody>

@@ -1,10 +1,14 @@
 @import io.rollcall.server.admin.account.IssuedCredential
 @import java.util.List
 @param List<IssuedCredential> credentials
-<%-- The links open new tabs, so that this list stays on screen. It depends on the roles that the user has just lost,
-     and cannot be shown again. --%>
+@param boolean offersRevocation = true
+<%-- The links open new tabs, so that this list stays on screen. It may depend on roles that a user has just lost, and
+     then cannot be shown again. --%>
 <ul class="credentials" data-testid="credentials">
     @for(var credential : credentials)
-        <li><a href="${credential.revokePath()}" target="_blank">${credential.name()}</a> <span class="muted">${credential.access()}; created by ${credential.createdBy()}</span></li>
+        <li>
+            @if(offersRevocation)<a href="${credential.revokePath()}" target="_blank">${credential.name()}</a>@else${credential.name()}@endif <span class="muted">${credential.access()}; created by ${credential.createdBy()}</span>
+            @if(offersRevocation && credential.command() != null)<br><code>${credential.command()}</code>@endif
+        </li>
     @endfor
 </ul>

@@ -1,4 +1,5 @@
 @import io.rollcall.server.admin.account.ApiTokens
+@import io.rollcall.server.admin.account.RevokeTokenPage
 @import io.rollcall.server.admin.account.TokensModel
 @import java.util.List
 @param TokensModel model
@@ -15,7 +16,7 @@
         <tr data-token="${token.qualifiedName()}">
             <th scope="row" class="wrap">${token.name()}
                 @if(!owner.isPerson())
-                    <span class="small">${owner.displayName()}, created by ${token.createdBy()}</span>
+                    <span class="small">${owner.displayName()}, created by ${token.createdBy().name()}</span>
                 @elseif(!owner.name().equals(model.user().user()))
                     <span class="small">${owner.displayName()}@if(!owner.displayName().equals(owner.name())) (${owner.name()})@endif</span>
                 @endif
@@ -24,12 +25,7 @@
             <td data-label="Last use">@if(listed.lastUse().isPresent())@template.part.when(time = listed.lastUse().get(), now = model.now())@else<span class="muted">never</span>@endif</td>
             <td data-label="Expires">@template.part.when(time = token.end(), now = model.now())@if(token.isExpired(model.now())) <span class="tag">expired</span>@elseif(token.expiresSoon(model.now())) <span class="tag">expires soon</span>@endif</td>
             <td>
-                <form method="post" action="/api-tokens/${token.name()}/revoke">
-                    <input type="hidden" name="csrf" value="${model.user().csrf()}">
-                    <input type="hidden" name="owner" value="${owner.name()}">
-                    <input type="hidden" name="version" value="${token.version()}">
-                    <button class="button" type="submit">Revoke<span class="sr"> ${token.qualifiedName()}</span></button>
-                </form>
+                <a class="button" href="${RevokeTokenPage.path(token)}">Revoke<span class="sr"> ${token.qualifiedName()}</span>…</a>
             </td>
         </tr>
     @endfor

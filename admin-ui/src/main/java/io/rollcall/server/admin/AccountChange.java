@@ -15,6 +15,7 @@ public enum AccountChange {
     CHANGE_ACCOUNT,
     RESET_PASSWORD,
     REMOVE_ACCOUNT,
+SIGN_OUT_USER,
     CREATE_TEAM,
     CONFIGURE_TEAM,
     DELETE_TEAM,

@@ -1,5 +1,10 @@
 package io.rollcall.server.admin;
 
+import io.rollcall.server.admin.account.Creations;
+import io.rollcall.server.admin.account.OidcUserPage;
+import io.rollcall.server.admin.account.OidcUsers;
+import io.rollcall.server.admin.account.RevokeTokenPage;
+import io.rollcall.server.admin.account.TokenRevoker;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.Javalin;
 import io.javalin.router.Endpoint;
@@ -215,7 +220,10 @@ public final class AdminConsole implements AutoCloseable {
         Pages pages = new Pages(assets, freshness, isClustered, broadcaster::tick);
         AuditedActions actions = new AuditedActions(audit, ticker);
         NodeActions nodeActions = new NodeActions(actions, ticker, clock);
-        AccountOperations accountOperations = new AccountOperations(accounts, tokens, actions, clock);
+        Creations creations = new Creations(accounts, tokens, clock);
+        AccountOperations accountOperations = new AccountOperations(accounts, creations, actions);
+        OidcUsers oidcUsers = new OidcUsers(sessions, creations, actions);
+        TokenRevoker revoker = new TokenRevoker(tokens, creations, oidcUsers, actions);
         TokenOperations tokenOperations = new TokenOperations(tokens, sessions, actions, clock);
         TeamOperations teams = new TeamOperations(new RoleHolders(accounts, tokens, settings.get(Setting.OIDC_ROLES)));
         ActionPage action = new ActionPage(pages, actions);
@@ -239,9 +247,11 @@ public final class AdminConsole implements AutoCloseable {
             provider.map(oidc -> new OidcSignInPage(
                             oidc, teamRoles, origin, attempts.orElseThrow(), sessions, pages, audit, ticker))
                     .ifPresent(page -> page.register(config.routes));
-            new AccountPage(accounts, sessions, FailureCounter.forPasswords(ticker), pages, audit, actions)
+            new AccountPage(accounts, creations, sessions, FailureCounter.forPasswords(ticker), pages, audit, actions)
                     .register(config.routes);
-            new AccountsPage(accountOperations, pages, clock).register(config.routes);
+            new AccountsPage(accountOperations, oidcUsers, pages, clock).register(config.routes);
+new OidcUserPage(oidcUsers, pages).register(config.routes);
+new RevokeTokenPage(revoker, pages).register(config.routes);
             new TokensPage(tokenOperations, pages, settings, clock).register(config.routes);
             new OverviewPage(pages, clock).register(config.routes);
             new NamespacesPage(pages).register(config.routes);
@@ -276,7 +286,7 @@ public final class AdminConsole implements AutoCloseable {
             new EventApi().register(config.routes);
             new IncidentApi().register(config.routes);
             new SecurityApi(actions).register(config.routes);
-            new AccountApi(accountOperations, tokenOperations, actions).register(config.routes);
+            new AccountApi(accountOperations, oidcUsers, tokenOperations, revoker, actions).register(config.routes);
             new MuteApi(actions).register(config.routes);
             openApi.register(config.routes);
             endpoints.forEach(endpoint -> endpoint.register(config.routes));

@@ -49,7 +49,7 @@ final class AdminClient {
     private static final String HANDSHAKE_CLOSED = "Remote host ";
 
     private static final String REPLACE_TOKEN =
-            "download a new file under Tokens in the console, or run 'rollcall-gateway reset-admin-token' at the gateway";
+            "repeat the 'rollcall api-token create' command that wrote the file, or download a new one under Tokens in the console. Only for the admin.json from 'init', run 'rollcall-gateway reset-admin-token' at the gateway";
 
     /** Waits before the next attempt. */
     interface Pause {
@@ -255,7 +255,7 @@ final class AdminClient {
                 new AdminException(
                         ExitCode.CREDENTIALS,
                         reason,
-                        "the API token in " + file.path() + " is unknown or has expired; " + REPLACE_TOKEN);
+                        "the API token in " + file.path() + " is unknown, has expired or was revoked; " + REPLACE_TOKEN);
             case 403 ->
                 new AdminException(
                         ExitCode.REFUSED, reason, message + " The API token in " + file.path() + " lacks that role.");

@@ -1,5 +1,6 @@
 package io.rollcall.cli;
 
+import com.google.common.hash.Hashing;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -141,6 +142,11 @@ record AdminFile(
                         .put("token", otherToken)
                         .toPrettyString()
                 + "\n";
+    }
+
+    /** Returns the SHA-256 hash of the token in hexadecimal, which identifies the token without revealing it. */
+    String tokenHash() {
+        return Hashing.sha256().hashString(token, StandardCharsets.UTF_8).toString();
     }
 
     /** Omits the token. */

@@ -1,5 +1,12 @@
 package io.rollcall.cli;
 
+import io.rollcall.text.ActionWarnings;
+import org.jspecify.annotations.Nullable;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.LinkOption;
+import java.nio.file.CopyOption;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.file.FileErrors;
 import io.rollcall.file.RootGuard;
@@ -34,7 +41,7 @@ final class ApiTokenCommand {
             description = {
                 "Creates an API token, and writes it to a new file in the format of admin.json.",
                 "A token with a role in only one team belongs to that team. Personal and team tokens cannot run this command.",
-                "If the token exists with the same access, and the file still works, the command changes nothing."
+                "If the file exists, the command renews its token once that has expired or is in the last tenth of its lifetime. It refuses to renew a revoked token."
             },
             footer = "  rollcall api-token create alpha-admin --namespace alpha --output alpha.json")
     static final class Create extends AdminCommand {
@@ -71,40 +78,58 @@ final class ApiTokenCommand {
                 throw new IllegalArgumentException("give --team or --namespace, or else only --all-namespaces");
             }
             RootGuard.check(file);
-            boolean isNew = !Files.exists(file);
-            if (isNew) {
-                create(api);
-            } else {
-                requireSame(api);
+            AdminFile old = Files.exists(file) ? AdminFile.readFirst(List.of(file)) : null;
+            // A file with another URL may have been edited for a user who reaches the gateway through another address.
+            boolean isEdited = old != null && !old.url().equals(api.file().url());
+            if (old != null && isEdited) {
+                requireOfThisGateway(api, old);
             }
-            output.print(
-                    Map.of("name", name, "changed", isNew),
-                    "API token " + name + (isNew ? " written to " + file : " unchanged"));
+            boolean isWritten = write(api, old, old != null && isEdited ? old : api.file());
+            if (old != null) {
+                connect(AdminFile.readFirst(List.of(file))).get("/namespaces");
+            }
+            String result = old == null ? " written to " + file : " renewed in " + file;
+            output.print(Map.of("name", name, "changed", isWritten), "API token " + name + (isWritten ? result : " unchanged"));
         }
 
-        private void create(AdminClient api) {
-            Map<String, ?> body = Map.of(
-                    "name",
-                    name,
-                    "role",
-                    role,
-                    "teams",
-                    teams,
-                    "namespaces",
-                    namespaces,
-                    "all_namespaces",
-                    isGlobal,
-                    "lifetime",
-                    Durations.format(lifetime));
+        /** Refuses to overwrite a working token that this gateway does not list, because it may be another gateway's. */
+        private void requireOfThisGateway(AdminClient api, AdminFile old) {
+            if (api.get("/api-tokens").path("api_tokens").valueStream().anyMatch(token -> text(token, "name").equalsIgnoreCase(name))) {
+                return;
+            }
+            try {
+                connect(old).get("/namespaces");
+            } catch (AdminException e) {
+                if (e.reason().equals("unauthorized")) {
+                    return;
+                }
+                throw e;
+            }
+            throw new AdminException(ExitCode.REFUSED, "already_exists", file + " has a working token for " + old.url() + "; choose another file");
+        }
+
+        /**
+         * Requests the token, and writes it with the URL and the CA of {@code template}.
+         *
+         * @return false if the old token is not due for renewal
+         */
+        private boolean write(AdminClient api, @Nullable AdminFile old, AdminFile template) {
             try {
                 // The gateway reveals the new token only once. Create the file before the request, so that an
                 // unwritable directory cannot cause the token to be lost. The token stays private, because
                 // createTempFile makes the file readable only by its owner.
-                Path unfinished = Files.createTempFile(file.toAbsolutePath().getParent(), ".api-token", "");
+                Path target = old == null ? file.toAbsolutePath() : file.toRealPath();
+                Path unfinished = Files.createTempFile(target.getParent(), ".api-token", "");
                 try {
-                    Files.writeString(
-                            unfinished, api.file().jsonWith(text(api.send("POST", "/api-tokens", body), "secret")));
-                    Files.move(unfinished, file);
+                    if (old != null) {
+                        copyAccess(target, unfinished);
+                    }
+                    JsonNode issued = request(api, old);
+                    if (issued.has("secret")) {
+                        Files.writeString(unfinished, template.jsonWith(text(issued, "secret")));
+                        Files.move(unfinished, target, old == null ? new CopyOption[0] : new CopyOption[] {StandardCopyOption.ATOMIC_MOVE});
+                    }
+                    return issued.has("secret");
                 } finally {
                     Files.deleteIfExists(unfinished);
                 }
@@ -115,23 +140,33 @@ final class ApiTokenCommand {
             }
         }
 
-        private void requireSame(AdminClient api) {
-            Map<String, String> wanted = new HashMap<>();
-            (isGlobal ? List.of("*") : namespaces).forEach(namespace -> wanted.put(namespace, role));
-            teams.forEach(team -> wanted.put("team/" + team, role));
-            if (api.get("/api-tokens")
-                    .path("api_tokens")
-                    .valueStream()
-                    .filter(token ->
-                            !token.hasNonNull("owner") || text(token, "owner").startsWith("team/"))
-                    .noneMatch(token -> text(token, "name").equalsIgnoreCase(name)
-                            && roles(token).equals(wanted))) {
-                throw new AdminException(
-                        ExitCode.REFUSED,
-                        "already_exists",
-                        file + " exists, but no API token has this name and access; choose another file");
+        /** Gives the new file the group and the mode of the old one, so that the program that reads it still can. */
+        private static void copyAccess(Path from, Path to) throws IOException {
+            PosixFileAttributeView view = Files.getFileAttributeView(to, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+            if (view != null) {
+                PosixFileAttributes old = Files.readAttributes(from, PosixFileAttributes.class);
+                view.setGroup(old.group());
+                view.setPermissions(old.permissions());
             }
-            connect(AdminFile.readFirst(List.of(file))).get("/namespaces");
+        }
+
+        private JsonNode request(AdminClient api, @Nullable AdminFile old) {
+            Map<String, Object> body = new HashMap<>(Map.of("name", name, "role", role, "teams", teams, "namespaces", namespaces));
+            body.put("all_namespaces", isGlobal);
+            body.put("lifetime", Durations.format(lifetime));
+            if (old == null) {
+                return api.send("POST", "/api-tokens", body);
+            }
+            body.put("renews", old.tokenHash());
+            try {
+                return api.send("POST", "/api-tokens", body);
+            } catch (AdminException e) {
+                throw switch (e.reason()) {
+                    case "token_revoked" -> new AdminException(e.exitCode(), e.reason(), e.getMessage() + " To issue a new token anyway, delete " + file + ".");
+                    case "already_exists" -> new AdminException(e.exitCode(), e.reason(), e.getMessage() + " The file " + file + " was kept.");
+                    default -> e;
+                };
+            }
         }
     }
 
@@ -153,7 +188,13 @@ final class ApiTokenCommand {
         }
     }
 
-    @Command(name = "revoke", description = "Revokes an API token.", footer = "  rollcall api-token revoke alpha-admin")
+    @Command(
+            name = "revoke",
+            description = {
+                "Revokes an API token, and the usable join tokens, operators and readers that it has created.",
+                "Lists its other creations, such as nodes, with the commands that revoke them. The command can be repeated."
+            },
+            footer = "  rollcall api-token revoke alpha-admin")
     static final class Revoke extends AdminCommand {
         @Parameters(paramLabel = "NAME", description = "Name of the token.")
         private String name = "";
@@ -164,20 +205,42 @@ final class ApiTokenCommand {
                 description = "Owner of a personal or team token, such as anna or team/ml. Default: the gateway.")
         private String owner = "";
 
+        @Option(names = "--keep-credentials", description = "Keeps its join tokens, operators and readers. Use this only if the token has not leaked.")
+        private boolean keepsCredentials;
+
         @Mixin
         private Confirmation confirmation = new Confirmation();
 
         @Override
         void run(AdminClient api) {
             String path = "/api-tokens/" + NamespacedCommand.segment(name) + "/revoke";
-            confirmation.require(
-                    output,
-                    "Revoke the API token " + name + (owner.isEmpty() ? "" : " of " + owner) + "?",
-                    List.of(
-                            "Every program and every admin.json that uses this token stops working immediately. This cannot be undone.",
-                            "The accounts, tokens and identities that were created with it keep their access."));
-            api.send("POST", path, Map.of("owner", owner));
-            output.print(Map.of("name", name, "revoked", true), "API token " + name + " revoked");
+            JsonNode preview = api.preview(path, Map.of("owner", owner, "keep_credentials", keepsCredentials, "dry_run", true));
+            List<String> consequences = new ArrayList<>(List.of(ActionWarnings.OF_REVOKING_AN_API_TOKEN));
+            if (confirmation.isInteractive()) {
+                preview.path("revoked").forEach(credential -> consequences.add(describe(credential) + " will be revoked too."));
+                preview.path("remaining").forEach(credential -> consequences.add(describe(credential) + " keeps working."));
+            }
+            confirmation.require(output, "Revoke the API token " + name + (owner.isEmpty() ? "" : " of " + owner) + "?", consequences);
+
+            JsonNode reply = api.send("POST", path, Map.of("owner", owner, "keep_credentials", keepsCredentials, "id", preview.path("id")));
+            if (output.isJson()) {
+                output.json(Json.fields(reply));
+                return;
+            }
+            output.line("API token " + name + " revoked");
+            reply.path("revoked").forEach(credential -> output.line(describe(credential) + " revoked"));
+            if (!reply.path("remaining").isEmpty()) {
+                output.line("These credentials keep working. " + ActionWarnings.OF_REMAINING_CREDENTIALS);
+            }
+            for (JsonNode credential : reply.path("remaining")) {
+                output.line("  " + describe(credential));
+                output.line("    " + (credential.hasNonNull("command") ? text(credential, "command") + adminOption() : api.file().url() + text(credential, "revoke_path")));
+            }
+            reply.path("warnings").forEach(warning -> output.note(warning.asText()));
+        }
+
+        private static String describe(JsonNode credential) {
+            return text(credential, "name") + " (" + text(credential, "access") + ")";
         }
     }
 

@@ -44,6 +44,15 @@ public final class ActionWarnings {
     /** A node that holds a lease. The label is a text such as {@code node/3 (gpu-17)}. */
     public record RunningNode(String label, boolean isLeader, boolean isSupervised) {}
 
+    public static final String OF_REVOKING_AN_API_TOKEN =
+            "Every program and every admin.json that uses this token stops working immediately. This cannot be undone.";
+
+    public static final String OF_REMAINING_CREDENTIALS =
+            "If the token has leaked, revoke those that you do not recognize. Revoking a node stops it, and it may be a running member.";
+
+    public static final String OF_A_CENTRAL_TOKEN =
+            "This token could also change a namespace's Kubernetes rule or external CA. If it has leaked, look for configure-namespace and create-namespace in the audit log.";
+
     private ActionWarnings() {}
 
     /** Returns the warnings to show before an action that ends the sessions of these nodes, such as an eviction. */

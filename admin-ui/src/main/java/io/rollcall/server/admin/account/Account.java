@@ -1,5 +1,7 @@
 package io.rollcall.server.admin.account;
 
+import io.rollcall.server.tenant.change.Creator;
+import java.util.stream.Stream;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param passwordExpiresAt the time at which the one-time password expires. Null for a user-chosen password.
  * @param passwordLocation the path and host of the file to which a gateway wrote the one-time password. Null if the
  *     password is not in a file.
+ * @param passwordBy who created the account or last reset its password, and so may be able to sign in. Null if that was
+ *     done on the gateway's host.
+ * @param rolesBy who last granted the roles, or null if that was done on the gateway's host
  */
 public record Account(
         String name,
@@ -26,14 +31,23 @@ public record Account(
         String version,
         String editVersion,
         @Nullable Instant passwordExpiresAt,
-        @Nullable String passwordLocation) {
+        @Nullable String passwordLocation, @Nullable Creator passwordBy, @Nullable Creator rolesBy) {
 
     /**
      * Returns a copy with the given roles, for display only. The copy keeps the old {@link #version}, so storing it
      * would change the roles without ending the account's sessions.
      */
     Account showing(RoleBindings roles) {
-        return new Account(name, roles, password, version, editVersion, passwordExpiresAt, passwordLocation);
+        return new Account(name, roles, password, version, editVersion, passwordExpiresAt, passwordLocation, passwordBy, rolesBy);
+    }
+
+    Account grantedBy(@Nullable Creator password, @Nullable Creator roles) {
+        return new Account(name, access, this.password, version, editVersion, passwordExpiresAt, passwordLocation, password, roles);
+    }
+
+    /** Returns those who gave the account its password and its roles. */
+    Stream<Creator> creators() {
+        return Stream.concat(Stream.ofNullable(passwordBy), Stream.ofNullable(rolesBy));
     }
 
     public boolean isPasswordExpired(Instant now) {

@@ -1,5 +1,8 @@
 package io.rollcall.server.admin.account;
 
+import io.rollcall.text.ActionWarnings;
+import io.rollcall.server.admin.web.json.JsonObject;
+import java.util.Optional;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
@@ -22,11 +25,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code /api/v1/accounts} and {@code /api/v1/api-tokens}, which manage accounts and API tokens. A secret appears
+ * Serves the routes that manage accounts, OIDC users and API tokens. A secret appears
  * only in the response that creates it. These endpoints require the administrator role in
  * all namespaces.
  */
-public record AccountApi(AccountOperations accountOperations, TokenOperations tokenOperations, AuditedActions actions) {
+public record AccountApi(AccountOperations accountOperations, OidcUsers oidcUsers, TokenOperations tokenOperations, TokenRevoker revoker, AuditedActions actions) {
 
     private static final String ACCOUNTS = "/api/v1/accounts";
     private static final String TOKENS = "/api/v1/api-tokens";
@@ -42,6 +45,8 @@ public record AccountApi(AccountOperations accountOperations, TokenOperations to
         routes.put(ACCOUNTS + "/{user}/access", forManagers(this::changeAccess));
         routes.post(ACCOUNTS + "/{user}/password", forManagers(this::resetPassword));
         routes.delete(ACCOUNTS + "/{user}", forManagers(this::removeAccount));
+        routes.get("/api/v1/oidc-users", forManagers(ctx -> ctx.json(Map.of("oidc_users", oidcUsers.list(Viewer.of(ctx))))));
+        routes.post("/api/v1/oidc-users/sign-out", forManagers(this::signOut));
         routes.get(TOKENS, forManagers(this::listTokens));
         routes.post(TOKENS, forManagers(this::createToken));
         routes.post(TOKENS + "/{token}/revoke", forManagers(this::revokeToken));
@@ -74,7 +79,13 @@ public record AccountApi(AccountOperations accountOperations, TokenOperations to
 
     private void resetPassword(Context ctx) {
         JsonBody.requireEmpty(ctx);
-        ctx.json(accountOperations.resetPassword(ctx, account(ctx)));
+        Account account = account(ctx);
+        IssuedSecret password = accountOperations.resetPassword(ctx, account);
+        ctx.json(new JsonObject().put("name", password.name()).put("secret", password.secret()).put("credentials", accountOperations.credentials(ctx, account)));
+    }
+
+    private void signOut(Context ctx) {
+        ctx.json(Map.of("credentials", oidcUsers.signOut(ctx, JsonBody.of(ctx, "user").requiredText("user"))));
     }
 
     private void removeAccount(Context ctx) {
@@ -88,19 +99,32 @@ public record AccountApi(AccountOperations accountOperations, TokenOperations to
     }
 
     private void createToken(Context ctx) throws ChangeRefusedException {
-        JsonBody body = JsonBody.of(ctx, "name", ROLE, TEAMS, NAMESPACES, ALL_NAMESPACES, ADDITIONAL_ROLES, "lifetime");
+        JsonBody body = JsonBody.of(ctx, "name", ROLE, TEAMS, NAMESPACES, ALL_NAMESPACES, ADDITIONAL_ROLES, "lifetime", "renews");
         String name = body.requiredText("name").toLowerCase(Locale.ROOT);
         RoleBindings access = access(ctx, body);
         Duration lifetime = body.parsed("lifetime", text -> TokenOperations.requireValidLifetime(Durations.parse(text)))
                 .orElse(TokenOperations.DEFAULT_LIFETIME);
         body.validated("name", () -> TokenOperations.requireValidName(name));
-        ctx.status(HttpStatus.CREATED).json(tokenOperations.create(ctx, name, access, lifetime));
+        Optional<String> held = body.text("renews");
+        Optional<IssuedSecret> issued = held.isPresent()
+                ? tokenOperations.renew(ctx, name, access, lifetime, held.get())
+                : Optional.of(tokenOperations.create(ctx, name, access, lifetime));
+        issued.ifPresentOrElse(token -> ctx.status(HttpStatus.CREATED).json(token), () -> ctx.status(HttpStatus.NO_CONTENT));
     }
 
-    private void revokeToken(Context ctx) {
-        String owner = JsonBody.of(ctx, "owner").text("owner").orElse("");
-        tokenOperations.revoke(ctx, owner, ctx.pathParam("token"), token -> true);
-        ctx.status(HttpStatus.NO_CONTENT);
+    private void revokeToken(Context ctx) throws ChangeRefusedException {
+        JsonBody body = JsonBody.of(ctx, "owner", "id", "keep_credentials", "dry_run");
+        ApiTokens.Listed found = revoker.find(ctx, body.text("owner").orElse(""), ctx.pathParam("token"));
+        if (body.text("id").filter(id -> !id.equals(found.token().id())).isPresent()) {
+            throw new ChangeRefusedException("conflict", "another token has this name now");
+        }
+        boolean keeps = body.flag("keep_credentials");
+        TokenRevoker.Outcome outcome = body.flag("dry_run") ? revoker.preview(Viewer.of(ctx), found.token(), keeps) : revoker.revoke(ctx, found, keeps);
+        ctx.json(new JsonObject()
+                .put("id", outcome.id())
+                .put("revoked", outcome.revoked())
+                .put("remaining", outcome.remaining())
+                .put("warnings", found.token().access().canManageAccounts() ? List.of(ActionWarnings.OF_A_CENTRAL_TOKEN) : List.of()));
     }
 
     private Account account(Context ctx) {
@@ -159,7 +183,7 @@ public record AccountApi(AccountOperations accountOperations, TokenOperations to
                     token.name(),
                     token.owner().isGateway() ? null : token.owner().name(),
                     Roles.of(token.access()),
-                    token.createdBy(),
+                    token.createdBy().name(),
                     token.createdAt(),
                     token.end(),
                     listed.lastUse().orElse(null));

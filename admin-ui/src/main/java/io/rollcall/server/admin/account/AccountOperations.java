@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.account;
 
+import io.rollcall.server.tenant.change.Administrator;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.javalin.http.ConflictResponse;
@@ -22,7 +23,7 @@ import java.util.List;
  * {@link AuditedActions#requireAccountManager} before any method here. Otherwise, even a "name already exists" error
  * would reveal another tenant's users.
  */
-public record AccountOperations(Accounts accounts, ApiTokens tokens, AuditedActions actions, Clock clock) {
+public record AccountOperations(Accounts accounts, Creations creations, AuditedActions actions) {
 
     /** Returns all accounts for display, without their roles in deleted teams. */
     public List<Account> list(Context ctx) {
@@ -53,21 +54,12 @@ public record AccountOperations(Accounts accounts, ApiTokens tokens, AuditedActi
         }
         checkArgument(accounts.find(name).isEmpty(), "An account named %s already exists.", name);
         UserAction action = AccountChange.ADD_ACCOUNT.action(name + ": " + access.describe());
-        return new IssuedSecret(name, actions.execute(ctx, action, () -> accounts.add(name, access, conditions(ctx))));
+        return new IssuedSecret(name, actions.execute(ctx, action, () -> accounts.add(name, access, by(ctx))));
     }
 
-    /**
-     * Returns the credentials, such as join tokens and API tokens, whose secrets the account's user may know. They keep
-     * working after the account is reduced to the {@code remaining} roles, so the console shows them to the
-     * administrator, who can revoke them.
-     */
-    List<IssuedCredential> credentials(Context ctx, Account account, RoleBindings remaining) {
-        return IssuedCredential.of(
-                account, remaining, tokens.all(), Viewer.of(ctx).facade(), clock.instant());
-    }
 
     /**
-     * Replaces the account's roles, and returns the {@link #credentials} that an administrator may now want to revoke.
+     * Replaces the account's roles, and returns {@linkplain Creations#leftBy what the user may still hold}.
      */
     public List<IssuedCredential> changeAccess(Context ctx, Account account, RoleBindings access) {
         actions.requireMayGrantAccess(ctx);
@@ -77,10 +69,10 @@ public record AccountOperations(Accounts accounts, ApiTokens tokens, AuditedActi
         String details = account.name() + ": " + access.describe() + " (was "
                 + account.access().describe() + ")";
         actions.execute(ctx, AccountChange.CHANGE_ACCOUNT.action(details), () -> {
-            accounts.setAccess(account, access, conditions(ctx));
+            accounts.setAccess(account, access, by(ctx).asCreator(), by(ctx).conditions());
             return access;
         });
-        return credentials(ctx, account, access);
+        return creations.leftBy(Viewer.of(ctx), account, access);
     }
 
     /** Gives the account a new one-time password. */
@@ -89,17 +81,22 @@ public record AccountOperations(Accounts accounts, ApiTokens tokens, AuditedActi
         UserAction action = AccountChange.RESET_PASSWORD.action(
                 account.name() + ": " + account.access().describe());
         return new IssuedSecret(
-                account.name(), actions.execute(ctx, action, () -> accounts.resetPassword(account, conditions(ctx))));
+                account.name(), actions.execute(ctx, action, () -> accounts.resetPassword(account, by(ctx))));
     }
 
-    /** Removes the account, and returns the {@link #credentials} that an administrator may now want to revoke. */
+    /** Removes the account, and returns {@linkplain Creations#leftBy what the user may still hold}. */
     public List<IssuedCredential> remove(Context ctx, Account account) {
         requireAnotherManager(account);
         actions.execute(ctx, AccountChange.REMOVE_ACCOUNT.action(account.name()), () -> {
-            accounts.remove(account, conditions(ctx));
+            accounts.remove(account, by(ctx).conditions());
             return account;
         });
-        return credentials(ctx, account, RoleBindings.NONE);
+        return credentials(ctx, account);
+    }
+
+    /** Returns what keeps working if the account is removed, or if a thief of its password is locked out. */
+    List<IssuedCredential> credentials(Context ctx, Account account) {
+        return creations.leftBy(Viewer.of(ctx), account, RoleBindings.NONE);
     }
 
     private void requireAnotherManager(Account account) {
@@ -109,7 +106,7 @@ public record AccountOperations(Accounts accounts, ApiTokens tokens, AuditedActi
         }
     }
 
-    private static List<Change> conditions(Context ctx) {
-        return Viewer.of(ctx).conditions();
-    }
+private static Administrator by(Context ctx) {
+return Viewer.of(ctx).administrator();
+}
 }

@@ -1,5 +1,7 @@
 package io.rollcall.server.admin.account;
 
+import io.rollcall.server.tenant.change.Administrator;
+import io.rollcall.server.tenant.change.Creator;
 import io.rollcall.server.access.https.limits.Requester;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.base.identity.Tenants;
@@ -157,46 +159,48 @@ public final class Accounts {
                 old.access(),
                 hasher.hash(old.access().caller(name, tenants), password),
                 Secrets.generate(random),
-                old.editVersion(),
-                null,
-                null);
+                old.editVersion(), null, null, old.passwordBy(), old.rolesBy());
         accounts.replace(name, old, changed, List.of());
         return changed;
     }
 
     /** Creates an account and returns its one-time password. */
-    String add(String name, RoleBindings access, List<Change> conditions) throws IOException {
+    String add(String name, RoleBindings access, Administrator by) throws IOException {
         String password = OneTimePassword.generate(random);
-        create(name, access, OneTimePassword.hash(password), null, conditions);
+        String hash = OneTimePassword.hash(password);
+        Account added = edited(name, access, hash, expiry(hash), null).grantedBy(by.asCreator(), by.asCreator());
+        accounts.replace(name, null, added, by.conditions());
         return password;
     }
 
     /** @param location see {@link Account#passwordLocation} */
-    void create(String name, RoleBindings access, String hash, @Nullable String location, List<Change> conditions)
+    void create(String name, RoleBindings access, String hash, @Nullable String location)
             throws IOException {
-        accounts.replace(name, null, edited(name, access, hash, expiry(hash), location), conditions);
+        accounts.replace(name, null, edited(name, access, hash, expiry(hash), location), List.of());
     }
 
     /** Creates an account whose password does not expire and need not be changed. */
     void create(String name, RoleBindings access, InitialPassword password) throws IOException {
-        create(name, access, hasher.hash(access.caller(name, tenants), password.text()), null, List.of());
+        create(name, access, hasher.hash(access.caller(name, tenants), password.text()), null);
     }
 
     /** Gives an account a new one-time password, and returns that password. */
-    String resetPassword(Account account, List<Change> conditions) throws IOException {
+    String resetPassword(Account account, Administrator by) throws IOException {
         String password = OneTimePassword.generate(random);
-        reset(account, account.access(), OneTimePassword.hash(password), conditions);
+        String hash = OneTimePassword.hash(password);
+        edit(account, old -> edited(old.name(), old.access(), hash, expiry(hash), null).grantedBy(by.asCreator(), old.rolesBy()), by.conditions());
         return password;
     }
 
-    void reset(Account account, RoleBindings access, String hash, List<Change> conditions) throws IOException {
-        edit(account, old -> edited(old.name(), access, hash, expiry(hash), null), conditions);
+    /** Replaces the roles and the password at the request of the gateway's host. */
+    void reset(Account account, RoleBindings access, String hash) throws IOException {
+        edit(account, old -> edited(old.name(), access, hash, expiry(hash), null), List.of());
     }
 
-    void setAccess(Account account, RoleBindings access, List<Change> conditions) throws IOException {
+    void setAccess(Account account, RoleBindings access, @Nullable Creator by, List<Change> conditions) throws IOException {
         edit(
                 account,
-                old -> edited(old.name(), access, old.password(), old.passwordExpiresAt(), old.passwordLocation()),
+                old -> edited(old.name(), access, old.password(), old.passwordExpiresAt(), old.passwordLocation()).grantedBy(old.passwordBy(), by),
                 conditions);
     }
 
@@ -204,7 +208,7 @@ public final class Accounts {
     public void removeRoles(String namespace, List<Change> conditions) throws IOException {
         for (Account account : all()) {
             if (account.access().hasRoleIn(namespace)) {
-                setAccess(account, account.access().without(namespace), conditions);
+                setAccess(account, account.access().without(namespace), account.rolesBy(), conditions);
             }
         }
     }
@@ -250,7 +254,7 @@ public final class Accounts {
             @Nullable Instant passwordExpiresAt,
             @Nullable String location) {
         String version = Secrets.generate(random);
-        return new Account(name, access, hash, version, version, passwordExpiresAt, location);
+        return new Account(name, access, hash, version, version, passwordExpiresAt, location, null, null);
     }
 
     private @Nullable Instant expiry(String hash) {

@@ -22,16 +22,16 @@ import org.jspecify.annotations.Nullable;
  * <p>A user who administers only some namespaces cannot open the page, because even a "name already exists" error would
  * reveal another tenant's users.
  */
-public record AccountsPage(AccountOperations operations, Pages pages, Clock clock) {
+public record AccountsPage(AccountOperations operations, OidcUsers oidcUsers, Pages pages, Clock clock) {
 
     private static final String PATH = "/accounts";
     private static final String ACCOUNT_PATH = PATH + "/{user}";
 
     /**
-     * The view model of the page that an administrator sees after removing an account or one of its roles. The page
+     * The view model of the page that an administrator sees after reducing a user's access. The page
      * lists the credentials that the account's user may still hold.
      */
-    public record Reduced(String title, String user, List<IssuedCredential> credentials) {}
+    public record Reduced(String title, String user, List<IssuedCredential> credentials, @Nullable IssuedSecret password) {}
 
     public void register(RoutesConfig routes) {
         routes.before(PATH, operations.actions()::requireAccountManager);
@@ -76,7 +76,10 @@ public record AccountsPage(AccountOperations operations, Pages pages, Clock cloc
     }
 
     private void resetPassword(Context ctx) {
-        showIssued(ctx, operations.resetPassword(ctx, editedAccount(ctx)));
+        Account account = editedAccount(ctx);
+        IssuedSecret password = operations.resetPassword(ctx, account);
+        Reduced model = new Reduced("Reset the password of " + account.name(), account.name(), operations.credentials(ctx, account), password);
+        pages.renderStatic(ctx, model.title(), "users", "account-reduced.jte", model);
     }
 
     private void remove(Context ctx) {
@@ -88,7 +91,7 @@ public record AccountsPage(AccountOperations operations, Pages pages, Clock cloc
         if (credentials.isEmpty()) {
             ctx.redirect(PATH, HttpStatus.SEE_OTHER);
         } else {
-            Reduced model = new Reduced(outcome + account.name(), account.name(), credentials);
+            Reduced model = new Reduced(outcome + account.name(), account.name(), credentials, null);
             pages.renderStatic(ctx, model.title(), "users", "account-reduced.jte", model);
         }
     }
@@ -115,7 +118,7 @@ public record AccountsPage(AccountOperations operations, Pages pages, Clock cloc
                 new AccountsModel(
                         user.user(),
                         user.csrf(),
-                        operations.list(ctx),
+                        operations.list(ctx), oidcUsers.list(Viewer.of(ctx)),
                         clock.instant(),
                         issued,
                         name,
@@ -126,7 +129,7 @@ public record AccountsPage(AccountOperations operations, Pages pages, Clock cloc
     private void showAccount(Context ctx, Account account, AccessFields access, String refusal) {
         boolean isLastManager = operations.accounts().isLastManager(account);
         String csrf = PageUser.of(ctx).orElseThrow().csrf();
-        List<IssuedCredential> issued = operations.credentials(ctx, account, RoleBindings.NONE);
+        List<IssuedCredential> issued = operations.credentials(ctx, account);
         pages.renderStatic(
                 ctx,
                 account.name(),

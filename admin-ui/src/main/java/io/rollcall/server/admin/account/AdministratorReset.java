@@ -74,9 +74,9 @@ public final class AdministratorReset {
         try {
             Optional<Account> admin = accounts.find(USER);
             if (admin.isPresent()) {
-                accounts.reset(admin.get(), FULL_ACCESS, hash, List.of());
+                accounts.reset(admin.get(), FULL_ACCESS, hash);
             } else {
-                accounts.create(USER, FULL_ACCESS, hash, null, List.of());
+                accounts.create(USER, FULL_ACCESS, hash, null);
             }
             return Optional.empty();
         } catch (IOException e) {

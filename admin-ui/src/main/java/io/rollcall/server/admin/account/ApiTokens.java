@@ -1,5 +1,10 @@
 package io.rollcall.server.admin.account;
 
+import io.rollcall.server.tenant.change.Administrator;
+import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
+import io.rollcall.server.tenant.change.Revocation;
+import java.util.Set;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Iterables;
 import io.rollcall.server.admin.viewer.RoleBindings;
@@ -34,8 +39,9 @@ import org.jspecify.annotations.Nullable;
  * token if its owner was removed, or if the owner's {@link TokenOwner#version} has changed, for example with a new
  * password.
  *
- * <p>An expired token remains listed for 30 days, but is removed earlier if a new token needs its name, or if the owner
- * has reached the maximum number of tokens.
+ * <p>An expired token remains listed for 30 days. A revoked token is not listed, but its record stays, so that the
+ * revocation can be repeated and a script does not renew the token. Either record is removed earlier if a new token
+ * needs its name, or if the owner has reached the maximum number of tokens.
  *
  * <pre>
  *   Authorization: Bearer rollcall_J3n0…  ─▶ SHA-256 hash ─▶ stored record (name, owner, roles, expiry time)
@@ -47,6 +53,9 @@ public final class ApiTokens {
     private static final String PREFIX = "rollcall_";
 
     private static final Duration EXPIRED_RETENTION = Duration.ofDays(30);
+
+    /** How long a revoked token for automation is remembered after it would have expired. */
+    private static final Duration REVOKED_RETENTION = Duration.ofDays(366);
 
     /**
      * The maximum number of tokens per user or team. Tenants create these themselves, and must not fill the store (I4).
@@ -94,13 +103,13 @@ public final class ApiTokens {
         return secret.startsWith(PREFIX);
     }
 
-    /** Looks up a token by its secret. Returns empty if the token is unknown, has expired, or has lost its owner. */
+    /** Looks up a token by its secret. Returns empty if the token is unknown or has ended in any way. */
     public Optional<ApiToken> find(String secret) {
         return tokens.get(Secrets.fingerprint(secret)).flatMap(this::ifValid);
     }
 
     private Optional<ApiToken> ifValid(ApiToken stored) {
-        return owners.current(stored).filter(token -> !token.isExpired(clock.instant()));
+        return owners.current(stored).filter(token -> token.isValid(clock.instant()));
     }
 
     /** Records that a valid token was used. Blocks on the store at most once an hour for each token. */
@@ -123,7 +132,7 @@ public final class ApiTokens {
         return conditions;
     }
 
-    /** Returns the roles of the unexpired token that has this {@linkplain ApiToken#userName user name}. */
+    /** Returns the roles of the valid token that has this {@linkplain ApiToken#userName user name}. */
     public Optional<RoleBindings> accessOf(String user) {
         return tokens.all().stream()
                 .filter(token -> token.userName().equals(user))
@@ -132,59 +141,107 @@ public final class ApiTokens {
                 .findFirst();
     }
 
-    /** Returns all tokens, sorted by owner and name. */
+
+
+
+    /** Returns all listed tokens, sorted by owner and name. */
     public List<ApiToken> all() {
         return list(token -> true).stream().map(Listed::token).toList();
     }
 
-    /**
-     * Returns the tokens that pass the filter, sorted by owner and name. The filter sees the roles that were stored
-     * with each token, which may differ from the current roles in the result.
-     */
+    /** Like {@link #stored}, but omits the revoked tokens, and those that have been renewed. */
     public List<Listed> list(Predicate<ApiToken> filter) {
+        Set<String> seen = new HashSet<>();
+        return stored(filter).stream()
+                .filter(listed -> seen.add(listed.token().userName()) && listed.token().revocation() == null)
+                .toList();
+    }
+
+    /**
+     * Returns the tokens that pass the filter, including those that have ended. They are sorted by owner and name, and
+     * the newest of each name comes first. The filter sees the roles that were stored with each token, which may differ
+     * from the current roles in the result.
+     */
+    List<Listed> stored(Predicate<ApiToken> filter) {
         List<Listed> found = new ArrayList<>();
         tokens.matching(filter.and(token -> !isPastRetention(token))).forEach((key, stored) -> owners.current(stored)
                 .ifPresent(token -> found.add(new Listed(key, token, uses.last(key)))));
-        found.sort(
-                Comparator.comparing((Listed listed) -> listed.token().owner().name())
-                        .thenComparing(listed -> listed.token().name()));
+        found.sort(Comparator.comparing(
+                Listed::token,
+                Comparator.comparing((ApiToken token) -> token.owner().name())
+                        .thenComparing(ApiToken::name)
+                        .thenComparing(ApiToken::createdAt, Comparator.reverseOrder())));
         return found;
     }
 
     /**
-     * Returns whether a token has been expired for so long that it is no longer listed. An OIDC user's token is dropped
-     * as soon as it expires. Such a user needs a new token every day, and the expired ones would clutter the list.
+     * Returns whether a token ended so long ago that its record can go. An OIDC user's token goes as soon as it
+     * expires. Such a user needs a new token every day, and the expired ones would clutter the list.
      */
     private boolean isPastRetention(ApiToken token) {
-        boolean isOidc = token.owner().type() == TokenOwner.Type.OIDC_USER;
-        return token.isExpired(clock.instant().minus(isOidc ? Duration.ZERO : EXPIRED_RETENTION));
+        Duration retention;
+        if (token.revocation() != null) {
+            retention = token.owner().isPerson() ? EXPIRED_RETENTION : REVOKED_RETENTION;
+        } else {
+            retention = token.owner().type() == TokenOwner.Type.OIDC_USER ? Duration.ZERO : EXPIRED_RETENTION;
+        }
+        return !clock.instant().isBefore(token.end().plus(retention));
     }
 
     public boolean expiresSoon(ApiToken token) {
         return token.expiresSoon(clock.instant());
     }
 
+
+
+
+
     /**
      * Refuses a new token if its name is taken, or if its owner already has the maximum number of tokens. This check
      * uses the cached tokens, and does not access the store.
+     *
+     * @param renewed the key of the token that the new one renews, or null if it renews none
      */
-    void requireRoom(ApiToken token) throws ChangeRefusedException {
-        List<ApiToken> valid = sameIndex(token).values().stream()
-                .filter(old -> !hasEnded(old, token))
-                .toList();
-        if (valid.stream().anyMatch(old -> old.name().equals(token.name()))) {
-            throw new ChangeRefusedException(
-                    "already_exists",
-                    "a token named " + token.name() + " already exists; revoke it, or choose another name");
+    void requireRoom(ApiToken token, @Nullable String renewed) throws ChangeRefusedException {
+        Set<String> names = new HashSet<>();
+        for (Map.Entry<String, ApiToken> entry : sameIndex(token).entrySet()) {
+            ApiToken old = entry.getValue();
+            Revocation revocation = old.revocation();
+            if (renewed != null && revocation != null && old.name().equals(token.name())) {
+                throw new ChangeRefusedException(
+                        "token_revoked",
+                        "the token " + token.name() + " was revoked by " + revocation.by() + " on "
+                                + revocation.at().truncatedTo(ChronoUnit.SECONDS) + ", so it is not renewed");
+            }
+            if (!hasEnded(old, token) && !entry.getKey().equals(renewed) && !isLostRenewal(entry, token, renewed)) {
+                names.add(old.name());
+            }
         }
-        if (valid.size() >= MAX_PER_OWNER) {
+        if (names.contains(token.name())) {
+            throw new ChangeRefusedException(
+                    "already_exists", "a token named " + token.name() + " already exists; revoke it, or choose another name");
+        }
+        if (names.size() >= MAX_PER_OWNER) {
             throw new ChangeRefusedException(
                     token.owner().displayName() + " already has " + MAX_PER_OWNER + " tokens; revoke one first");
         }
     }
 
     /**
-     * Stores a new token.
+     * Returns whether an earlier attempt at the same renewal has created this token, and nobody has used it. The reply
+     * with its secret was then probably lost, and the token must not block the next attempt.
+     */
+    private boolean isLostRenewal(Map.Entry<String, ApiToken> other, ApiToken token, @Nullable String renewed) {
+        return renewed != null
+                && other.getValue().name().equals(token.name())
+                && uses.last(other.getKey()).isEmpty()
+                && tokens.get(renewed)
+                        .filter(old -> old.createdAt().isBefore(other.getValue().createdAt()))
+                        .isPresent();
+    }
+
+    /**
+     * Stores a new token. A token that it renews keeps working until it expires, so that copies of it can be replaced.
      *
      * @param conditions what must still be true in the store for the write to succeed, such as that the requesting
      *     user's account is unchanged
@@ -192,56 +249,89 @@ public final class ApiTokens {
      * @throws ChangeRefusedException see {@link #requireRoom}
      * @throws WriteConflictException if one of the conditions fails
      */
-    String create(ApiToken token, List<Change> conditions) throws IOException, ChangeRefusedException {
+    String create(ApiToken token, @Nullable String renewed, List<Change> conditions) throws IOException, ChangeRefusedException {
         for (String old : Iterables.limit(tokens.matching(this::isPastRetention).keySet(), MAX_COLLECTED)) {
             remove(old, conditions);
         }
         String secret = generateSecret(random);
         String key = Secrets.fingerprint(secret);
         return Conflicts.retry(() -> {
-            Index index = makeRoom(token, conditions);
-            requireRoom(token);
+            Index index = makeRoom(token, renewed, conditions);
             List<Change> others = new ArrayList<>(conditions);
             others.add(index.replacedBy(
                     Stream.concat(index.keys().filter(old -> tokens.get(old).isPresent()), Stream.of(key))));
+            if (renewed != null && tokens.get(renewed).isPresent()) {
+                others.add(tokens.condition(renewed, old -> old.revocation() == null));
+            }
             tokens.replace(key, null, token, others);
             return secret;
         });
     }
 
     /**
-     * Makes room for a new token by removing old tokens that {@linkplain #hasEnded no longer work}. Such a token is
-     * removed only if it has the new token's name, or if the owner has reached the maximum number of tokens. This
-     * method also loads all of the owner's tokens into the cache, and returns the owner's current {@link Index}.
+     * Loads all of the owner's tokens into the cache, {@linkplain #requireRoom checks} that the new token is allowed,
+     * and returns the owner's current {@link Index}. Removes the old tokens that have the new token's name, except the
+     * one that it renews. If the owner has reached the maximum number of tokens, also removes ones that have ended.
      */
-    private Index makeRoom(ApiToken token, List<Change> conditions) throws IOException {
+    private Index makeRoom(ApiToken token, @Nullable String renewed, List<Change> conditions) throws IOException, ChangeRefusedException {
         Index index = readIndex(token);
         for (String key : index.keys().toList()) {
             tokens.refresh(key);
         }
+        requireRoom(token, renewed);
         Map<String, ApiToken> existing = sameIndex(token);
-        for (Map.Entry<String, ApiToken> old : existing.entrySet()) {
-            if (hasEnded(old.getValue(), token)
-                    && (existing.size() >= MAX_PER_OWNER
-                            || old.getValue().name().equals(token.name()))) {
-                remove(old.getKey(), conditions);
-                return makeRoom(token, conditions);
-            }
+        Optional<String> obsolete = existing.entrySet().stream()
+                .filter(old -> !old.getKey().equals(renewed))
+                .filter(old -> old.getValue().name().equals(token.name())
+                        || (existing.size() >= MAX_PER_OWNER && hasEnded(old.getValue(), token)))
+                .min(Comparator.comparing(old -> old.getValue().revocation() != null))
+                .map(Map.Entry::getKey);
+        if (obsolete.isEmpty()) {
+            return index;
         }
-        return index;
+        remove(obsolete.get(), conditions);
+        return makeRoom(token, renewed, conditions);
     }
 
     /**
      * Returns whether an owner's {@code old} token no longer works at the time when the token {@code newer} is being
-     * created. That is the case if the old token has expired, or if the owner's {@link TokenOwner#version} has changed,
-     * for example with a new password.
+     * created. That is the case if the old token has expired or was revoked, or if the owner's
+     * {@link TokenOwner#version} has changed, for example with a new password.
      *
      * <p>The owner's current version is taken from {@code newer}, because the cached account may be out of date. If the
      * version in {@code newer} is itself outdated, the conditions passed to {@link #create} make the write fail.
      */
     private static boolean hasEnded(ApiToken old, ApiToken newer) {
-        return old.isExpired(newer.createdAt())
-                || !old.owner().version().equals(newer.owner().version());
+        return !old.isValid(newer.createdAt()) || !old.owner().version().equals(newer.owner().version());
+    }
+
+    /**
+     * Revokes a token, and any other token of the same owner and name, in one transaction. Tokens that were revoked
+     * before keep their revocation.
+     *
+     * @throws WriteConflictException if the token's record has been removed, or one of the caller's conditions fails
+     */
+    void revoke(Listed seen, Administrator by) throws IOException {
+        Revocation revocation = new Revocation(by.name(), clock.instant(), "");
+        Conflicts.retry(() -> {
+            // The index is a condition, so that a concurrent renewal cannot add a token that escapes the revocation.
+            Index index = readIndex(seen.token());
+            List<Change> changes = new ArrayList<>(by.and(List.of(index.replacedBy(index.keys()))));
+            List<String> others = new ArrayList<>();
+            for (String key : index.keys().filter(key -> !key.equals(seen.key())).toList()) {
+                ApiToken other = tokens.refresh(key).orElse(null);
+                if (other != null && other.name().equals(seen.token().name()) && other.revocation() == null) {
+                    changes.add(tokens.change(key, other, other.revoked(revocation)));
+                    others.add(key);
+                }
+            }
+            ApiToken token = tokens.refresh(seen.key()).orElseThrow(WriteConflictException::new);
+            tokens.replace(seen.key(), token, token.revocation() == null ? token.revoked(revocation) : token, changes);
+            for (String key : others) {
+                tokens.refresh(key);
+            }
+            return token;
+        });
     }
 
     private Map<String, ApiToken> sameIndex(ApiToken token) {
@@ -292,7 +382,7 @@ public final class ApiTokens {
      * hash belongs to a stored token that was created in another way, that token keeps its roles and lifetime.
      *
      * <p>A newly configured token must replace the previous one. All configured tokens have the same
-     * {@link ApiToken#createdBy}, so this method removes every other token with that creator in the same transaction.
+     * {@link ApiToken#createdBy}, so this method ends every other token with that creator in the same transaction. Their records stay, so that an administrator can still revoke what they have created.
      *
      * @throws WriteConflictException if the token was imported before
      */
@@ -301,18 +391,14 @@ public final class ApiTokens {
                 Kind.IMPORTED_TOKEN, fingerprint, null, token.createdAt().toString());
         ApiToken existing = tokens.get(fingerprint).orElse(null);
         Map<String, ApiToken> replaced =
-                tokens.matching(old -> old.createdBy().equals(token.createdBy()) && !old.equals(existing));
+                tokens.matching(old -> old.createdBy().equals(token.createdBy()) && !old.equals(existing) && !old.isReplaced());
         List<Change> others = new ArrayList<>(List.of(imported));
         for (Map.Entry<String, ApiToken> old : replaced.entrySet()) {
-            others.add(tokens.change(old.getKey(), old.getValue(), null));
-            others.add(uses.removal(old.getKey()));
+            others.add(tokens.change(old.getKey(), old.getValue(), old.getValue().replacedAt(token.createdAt())));
         }
         tokens.replace(fingerprint, existing, existing == null ? token : existing, others);
         for (String key : replaced.keySet()) {
-            tokens.refresh(key);
-            uses.forget(key);
-        }
-    }
+            tokens.refresh(key); } }
 
     /**
      * Removes a token, the time of its last use, and its entry in its owner's index of tokens. Does nothing if the

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.account;
 
+import io.rollcall.server.tenant.change.Creator;
 import io.rollcall.server.admin.AccountChange;
 import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
@@ -48,7 +49,7 @@ public final class ConfiguredToken {
         audit.recordAction(CREATOR, "", action);
         try {
             tokens.importToken(
-                    fingerprint, new ApiToken(name, TokenOwner.GATEWAY, access, CREATOR, now, now.plus(LIFETIME)));
+                    fingerprint, new ApiToken(name, TokenOwner.GATEWAY, access, new Creator(CREATOR), now, now.plus(LIFETIME)));
             log.info("Imported the API token {}, which is valid for {} days", name, LIFETIME.toDays());
         } catch (IOException e) {
             audit.actionRefused(CREATOR, "", action, RefusalReason.FAILED);

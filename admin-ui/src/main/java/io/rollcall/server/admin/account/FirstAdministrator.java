@@ -98,7 +98,7 @@ final class FirstAdministrator {
     private void issuePassword(Accounts accounts, SecureRandom random) throws IOException {
         String password = OneTimePassword.generate(random);
         OwnerOnly.write(pendingFile, (password + "\n").getBytes(StandardCharsets.UTF_8));
-        accounts.create(USER, FULL_ACCESS, OneTimePassword.hash(password), location(), List.of());
+        accounts.create(USER, FULL_ACCESS, OneTimePassword.hash(password), location());
     }
 
     /**

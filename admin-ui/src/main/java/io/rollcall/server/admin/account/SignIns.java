@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.account;
 
+import java.util.Map;
 import io.javalin.http.Context;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.store.records.RecordStore.Change;
@@ -8,7 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The operations on browser sessions that are needed to create and revoke personal API tokens. */
+/** The operations on browser sessions that are needed to create API tokens, and to sign users out. */
 public interface SignIns {
     /**
      * The values that a new personal token copies from the session in which it is created.
@@ -16,15 +17,20 @@ public interface SignIns {
      * @param access the roles to store in the token. They are empty for a user with an account, whose token always has
      *     the account's current roles.
      * @param end the time at which an OIDC user's token expires; empty if the user chooses the lifetime
-     * @param condition a write condition that holds while the session exists
-     */
-    record SignIn(TokenOwner owner, RoleBindings access, Optional<Instant> end, Change condition) {}
+         */
+    record SignIn(TokenOwner owner, RoleBindings access, Optional<Instant> end) {}
 
     /**
      * Looks up the session of a browser's request, and returns the values that a new personal token copies from it.
      * Responds with 401 if the session has just ended.
      */
     SignIn of(Context ctx);
+
+    /** Returns the write conditions that hold while the request's session exists; none for a request with an API token. */
+    List<Change> conditionsOf(Context ctx);
+
+    /** Returns the display name of each OIDC user who has a valid session, by the user's name. */
+    Map<String, String> oidcUsers();
 
     /** Ends all sessions of a user. Each write to the store succeeds only if the given conditions hold. */
     void endAllOf(String user, List<Change> conditions) throws IOException;

@@ -1,5 +1,7 @@
 package io.rollcall.server.admin.account;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.javalin.http.Context;
@@ -24,7 +26,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * Authorizes, validates, audits and applies changes to API tokens, for the pages and the API. An invalid name or
+ * Lists, creates and renews API tokens, for the pages and the API. An invalid name or
  * lifetime causes an {@link IllegalArgumentException}, whose message is meant for the user.
  */
 public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions actions, Clock clock) {
@@ -41,17 +43,44 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
         return tokens.list(token -> token.owner().isManagedBy(viewer));
     }
 
+
     /** Creates a token for automation, which belongs to {@linkplain TokenOwner#ofAutomation a team or the gateway}. */
-    public IssuedSecret create(Context ctx, String name, RoleBindings access, Duration lifetime)
-            throws ChangeRefusedException {
+    public IssuedSecret create(Context ctx, String name, RoleBindings access, Duration lifetime) throws ChangeRefusedException {
+        return issue(ctx, forAutomation(ctx, name, access, lifetime), access, null);
+    }
+
+    /**
+     * Makes sure that the caller has a working token for automation. Returns empty if the token that the caller has is
+     * not due for renewal. Otherwise, creates its successor, even if the gateway no longer knows the old token.
+     *
+     * @param held the SHA-256 hash of the secret that the caller has
+     * @throws ChangeRefusedException if the token was revoked, or if the hash is that of another token
+     */
+    public Optional<IssuedSecret> renew(Context ctx, String name, RoleBindings access, Duration lifetime, String held) throws ChangeRefusedException {
+        ApiToken token = forAutomation(ctx, name, access, lifetime);
+        ApiToken old = tokens.stored(any -> true).stream()
+                .filter(listed -> listed.key().equals(held))
+                .map(ApiTokens.Listed::token)
+                .findFirst()
+                .orElse(null);
+        if (old != null && !(old.userName().equals(token.userName()) && old.access().equals(access))) {
+            throw new ChangeRefusedException(
+                    "already_exists",
+                    "the token to renew is " + old.qualifiedName() + " (" + old.access().describe() + "), which has another name or other roles");
+        }
+        return old != null && old.isValid(token.createdAt()) && !old.expiresSoon(token.createdAt())
+                ? Optional.empty()
+                : Optional.of(issue(ctx, token, access, held));
+    }
+
+    private ApiToken forAutomation(Context ctx, String name, RoleBindings access, Duration lifetime) {
         TokenOwner owner = TokenOwner.ofAutomation(access);
         if (!owner.isManagedBy(Viewer.of(ctx))) {
             throw refuseTeam(ctx);
         }
+        actions.requireMayGrantAccess(ctx);
         Instant now = clock.instant();
-        ApiToken token =
-                new ApiToken(name, owner, access, Viewer.of(ctx).name(), now, now.plus(requireValidLifetime(lifetime)));
-        return issue(ctx, token, access, List.of());
+        return new ApiToken(name, owner, access, Viewer.of(ctx).administrator().asCreator(), now, now.plus(requireValidLifetime(lifetime)));
     }
 
     /**
@@ -71,8 +100,8 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
         Viewer viewer = Viewer.of(ctx);
         Instant now = clock.instant();
         Instant end = signIn.end().orElseGet(() -> now.plus(requireValidLifetime(lifetime)));
-        ApiToken token = new ApiToken(name, signIn.owner(), signIn.access(), viewer.name(), now, end);
-        return issue(ctx, token, viewer.facade().granted(), List.of(signIn.condition()));
+        ApiToken token = new ApiToken(name, signIn.owner(), signIn.access(), viewer.administrator().asCreator(), now, end);
+        return issue(ctx, token, viewer.facade().granted(), null);
     }
 
     /** Returns {@code lifetime} if a token can last that long, and throws {@link IllegalArgumentException} otherwise. */
@@ -91,54 +120,17 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
         return name;
     }
 
-    private IssuedSecret issue(Context ctx, ApiToken token, RoleBindings audited, List<Change> further)
-            throws ChangeRefusedException {
-        actions.requireMayGrantAccess(ctx);
-        requireValidName(token.name());
-        tokens.requireRoom(token);
-        Duration lifetime = Duration.between(token.createdAt(), token.end()).truncatedTo(ChronoUnit.SECONDS);
-        String details = token.qualifiedName() + ": " + audited.describe() + " for " + Durations.format(lifetime);
-        List<Change> conditions = new ArrayList<>(Viewer.of(ctx).conditions());
-        conditions.addAll(further);
-        UserAction action = action(ctx, AccountChange.CREATE_API_TOKEN, "create-own-token", details);
-        return new IssuedSecret(token.name(), actions.execute(ctx, action, () -> tokens.create(token, conditions)));
-    }
 
-    /**
-     * Revokes the token with the given owner and name, provided that {@code filter} accepts it. Responds with 404 if
-     * there is no such token, or if the user may not manage it.
-     *
-     * @param owner the {@linkplain TokenOwner#name name of the token's owner}, or an empty string for the gateway
-     */
-    public void revoke(Context ctx, String owner, String name, Predicate<ApiToken> filter) {
-        if (owner.isEmpty()) {
-            actions.requireAccountManager(ctx);
-        }
-        ApiTokens.Listed found = list(ctx).stream()
-                .filter(listed -> listed.token().owner().name().equals(owner)
-                        && listed.token().name().equals(name)
-                        && filter.test(listed.token()))
-                .findFirst()
-                .orElseThrow(() -> new NotFoundResponse("No API token has this name and owner. It may already have been"
-                        + " revoked. For a personal or team token, also give its owner."));
-        Viewer viewer = Viewer.of(ctx);
-        ApiToken token = found.token();
-        UserAction action = action(ctx, AccountChange.REVOKE_API_TOKEN, "revoke-own-token", token.qualifiedName());
-        actions.execute(ctx, action, () -> {
-            // If an administrator revokes an OIDC user's token, also end that user's sessions and remove the user's
-            // other tokens. Otherwise, the user could create a new token from an open session. The administrator cannot
-            // prevent that by removing the account, because an OIDC user has none.
-            if (token.owner().type() == TokenOwner.Type.OIDC_USER
-                    && !owner.equals(CallerNames.principal(viewer.name()))) {
-                signIns.endAllOf(owner, viewer.conditions());
-                for (ApiTokens.Listed other :
-                        tokens.list(it -> it.owner().name().equals(owner))) {
-                    tokens.remove(other.key(), viewer.conditions());
-                }
-            }
-            tokens.remove(found.key(), viewer.conditions());
-            return name;
-        });
+
+    private IssuedSecret issue(Context ctx, ApiToken token, RoleBindings audited, @Nullable String renewed) throws ChangeRefusedException {
+        requireValidName(token.name());
+        tokens.requireRoom(token, renewed);
+        Duration lifetime = Duration.between(token.createdAt(), token.end()).truncatedTo(ChronoUnit.SECONDS);
+        String details = token.qualifiedName() + ": " + audited.describe() + " for " + Durations.format(lifetime) + (renewed == null ? "" : ", as a renewal");
+        // The write fails if the user is signed out in the meantime.
+        List<Change> conditions = Viewer.of(ctx).administrator().and(signIns.conditionsOf(ctx));
+        UserAction action = action(ctx, AccountChange.CREATE_API_TOKEN, "create-own-token", details);
+        return new IssuedSecret(token.name(), actions.execute(ctx, action, () -> tokens.create(token, renewed, conditions)));
     }
 
     /**
@@ -151,7 +143,7 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
      * @param central the account change to record for an administrator of all namespaces
      * @param ofTenant the name of the action to record for any other user
      */
-    private static UserAction action(Context ctx, AccountChange central, String ofTenant, String details) {
+    static UserAction action(Context ctx, AccountChange central, String ofTenant, String details) {
         return Viewer.isGlobalAdministrator(ctx) ? central.action(details) : new UserAction(ofTenant, details);
     }
 }

@@ -47,7 +47,7 @@ public record TokensPage(TokenOperations operations, Pages pages, GatewayConfig 
         });
         routes.post(PATH + "/team", ctx -> submit(ctx, this::createForTeam));
         routes.post(PATH + "/personal", ctx -> submit(ctx, operations::createPersonal));
-        routes.post(PATH + "/{token}/revoke", this::revoke);
+        
     }
 
     private IssuedSecret createWithAnyRoles(Context ctx, String name, Duration lifetime) throws ChangeRefusedException {
@@ -92,14 +92,6 @@ public record TokensPage(TokenOperations operations, Pages pages, GatewayConfig 
         }
     }
 
-    private void revoke(Context ctx) {
-        operations.revoke(
-                ctx,
-                Parameters.formValue(ctx, "owner"),
-                ctx.pathParam("token"),
-                token -> !FormVersion.isStale(ctx, token.version()));
-        ctx.redirect(PATH, HttpStatus.SEE_OTHER);
-    }
 
     private void show(Context ctx, @Nullable Issued issued, Form submitted) {
         RoleBindings roles = Viewer.of(ctx).access();

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.auth;
 
+import io.rollcall.server.admin.account.Creations;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
@@ -22,7 +23,7 @@ import java.util.Optional;
  * open any other page.
  */
 public record AccountPage(
-        Accounts accounts,
+        Accounts accounts, Creations creations,
         Sessions sessions,
         FailureCounter failures,
         Pages pages,
@@ -93,8 +94,7 @@ public record AccountPage(
                                 .facade()
                                 .withoutDeletedTeams(session.access())
                                 .describe(),
-                        session.hasPassword(),
-                        refusal));
+                        session.hasPassword(), creations.of(Viewer.of(ctx), session.user()), refusal));
     }
 
     private void replaceOneTimePassword(Context ctx) {

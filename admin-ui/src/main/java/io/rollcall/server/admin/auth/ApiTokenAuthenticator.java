@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.auth;
 
+import io.rollcall.server.tenant.change.Administrator;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.http.Context;
 import io.javalin.http.Header;
@@ -56,21 +57,17 @@ public final class ApiTokenAuthenticator {
                         "Rollcall-Token-Expires",
                         token.end().truncatedTo(ChronoUnit.SECONDS).toString());
             }
-            new Viewer(
-                            token.userName(),
-                            token.owner().isGateway() ? null : token.createdBy(),
-                            Sessions.isOidcUser(token.owner().name())
-                                    ? token.owner().displayName()
-                                    : null,
-                            facades.forRoles(token.access()),
-                            // The viewer's event streams are closed once this returns false. That happens after any
-                            // change to the token, including a change to its roles.
-                            () -> tokens.find(secret).equals(found),
-                            conditions)
-                    .attachTo(ctx);
+            Administrator caller = new Administrator(
+                    token.userName(),
+                    conditions,
+                    token.id(),
+                    token.owner().isGateway() ? null : token.createdBy().name(),
+                    Sessions.isOidcUser(token.owner().name()) ? token.owner().displayName() : null);
+            // The viewer's event streams are closed after any change to the token, including a change to its roles.
+            new Viewer(caller, facades.forRoles(token.access()), () -> tokens.find(secret).equals(found)).attachTo(ctx);
         } else {
             ctx.header(Header.WWW_AUTHENTICATE, "Bearer");
-            Problem.json(ctx, recordFailure(ctx), "This API token is unknown or has expired.");
+            Problem.json(ctx, recordFailure(ctx), "This API token is unknown, has expired or was revoked.");
             ctx.skipRemainingHandlers();
         }
     }

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.auth;
 
+import io.rollcall.server.tenant.change.Administrator;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.ForbiddenResponse;
@@ -105,14 +106,9 @@ public record AuthFilter(
         session.attachTo(ctx);
         if (!session.isPasswordDue()) {
             new PageUser(session.user(), session.displayName(), session.csrf()).attachTo(ctx);
-            new Viewer(
-                            session.user(),
-                            null,
-                            session.hasPassword() ? null : session.displayName(),
-                            facades.forRoles(session.access()),
-                            () -> sessions.isValid(session),
-                            sessions.conditions(session))
-                    .attachTo(ctx);
+            String displayName = session.hasPassword() ? null : session.displayName();
+            Administrator user = new Administrator(session.user(), sessions.conditions(session), null, null, displayName);
+            new Viewer(user, facades.forRoles(session.access()), () -> sessions.isValid(session)).attachTo(ctx);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.rollcall.server.admin.auth;
 
+import java.util.HashMap;
+import java.util.Map;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.javalin.http.Context;
@@ -221,14 +223,31 @@ public final class Sessions implements SignIns {
     public SignIn of(Context ctx) {
         BrowserSession session = BrowserSession.of(ctx);
         StoredSession stored = sessions.get(session.id()).orElseThrow(Sessions::ended);
-        Change exists = sessions.condition(session.id(), latest -> isValidFor(latest, session));
+        
         if (session.hasPassword()) {
             Account account = accounts.find(session.user()).orElseThrow(Sessions::ended);
-            return new SignIn(TokenOwner.of(account), RoleBindings.NONE, Optional.empty(), exists);
+            return new SignIn(TokenOwner.of(account), RoleBindings.NONE, Optional.empty());
         }
         TokenOwner owner =
                 new TokenOwner(TokenOwner.Type.OIDC_USER, session.user(), oidcVersion, session.displayName());
-        return new SignIn(owner, session.access(), Optional.of(stored.began().plus(MAX_LIFETIME)), exists);
+        return new SignIn(owner, session.access(), Optional.of(stored.began().plus(MAX_LIFETIME)));
+    }
+
+    @Override
+    public List<Change> conditionsOf(Context ctx) {
+        if (!BrowserSession.isPresent(ctx)) {
+            return List.of();
+        }
+        BrowserSession session = BrowserSession.of(ctx);
+        return List.of(sessions.condition(session.id(), latest -> isValidFor(latest, session)));
+    }
+
+    @Override
+    public Map<String, String> oidcUsers() {
+        Map<String, String> users = new HashMap<>();
+        sessions.matching(stored -> !stored.session().hasPassword() && isValid(stored))
+                .forEach((id, stored) -> users.put(stored.session().user(), stored.session().displayName()));
+        return users;
     }
 
     private static UnauthorizedResponse ended() {

@@ -96,7 +96,7 @@ public record JoinTokenApi(AuditedActions actions, Clock clock) {
                 .put("uses", token.uses())
                 .put("max_uses", token.options().maxUses())
                 .put("last_enrolled", Objects.toString(token.lastEnrolled(), null))
-                .put("created_by", token.createdBy())
+                .put("created_by", token.createdBy().name())
                 .put("created_at", token.createdAt())
                 .put("expires_at", token.expiresAt())
                 .put("revocation", token.revocation());

@@ -1,5 +1,8 @@
 package io.rollcall.server.admin.jointoken;
 
+import java.util.Comparator;
+import java.time.Instant;
+import java.util.stream.Stream;
 import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.view.Diagnosis.Problem;
@@ -35,6 +38,14 @@ public final class JoinTokenFacade {
         return managed(namespace)
                 .map(managed -> backend.tenants().state().tokens().all(managed.ref()))
                 .orElse(List.of());
+    }
+
+    /** Returns the usable join tokens of all of the user's namespaces, ordered by namespace. */
+    public Stream<JoinTokenRecord> usable(Instant now) {
+        return backend.tenants().state().tokens().all().stream()
+                .filter(token -> token.state(now) == JoinTokenRecord.State.USABLE)
+                .filter(token -> managed(token.namespace().name()).filter(it -> it.ref().equals(token.namespace())).isPresent())
+                .sorted(Comparator.comparing((JoinTokenRecord token) -> token.namespace().name()).thenComparing(JoinTokenRecord::createdAt));
     }
 
     /**

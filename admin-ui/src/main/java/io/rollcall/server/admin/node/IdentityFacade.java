@@ -43,6 +43,15 @@ public final class IdentityFacade {
                 .toList();
     }
 
+    /** Returns the identities of all of the user's namespaces that can still renew, ordered by namespace and name. */
+    public Stream<EnrolledIdentity> enrolled(Instant now) {
+        return backend.managed().all().stream()
+                .map(ManagedNamespace::name)
+                .sorted()
+                .flatMap(namespace -> all(namespace).stream())
+                .filter(identity -> identity.state(now) == EnrolledIdentity.State.ENROLLED);
+    }
+
     public Optional<EnrolledIdentity> find(String namespace, IdentityName name) {
         return access.canView(namespace) ? backend.tenants().state().identity(namespace, name) : Optional.empty();
     }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public record NodeActions(AuditedActions actions, Ticker ticker, Clock clock) {
 
     /** The maximum number of nodes that one request may select. It equals the size of a page of the node list. */
-    private static final int MAX_NODES = 100;
+    public static final int MAX_NODES = 100;
 
     /**
      * The time limit for one request. Once it has passed, the remaining selected nodes are left unchanged. Without the

@@ -11,22 +11,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * The console user or API client that requests a change.
  *
- * @param user the user's name
+ * @param administrator the caller, with the conditions that make its writes fail if its account or API token is changed
+ *     or removed while the request is in progress
  * @param address the IP address of the user's browser or program
- * @param conditions the preconditions that are attached to every write to the {@link RecordStore} on this user's
- *     behalf. They make the write fail if the user's account or API token is changed or removed while the request is in
- *     progress.
- * @param tokenCreator see {@link Administrator#tokenCreator}
- * @param displayName see {@link Administrator#displayName}
  */
-public record Actor(
-        String user,
-        String address,
-        List<Change> conditions,
-        @Nullable String tokenCreator,
-        @Nullable String displayName) {
+public record Actor(Administrator administrator, String address) {
     public Actor(String user, String address, List<Change> conditions) {
-        this(user, address, conditions, null, null);
+        this(new Administrator(user, conditions), address);
+    }
+
+    public String user() {
+        return administrator.name();
+    }
+
+    public List<Change> conditions() {
+        return administrator.conditions();
     }
 
     /** Checks that the roles allow operating a namespace, and starts to describe an action on its registry. */
@@ -35,11 +34,8 @@ public record Actor(
         access.require(Role.OPERATOR, namespace);
         return AdministratorAction.newBuilder()
                 .setNamespace(namespace)
-                .setUser(user)
+                .setUser(user())
                 .setAddress(address);
     }
 
-    public Administrator administrator() {
-        return new Administrator(user, conditions, tokenCreator, displayName);
-    }
 }

@@ -212,6 +212,15 @@ public final class AdminFacade {
         return backend.registry().id();
     }
 
+    /**
+     * Blocks until this gateway has every change that any gateway has committed so far.
+     *
+     * @return false if that takes more than a few seconds
+     */
+    public boolean catchUp() {
+        return backend.registry().freshness().catchUp().join();
+    }
+
     /** Returns the user's namespaces, ordered by name. */
     public List<NamespaceSummary> summaries() {
         return backend.registry().all().stream()

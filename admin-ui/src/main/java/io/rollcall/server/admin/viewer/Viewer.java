@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.viewer;
 
+import io.rollcall.server.tenant.change.Administrator;
 import io.javalin.http.ConflictResponse;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
@@ -22,22 +23,12 @@ import org.jspecify.annotations.Nullable;
  *   routes.get("/namespaces/{name}", ctx -&gt; show(Viewer.of(ctx).facade().namespace(ctx.pathParam("name"))));
  * </pre>
  *
- * @param name the name recorded in the audit log
+ * @param administrator the identity under which the viewer's changes are written
  * @param facade the view of the gateway that is restricted to this viewer's access
  * @param isValid returns whether the session or API token is still valid; the viewer's event streams are closed once
  *     this supplier returns false
- * @param conditions see {@link Actor#conditions}
- * @param tokenCreator see {@link Actor#tokenCreator}
- * @param displayName see {@link Actor#displayName}
  */
-public record Viewer(
-        String name,
-        @Nullable String tokenCreator,
-        @Nullable String displayName,
-        AdminFacade facade,
-        BooleanSupplier isValid,
-        List<Change> conditions) {
-
+public record Viewer(Administrator administrator, AdminFacade facade, BooleanSupplier isValid) {
     private static final String ATTRIBUTE = "rollcall.viewer";
 
     /**
@@ -58,13 +49,12 @@ public record Viewer(
 
     /** Returns the user or API client that requests a change. */
     public static Actor actor(Context ctx) {
-        Viewer viewer = of(ctx);
-        return new Actor(
-                viewer.name(),
-                ctx.req().getRemoteAddr(),
-                viewer.conditions(),
-                viewer.tokenCreator(),
-                viewer.displayName());
+        return new Actor(of(ctx).administrator(), ctx.req().getRemoteAddr());
+    }
+
+    /** Returns the name that is recorded in the audit log. */
+    public String name() {
+        return administrator.name();
     }
 
     /**
@@ -78,7 +68,7 @@ public record Viewer(
 
     /** See {@link AdminFacade#refreshed}. */
     public Viewer refreshed() {
-        return new Viewer(name, tokenCreator, displayName, facade.refreshed(), isValid, conditions);
+        return new Viewer(administrator, facade.refreshed(), isValid);
     }
 
     /** Returns a namespace and its nodes. Responds with 404 if it does not exist or this viewer may not see it. */

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.web;
 
+import io.rollcall.server.admin.viewer.Actor;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import com.github.benmanes.caffeine.cache.Ticker;
@@ -189,8 +190,23 @@ public final class AuditedActions {
      */
     public <T, E extends Exception> T execute(Context ctx, String user, UserAction userAction, Action<T, E> action)
             throws E {
-        String address = ctx.req().getRemoteAddr();
         limitRate(ctx, user, userAction, CallerNames.principal(user), "you have");
+        return recordAndExecute(ctx, user, userAction, action);
+    }
+
+    /**
+     * Records and executes an operation that completes an action which the user has just performed. It is exempt from
+     * the rate limit, so that a thief cannot outlast a revocation by creating many credentials. The caller must ensure
+     * that an earlier recorded action has caused each such operation.
+     */
+    public <T> T followUp(Context ctx, Actor actor, Operation<T> operation, String reason) throws ChangeRefusedException {
+        Viewer viewer = Viewer.of(ctx);
+        UserAction action = recorded(viewer, operation, reason).chargedTo(mainTeam(viewer));
+        return recordAndExecute(ctx, viewer.name(), action, () -> operation.effect().apply(viewer.facade(), actor, reason));
+    }
+
+    private <T, E extends Exception> T recordAndExecute(Context ctx, String user, UserAction userAction, Action<T, E> action) throws E {
+        String address = ctx.req().getRemoteAddr();
         try {
             audit.recordAction(user, address, userAction);
         } catch (IOException e) {

@@ -723,7 +723,34 @@ paths:
       responses:
         "200":
           description: OK
-          content: {application/json: {schema: {$ref: "#/components/schemas/Secret"}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/PasswordReset"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /oidc-users:
+    get:
+      operationId: listOidcUsers
+      tags: [accounts]
+      summary: List the OIDC users that have a session or a token, or that created something that is still usable
+      description: Requires an administrator of all namespaces.
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/OidcUserList"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /oidc-users/sign-out:
+    post:
+      operationId: signOutOidcUser
+      tags: [accounts]
+      summary: End the sessions and the personal tokens of an OIDC user
+      description: Requires an administrator of all namespaces. The user can sign in again if the provider allows it.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/SignOut"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/RemainingCredentials"}}}
         default: {$ref: "#/components/responses/Error"}
 
   /api-tokens:
@@ -746,6 +773,7 @@ paths:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NewApiToken"}}}
       responses:
+        "204": {description: The token in `renews` is not due for renewal.}
         "201":
           description: Created
           content: {application/json: {schema: {$ref: "#/components/schemas/Secret"}}}
@@ -758,11 +786,16 @@ paths:
       operationId: revokeApiToken
       tags: [accounts]
       summary: Revoke an API token
-      description: Requires an administrator of all namespaces.
+      description: >-
+        Also revokes the usable join tokens, operators and readers that this token has created, and lists what else it
+        has created. The request can be repeated, and must be after the error `partially_applied`. Requires an
+        administrator of all namespaces.
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/TokenRevocation"}}}
       responses:
-        "204": {$ref: "#/components/responses/Done"}
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/RevokedToken"}}}
         default: {$ref: "#/components/responses/Error"}
 
   /gateways:
@@ -1111,6 +1144,15 @@ components:
       additionalProperties: false
       properties:
         owner: {type: string, description: "The owner of a personal or team token, as in the list of tokens."}
+        id: {type: string, description: "The ID from a dry run. If another token has the name now, the request is refused."}
+        keep_credentials: {type: boolean, description: "Keeps the token's join tokens, operators and readers."}
+        dry_run: {type: boolean, description: Returns the same lists and changes nothing.}
+    SignOut:
+      type: object
+      additionalProperties: false
+      required: [user]
+      properties:
+        user: {type: string, description: "The name in the list of OIDC users, such as oidc/4711."}
     NewApiToken:
       type: object
       additionalProperties: false
@@ -1123,6 +1165,12 @@ components:
         all_namespaces: {type: boolean}
         additional_roles: {type: array, items: {$ref: "#/components/schemas/NewRole"}}
         lifetime: {$ref: "#/components/schemas/Duration", description: From 1d to 366d. The default is 90d.}
+        renews:
+          type: string
+          description: >-
+            The SHA-256 hash, in hexadecimal, of a token with this name and these roles. A new token is created only if
+            that one is unknown, has expired, or is in the last tenth of its lifetime. The old token works until it
+            expires. A revoked token is refused with `token_revoked`.
     Role: {type: string, enum: [viewer, operator, administrator]}
 
     # Responses
@@ -1796,14 +1844,39 @@ components:
           type: array
           description: What the user created, and the tokens of the teams and namespaces in which the user lost a role.
           items: {$ref: "#/components/schemas/RemainingCredential"}
+    PasswordReset:
+      allOf: [{$ref: "#/components/schemas/Secret"}, {$ref: "#/components/schemas/RemainingCredentials"}]
+      type: object
+    RevokedToken:
+      type: object
+      required: [id, revoked, remaining, warnings]
+      properties:
+        id: {type: string}
+        revoked: {type: array, items: {$ref: "#/components/schemas/RemainingCredential"}, description: The credentials that this request revokes with the token.}
+        remaining: {type: array, items: {$ref: "#/components/schemas/RemainingCredential"}, description: The credentials that keep working.}
+        warnings: {type: array, items: {type: string}, description: What the token could have changed apart from those.}
+    OidcUserList:
+      type: object
+      required: [oidc_users]
+      properties:
+        oidc_users: {type: array, items: {$ref: "#/components/schemas/OidcUser"}}
+    OidcUser:
+      type: object
+      required: [user, display_name, signed_in, api_tokens]
+      properties:
+        user: {type: string}
+        display_name: {type: string, description: A name that the user may have chosen.}
+        signed_in: {type: boolean}
+        api_tokens: {type: integer, description: The number of valid personal tokens.}
     RemainingCredential:
       type: object
-      required: [name, access, created_by, revoke_path]
+      required: [name, access, created_by, revoke_path, command]
       properties:
         name: {type: string}
         access: {type: string, description: A description for people to read.}
         created_by: {type: string}
         revoke_path: {type: string, description: The console page on which the credential can be revoked.}
+        command: {type: [string, "null"], description: The command that revokes it. Null for an account.}
     ApiTokenList:
       type: object
       required: [api_tokens]

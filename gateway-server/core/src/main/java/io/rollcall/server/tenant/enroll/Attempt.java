@@ -96,7 +96,7 @@ final class Attempt {
     void presents(JoinTokenRecord token) {
         joinTokenId = token.id();
         detail("join_token", token.id());
-        detail("join_token_by", token.createdBy());
+        detail("join_token_by", token.createdBy().name());
     }
 
     /** Adds a field to the audit record. The value must not be secret. */

@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.identity;
 
+import io.rollcall.server.tenant.change.Creator;
 import com.google.common.collect.Comparators;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.tenant.change.Revocation;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param key the fingerprint of the public key: the SHA-256 hash of its SubjectPublicKeyInfo, in base64url
  * @param joinToken the id of the join token that enrolled the key, or null for a pod
- * @param invitedBy the user who created the join token, or null for a pod. The name is copied here because the token's
+ * @param invitedBy who created the join token, or null for a pod. It is copied here because the token's
  *     own record is deleted at the latest a week after the token expires.
  * @param pod the pod that enrolled the key, or null if a join token did
  * @param machineName the unverified name that the machine reported when it enrolled, or null if it reported none
@@ -34,7 +35,7 @@ public record EnrolledIdentity(
         IdentityName name,
         String key,
         @Nullable String joinToken,
-        @Nullable String invitedBy,
+        @Nullable Creator invitedBy,
         @Nullable Pod pod,
         @Nullable String machineName,
         boolean ephemeral,

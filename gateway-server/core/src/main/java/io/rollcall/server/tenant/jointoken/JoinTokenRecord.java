@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.jointoken;
 
+import io.rollcall.server.tenant.change.Creator;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.tenant.change.Revocation;
 import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
@@ -20,7 +21,7 @@ public record JoinTokenRecord(
         String id,
         String secretHash,
         JoinTokenOptions options,
-        String createdBy,
+        Creator createdBy,
         Instant createdAt,
         int uses,
         @Nullable IdentityName lastEnrolled,

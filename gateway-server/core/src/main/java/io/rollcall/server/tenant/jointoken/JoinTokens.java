@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.jointoken;
 
+import java.util.Collection;
 import static io.rollcall.server.access.limits.NamespaceBudget.RECORD_BYTES;
 
 import com.google.common.collect.Lists;
@@ -65,6 +66,11 @@ public final class JoinTokens {
     /** A newly created join token: its stored record, and its secret. The record contains only a hash of the secret. */
     public record Created(JoinTokenRecord stored, JoinToken.Secret secret) {}
 
+    /** Returns the tokens of all namespaces, in no particular order. */
+    public Collection<JoinTokenRecord> all() {
+        return records.all();
+    }
+
     /** Returns a namespace's tokens, newest first. */
     public List<JoinTokenRecord> all(Ref namespace) {
         return records.matching(token -> token.namespace().equals(namespace)).values().stream()
@@ -92,7 +98,7 @@ public final class JoinTokens {
         JoinToken.Secret secret = new JoinToken.Secret(RandomIds.next(random), Secrets.generate(random));
         String secretHash = Secrets.fingerprint(secret.value());
         JoinTokenRecord token = new JoinTokenRecord(
-                namespace, secret.id(), secretHash, options, by.name(), clock.instant(), 0, null, null);
+                namespace, secret.id(), secretHash, options, by.asCreator(), clock.instant(), 0, null, null);
         records.replace(key(token), null, token, by.conditions());
         return new Created(token, secret);
     }

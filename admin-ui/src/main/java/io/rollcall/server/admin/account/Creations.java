@@ -1,0 +1,193 @@
+package io.rollcall.server.admin.account;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import io.rollcall.server.admin.CallerNames;
+import java.time.Clock;
+import java.util.Collections;
+import java.util.stream.Collectors;
+import java.util.Comparator;
+import io.rollcall.server.tenant.change.Creator;
+import java.util.Deque;
+import io.rollcall.server.tenant.identity.EnrolledIdentity;
+import java.util.function.Function;
+import java.util.HashMap;
+import java.util.HashSet;
+import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
+import java.util.LinkedHashMap;
+import java.util.List;
+import com.google.common.collect.Lists;
+import java.util.Map;
+import io.rollcall.server.admin.node.NodeActions;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import java.util.Set;
+import java.util.stream.Stream;
+import com.google.common.collect.Streams;
+import io.rollcall.server.admin.viewer.Viewer;
+
+/**
+ * Finds the usable credentials that a caller has created, which outlast that caller's own access (I2). Every way to
+ * lose access uses this class:
+ *
+ * <pre>
+ *   an API token is revoked               {@link TokenRevoker} revokes some of them, and lists the others
+ *   an account is removed, loses a role
+ *     or gets a new password              they are listed
+ *   an OIDC user is signed out            they are listed
+ *   a token expires or is replaced        nothing happens, but the token can still be revoked
+ *   a team or a namespace is deleted      nothing remains, because its credentials are deleted with it
+ * </pre>
+ *
+ * <p>A list includes what was created indirectly, through an API token that the caller has created. It has only what
+ * the viewer may see. It omits personal tokens, because they end with their owner's access. Never blocks. Thread-safe.
+ */
+public record Creations(Accounts accounts, ApiTokens tokens, Clock clock) {
+
+    /** Returns what a user has created. */
+    public List<IssuedCredential> of(Viewer viewer, String user) {
+        return list(viewer, ancestry(false).of(creator -> isUser(creator, user)), RoleBindings.NONE);
+    }
+
+    /**
+     * Returns what an account's user may still hold after the account is reduced to the {@code remaining} roles. The
+     * result is empty if the account loses none. Besides the user's own creations, it has:
+     *
+     * <ul>
+     *   <li>What a token of the gateway has created, if that token's record is gone. Its creator may have been the user.
+     *   <li>The API tokens and join tokens of the teams and namespaces in which the user loses a role, because the user
+     *       may have received them from a colleague. Likewise, the operators and readers from a team's token.
+     * </ul>
+     */
+    List<IssuedCredential> leftBy(Viewer viewer, Account account, RoleBindings remaining) {
+        RoleBindings lost = viewer.facade().resolve(account.access()).minus(viewer.facade().resolve(remaining));
+        if (lost.equals(RoleBindings.NONE) && !remaining.equals(RoleBindings.NONE)) {
+            return List.of();
+        }
+        Ancestry ancestry = ancestry(false);
+        return list(viewer, ancestry.of(creator -> isUser(creator, account.name()) || ancestry.isUnknown(creator)), lost).stream()
+                .filter(credential -> !credential.name().equals("Account " + account.name()))
+                .toList();
+    }
+
+    /**
+     * Returns what any token with this token's owner and name has created. A thief of the token knows the passwords
+     * that it has set, so the result also has what those accounts have created.
+     */
+    List<IssuedCredential> of(Viewer viewer, ApiToken token) {
+        return list(viewer, ancestry(true).of(creator -> creator.name().equals(token.userName())), RoleBindings.NONE);
+    }
+
+    /** Returns the callers from which a usable credential comes, directly or through API tokens. */
+    Stream<Creator> creators(Viewer viewer) {
+        Ancestry ancestry = ancestry(false);
+        return Streams.concat(
+                        joinTokens(viewer).map(JoinTokenRecord::createdBy),
+                        identities(viewer).map(EnrolledIdentity::invitedBy),
+                        apiTokens(viewer).map(ApiToken::createdBy),
+                        accounts(viewer).flatMap(Account::creators))
+                .distinct()
+                .flatMap(creator -> ancestry.upFrom(creator).stream());
+    }
+
+    private static boolean isUser(Creator creator, String user) {
+        return CallerNames.principal(creator.name()).equals(user);
+    }
+
+    /**
+     * Lists each credential before the API token or account that created it.
+     *
+     * @param shared the roles whose tokens are listed whoever created them
+     */
+    private List<IssuedCredential> list(Viewer viewer, Predicate<Creator> isSuspect, RoleBindings shared) {
+        List<IssuedCredential> all = new ArrayList<>();
+        joinTokens(viewer)
+                .filter(token -> isSuspect.test(token.createdBy()) || shared.canView(token.namespace().name()))
+                .forEach(token -> all.add(IssuedCredential.of(token)));
+        identities(viewer)
+                .filter(identity -> isSuspect.test(identity.invitedBy()) || isSharedByATeam(identity, shared))
+                .collect(Collectors.groupingBy(Creations::group, LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .forEach(group -> Lists.partition(group, NodeActions.MAX_NODES).forEach(part -> all.add(IssuedCredential.of(part))));
+        apiTokens(viewer)
+                .filter(token -> isSuspect.test(token.createdBy()) || overlaps(shared, viewer.facade().resolve(token.access())))
+                .sorted(Comparator.comparing(ApiToken::createdAt).reversed())
+                .map(IssuedCredential::of)
+                .distinct()
+                .forEach(all::add);
+        accounts(viewer).forEach(account -> account.creators().filter(isSuspect).findFirst()
+                .ifPresent(creator -> all.add(IssuedCredential.of(account, creator))));
+        return all;
+    }
+
+    /** One join token can enroll a whole cluster, so its nodes share one entry of a list. */
+    private static Object group(EnrolledIdentity identity) {
+        return identity.name().nodeId().isEmpty() ? identity : List.of(identity.namespace(), Objects.requireNonNull(identity.invitedBy()).name());
+    }
+
+    private static boolean isSharedByATeam(EnrolledIdentity identity, RoleBindings shared) {
+        return identity.name().nodeId().isEmpty()
+                && shared.canView(identity.namespace().name())
+                && Objects.requireNonNull(identity.invitedBy()).name().startsWith(TokenOwner.TEAM_PREFIX);
+    }
+
+    private static boolean overlaps(RoleBindings shared, RoleBindings token) {
+        return shared.canViewAll()
+                || !Collections.disjoint(token.teams().keySet(), shared.teams().keySet())
+                || token.namespaces().keySet().stream().anyMatch(shared::hasRoleIn);
+    }
+
+    Stream<JoinTokenRecord> joinTokens(Viewer viewer) {
+        return viewer.facade().joinTokens().usable(clock.instant());
+    }
+
+    /** Returns the enrolled identities, apart from pods, which no caller has invited. */
+    Stream<EnrolledIdentity> identities(Viewer viewer) {
+        return viewer.facade().identities().enrolled(clock.instant()).filter(identity -> identity.invitedBy() != null);
+    }
+
+    private Stream<ApiToken> apiTokens(Viewer viewer) {
+        return tokens.stored(token -> !token.owner().isPerson() && token.owner().isManagedBy(viewer) && token.isValid(clock.instant())).stream()
+                .map(ApiTokens.Listed::token);
+    }
+
+    private Stream<Account> accounts(Viewer viewer) {
+        return viewer.access().canManageAccounts() ? accounts.all().stream() : Stream.empty();
+    }
+
+    private Ancestry ancestry(boolean followsAccounts) {
+        Map<String, Creator> ofTokens = new HashMap<>();
+        tokens.stored(token -> true).forEach(listed -> ofTokens.put(listed.token().id(), listed.token().createdBy()));
+        return new Ancestry(ofTokens, followsAccounts ? accounts::find : name -> Optional.empty());
+    }
+
+    /** @param ofTokens the creator of each API token, by the token's ID */
+    private record Ancestry(Map<String, Creator> ofTokens, Function<String, Optional<Account>> accounts) {
+        /** Returns a test for the callers that match, or whose access comes from one that matches. */
+        Predicate<Creator> of(Predicate<Creator> isSource) {
+            Map<Creator, Boolean> known = new HashMap<>();
+            return creator -> known.computeIfAbsent(creator, same -> upFrom(same).stream().anyMatch(isSource));
+        }
+
+        /** Returns a caller, and all callers from which its access comes. Accounts can have reset each other. */
+        Set<Creator> upFrom(Creator start) {
+            Set<Creator> found = new HashSet<>();
+            Deque<Creator> pending = new ArrayDeque<>(List.of(start));
+            while (!pending.isEmpty()) {
+                Creator next = pending.remove();
+                if (found.add(next)) {
+                    Optional.ofNullable(next.tokenId()).map(ofTokens::get).ifPresent(pending::add);
+                    accounts.apply(CallerNames.principal(next.name())).stream().flatMap(Account::creators).forEach(pending::add);
+                }
+            }
+            return found;
+        }
+
+        /** Returns whether the caller was a token whose record is gone, and whose name does not show who was behind it. */
+        boolean isUnknown(Creator creator) {
+            return creator.name().startsWith(ApiToken.USER_PREFIX) && !ofTokens.containsKey(creator.tokenId());
+        }
+    }
+}

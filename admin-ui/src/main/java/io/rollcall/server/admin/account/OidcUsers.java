@@ -1,0 +1,79 @@
+package io.rollcall.server.admin.account;
+
+import io.rollcall.server.admin.AccountChange;
+import io.rollcall.server.admin.web.AuditedActions;
+import io.javalin.http.BadRequestResponse;
+import io.rollcall.server.admin.CallerNames;
+import io.javalin.http.Context;
+import com.google.common.collect.HashMultiset;
+import java.io.IOException;
+import java.util.List;
+import com.google.common.collect.Lists;
+import java.util.Map;
+import com.google.common.collect.Multiset;
+import java.util.function.Predicate;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import io.rollcall.server.admin.viewer.Viewer;
+
+/**
+ * Lists the OIDC users that still have some access, and signs them out. Such a user has no account, and the provider
+ * does not tell the gateway when it removes one. A route must call {@link AuditedActions#requireAccountManager} first.
+ */
+public record OidcUsers(SignIns signIns, Creations creations, AuditedActions actions) {
+    /**
+     * @param user the name that identifies the user, such as {@code oidc/4711}
+     * @param displayName a name that the user may have chosen
+     * @param apiTokens the number of valid personal tokens
+     */
+    public record Entry(String user, String displayName, boolean signedIn, int apiTokens) {}
+
+    /** Returns the users with a session or a personal token, or from whom a usable credential comes, ordered by name. */
+    public List<Entry> list(Viewer viewer) {
+        SortedMap<String, String> names = new TreeMap<>();
+        creations.creators(viewer)
+                .filter(creator -> creator.displayName() != null)
+                .forEach(creator -> names.put(CallerNames.principal(creator.name()), creator.displayName()));
+        List<TokenOwner> owners = personalTokens(owner -> true).stream().map(listed -> listed.token().owner()).toList();
+        owners.forEach(owner -> names.put(owner.name(), owner.displayName()));
+        Multiset<String> tokens = HashMultiset.create(Lists.transform(owners, TokenOwner::name));
+        Map<String, String> signedIn = signIns.oidcUsers();
+        names.putAll(signedIn);
+        return names.entrySet().stream()
+                .map(name -> new Entry(name.getKey(), name.getValue(), signedIn.containsKey(name.getKey()), tokens.count(name.getKey())))
+                .toList();
+    }
+
+    /**
+     * Ends the user's sessions and personal tokens, and returns the credentials that keep working. The user can sign in
+     * again for as long as the provider allows it. Also succeeds if the user has nothing left.
+     */
+    public List<IssuedCredential> signOut(Context ctx, String user) {
+        if (!user.matches("oidc/[!-~&&[^#]]{1,2000}")) {
+            throw new BadRequestResponse("user: invalid value (expected: the name of an OIDC user, such as oidc/4711)");
+        }
+        Viewer viewer = Viewer.of(ctx);
+        actions.execute(ctx, AccountChange.SIGN_OUT_USER.action(user), () -> {
+            // A session or a token that another gateway has just created must not be missed. The sessions go first,
+            // because a token can be created only from a session.
+            requireCaughtUp(viewer);
+            signIns.endAllOf(user, viewer.administrator().conditions());
+            requireCaughtUp(viewer);
+            for (ApiTokens.Listed token : personalTokens(user::equals)) {
+                creations.tokens().remove(token.key(), viewer.administrator().conditions());
+            }
+            return user;
+        });
+        return creations.of(viewer, user);
+    }
+
+    private static void requireCaughtUp(Viewer viewer) throws IOException {
+        if (!viewer.facade().catchUp()) {
+            throw new IOException("this gateway may have missed a session or a token");
+        }
+    }
+
+    private List<ApiTokens.Listed> personalTokens(Predicate<String> ofUser) {
+        return creations.tokens().list(token -> token.owner().type() == TokenOwner.Type.OIDC_USER && ofUser.test(token.owner().name()));
+    }
+}
