@@ -114,7 +114,8 @@ class NightIT {
             fleet.awaitHealthy("orders", 3);
             fleet.awaitHealthy("ranker", 1);
             awaitAlerts("RollcallClusterDegraded", "billing", "sweep", "flapping", "split");
-            assertThat(fleet.cli.ok("status").out()).contains("keeps failing and recovering", "second leader");
+            assertThat(fleet.cli.ok("status").out()).contains("second leader");
+            assertThat(fleet.cli.ok("status flapping").out()).contains("keeps failing and recovering");
             fleet.machine("billing", 3);
             fleet.awaitHealthy("billing", 3);
 
