@@ -1,10 +1,5 @@
 package io.rollcall.server.admin;
 
-import io.rollcall.server.admin.account.Creations;
-import io.rollcall.server.admin.account.OidcUserPage;
-import io.rollcall.server.admin.account.OidcUsers;
-import io.rollcall.server.admin.account.RevokeTokenPage;
-import io.rollcall.server.admin.account.TokenRevoker;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.Javalin;
 import io.javalin.router.Endpoint;
@@ -25,10 +20,15 @@ import io.rollcall.server.admin.account.AccountsPage;
 import io.rollcall.server.admin.account.AdministratorReset;
 import io.rollcall.server.admin.account.ApiTokens;
 import io.rollcall.server.admin.account.ConfiguredToken;
+import io.rollcall.server.admin.account.Creations;
 import io.rollcall.server.admin.account.InitialPassword;
+import io.rollcall.server.admin.account.OidcUserPage;
+import io.rollcall.server.admin.account.OidcUsers;
 import io.rollcall.server.admin.account.ResetRequest;
+import io.rollcall.server.admin.account.RevokeTokenPage;
 import io.rollcall.server.admin.account.TokenOperations;
 import io.rollcall.server.admin.account.TokenOwners;
+import io.rollcall.server.admin.account.TokenRevoker;
 import io.rollcall.server.admin.account.TokenUses;
 import io.rollcall.server.admin.account.TokensPage;
 import io.rollcall.server.admin.auth.AccountPage;
@@ -250,8 +250,8 @@ public final class AdminConsole implements AutoCloseable {
             new AccountPage(accounts, creations, sessions, FailureCounter.forPasswords(ticker), pages, audit, actions)
                     .register(config.routes);
             new AccountsPage(accountOperations, oidcUsers, pages, clock).register(config.routes);
-new OidcUserPage(oidcUsers, pages).register(config.routes);
-new RevokeTokenPage(revoker, pages).register(config.routes);
+            new OidcUserPage(oidcUsers, pages).register(config.routes);
+            new RevokeTokenPage(revoker, pages).register(config.routes);
             new TokensPage(tokenOperations, pages, settings, clock).register(config.routes);
             new OverviewPage(pages, clock).register(config.routes);
             new NamespacesPage(pages).register(config.routes);

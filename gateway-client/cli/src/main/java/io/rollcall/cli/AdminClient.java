@@ -255,7 +255,8 @@ final class AdminClient {
                 new AdminException(
                         ExitCode.CREDENTIALS,
                         reason,
-                        "the API token in " + file.path() + " is unknown, has expired or was revoked; " + REPLACE_TOKEN);
+                        "the API token in " + file.path() + " is unknown, has expired or was revoked; "
+                                + REPLACE_TOKEN);
             case 403 ->
                 new AdminException(
                         ExitCode.REFUSED, reason, message + " The API token in " + file.path() + " lacks that role.");

@@ -1,9 +1,9 @@
 package io.rollcall.cli;
 
-import com.google.common.hash.Hashing;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.google.common.hash.Hashing;
 import io.rollcall.file.RootGuard;
 import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;

@@ -1,20 +1,19 @@
 package io.rollcall.cli;
 
-import io.rollcall.text.ActionWarnings;
-import org.jspecify.annotations.Nullable;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.LinkOption;
-import java.nio.file.CopyOption;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.file.FileErrors;
 import io.rollcall.file.RootGuard;
+import io.rollcall.text.ActionWarnings;
 import io.rollcall.text.Durations;
 import java.io.IOException;
+import java.nio.file.CopyOption;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -89,12 +89,15 @@ final class ApiTokenCommand {
                 connect(AdminFile.readFirst(List.of(file))).get("/namespaces");
             }
             String result = old == null ? " written to " + file : " renewed in " + file;
-            output.print(Map.of("name", name, "changed", isWritten), "API token " + name + (isWritten ? result : " unchanged"));
+            output.print(
+                    Map.of("name", name, "changed", isWritten),
+                    "API token " + name + (isWritten ? result : " unchanged"));
         }
 
         /** Refuses to overwrite a working token that this gateway does not list, because it may be another gateway's. */
         private void requireOfThisGateway(AdminClient api, AdminFile old) {
-            if (api.get("/api-tokens").path("api_tokens").valueStream().anyMatch(token -> text(token, "name").equalsIgnoreCase(name))) {
+            if (api.get("/api-tokens").path("api_tokens").valueStream().anyMatch(token -> text(token, "name")
+                    .equalsIgnoreCase(name))) {
                 return;
             }
             try {
@@ -105,7 +108,10 @@ final class ApiTokenCommand {
                 }
                 throw e;
             }
-            throw new AdminException(ExitCode.REFUSED, "already_exists", file + " has a working token for " + old.url() + "; choose another file");
+            throw new AdminException(
+                    ExitCode.REFUSED,
+                    "already_exists",
+                    file + " has a working token for " + old.url() + "; choose another file");
         }
 
         /**
@@ -127,7 +133,10 @@ final class ApiTokenCommand {
                     JsonNode issued = request(api, old);
                     if (issued.has("secret")) {
                         Files.writeString(unfinished, template.jsonWith(text(issued, "secret")));
-                        Files.move(unfinished, target, old == null ? new CopyOption[0] : new CopyOption[] {StandardCopyOption.ATOMIC_MOVE});
+                        Files.move(
+                                unfinished,
+                                target,
+                                old == null ? new CopyOption[0] : new CopyOption[] {StandardCopyOption.ATOMIC_MOVE});
                     }
                     return issued.has("secret");
                 } finally {
@@ -142,7 +151,8 @@ final class ApiTokenCommand {
 
         /** Gives the new file the group and the mode of the old one, so that the program that reads it still can. */
         private static void copyAccess(Path from, Path to) throws IOException {
-            PosixFileAttributeView view = Files.getFileAttributeView(to, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+            PosixFileAttributeView view =
+                    Files.getFileAttributeView(to, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
             if (view != null) {
                 PosixFileAttributes old = Files.readAttributes(from, PosixFileAttributes.class);
                 view.setGroup(old.group());
@@ -151,7 +161,8 @@ final class ApiTokenCommand {
         }
 
         private JsonNode request(AdminClient api, @Nullable AdminFile old) {
-            Map<String, Object> body = new HashMap<>(Map.of("name", name, "role", role, "teams", teams, "namespaces", namespaces));
+            Map<String, Object> body =
+                    new HashMap<>(Map.of("name", name, "role", role, "teams", teams, "namespaces", namespaces));
             body.put("all_namespaces", isGlobal);
             body.put("lifetime", Durations.format(lifetime));
             if (old == null) {
@@ -162,8 +173,14 @@ final class ApiTokenCommand {
                 return api.send("POST", "/api-tokens", body);
             } catch (AdminException e) {
                 throw switch (e.reason()) {
-                    case "token_revoked" -> new AdminException(e.exitCode(), e.reason(), e.getMessage() + " To issue a new token anyway, delete " + file + ".");
-                    case "already_exists" -> new AdminException(e.exitCode(), e.reason(), e.getMessage() + " The file " + file + " was kept.");
+                    case "token_revoked" ->
+                        new AdminException(
+                                e.exitCode(),
+                                e.reason(),
+                                e.getMessage() + " To issue a new token anyway, delete " + file + ".");
+                    case "already_exists" ->
+                        new AdminException(
+                                e.exitCode(), e.reason(), e.getMessage() + " The file " + file + " was kept.");
                     default -> e;
                 };
             }
@@ -205,7 +222,10 @@ final class ApiTokenCommand {
                 description = "Owner of a personal or team token, such as anna or team/ml. Default: the gateway.")
         private String owner = "";
 
-        @Option(names = "--keep-credentials", description = "Keeps its join tokens, operators and readers. Use this only if the token has not leaked.")
+        @Option(
+                names = "--keep-credentials",
+                description =
+                        "Keeps its join tokens, operators and readers. Use this only if the token has not leaked.")
         private boolean keepsCredentials;
 
         @Mixin
@@ -214,15 +234,24 @@ final class ApiTokenCommand {
         @Override
         void run(AdminClient api) {
             String path = "/api-tokens/" + NamespacedCommand.segment(name) + "/revoke";
-            JsonNode preview = api.preview(path, Map.of("owner", owner, "keep_credentials", keepsCredentials, "dry_run", true));
+            JsonNode preview =
+                    api.preview(path, Map.of("owner", owner, "keep_credentials", keepsCredentials, "dry_run", true));
             List<String> consequences = new ArrayList<>(List.of(ActionWarnings.OF_REVOKING_AN_API_TOKEN));
             if (confirmation.isInteractive()) {
-                preview.path("revoked").forEach(credential -> consequences.add(describe(credential) + " will be revoked too."));
-                preview.path("remaining").forEach(credential -> consequences.add(describe(credential) + " keeps working."));
+                preview.path("revoked")
+                        .forEach(credential -> consequences.add(describe(credential) + " will be revoked too."));
+                preview.path("remaining")
+                        .forEach(credential -> consequences.add(describe(credential) + " keeps working."));
             }
-            confirmation.require(output, "Revoke the API token " + name + (owner.isEmpty() ? "" : " of " + owner) + "?", consequences);
+            confirmation.require(
+                    output,
+                    "Revoke the API token " + name + (owner.isEmpty() ? "" : " of " + owner) + "?",
+                    consequences);
 
-            JsonNode reply = api.send("POST", path, Map.of("owner", owner, "keep_credentials", keepsCredentials, "id", preview.path("id")));
+            JsonNode reply = api.send(
+                    "POST",
+                    path,
+                    Map.of("owner", owner, "keep_credentials", keepsCredentials, "id", preview.path("id")));
             if (output.isJson()) {
                 output.json(Json.fields(reply));
                 return;
@@ -234,7 +263,10 @@ final class ApiTokenCommand {
             }
             for (JsonNode credential : reply.path("remaining")) {
                 output.line("  " + describe(credential));
-                output.line("    " + (credential.hasNonNull("command") ? text(credential, "command") + adminOption() : api.file().url() + text(credential, "revoke_path")));
+                output.line("    "
+                        + (credential.hasNonNull("command")
+                                ? text(credential, "command") + adminOption()
+                                : api.file().url() + text(credential, "revoke_path")));
             }
             reply.path("warnings").forEach(warning -> output.note(warning.asText()));
         }

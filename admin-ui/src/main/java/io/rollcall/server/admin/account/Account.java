@@ -1,9 +1,9 @@
 package io.rollcall.server.admin.account;
 
-import io.rollcall.server.tenant.change.Creator;
-import java.util.stream.Stream;
 import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.tenant.change.Creator;
 import java.time.Instant;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,18 +31,30 @@ public record Account(
         String version,
         String editVersion,
         @Nullable Instant passwordExpiresAt,
-        @Nullable String passwordLocation, @Nullable Creator passwordBy, @Nullable Creator rolesBy) {
+        @Nullable String passwordLocation,
+        @Nullable Creator passwordBy,
+        @Nullable Creator rolesBy) {
 
     /**
      * Returns a copy with the given roles, for display only. The copy keeps the old {@link #version}, so storing it
      * would change the roles without ending the account's sessions.
      */
     Account showing(RoleBindings roles) {
-        return new Account(name, roles, password, version, editVersion, passwordExpiresAt, passwordLocation, passwordBy, rolesBy);
+        return new Account(
+                name, roles, password, version, editVersion, passwordExpiresAt, passwordLocation, passwordBy, rolesBy);
     }
 
     Account grantedBy(@Nullable Creator password, @Nullable Creator roles) {
-        return new Account(name, access, this.password, version, editVersion, passwordExpiresAt, passwordLocation, password, roles);
+        return new Account(
+                name,
+                access,
+                this.password,
+                version,
+                editVersion,
+                passwordExpiresAt,
+                passwordLocation,
+                password,
+                roles);
     }
 
     /** Returns those who gave the account its password and its roles. */

@@ -1,8 +1,5 @@
 package io.rollcall.server.admin.account;
 
-import io.rollcall.text.ActionWarnings;
-import io.rollcall.server.admin.web.json.JsonObject;
-import java.util.Optional;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
@@ -13,13 +10,16 @@ import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.AuditedActions;
 import io.rollcall.server.admin.web.json.JsonBody;
+import io.rollcall.server.admin.web.json.JsonObject;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
+import io.rollcall.text.ActionWarnings;
 import io.rollcall.text.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,12 @@ import org.jspecify.annotations.Nullable;
  * only in the response that creates it. These endpoints require the administrator role in
  * all namespaces.
  */
-public record AccountApi(AccountOperations accountOperations, OidcUsers oidcUsers, TokenOperations tokenOperations, TokenRevoker revoker, AuditedActions actions) {
+public record AccountApi(
+        AccountOperations accountOperations,
+        OidcUsers oidcUsers,
+        TokenOperations tokenOperations,
+        TokenRevoker revoker,
+        AuditedActions actions) {
 
     private static final String ACCOUNTS = "/api/v1/accounts";
     private static final String TOKENS = "/api/v1/api-tokens";
@@ -45,7 +50,9 @@ public record AccountApi(AccountOperations accountOperations, OidcUsers oidcUser
         routes.put(ACCOUNTS + "/{user}/access", forManagers(this::changeAccess));
         routes.post(ACCOUNTS + "/{user}/password", forManagers(this::resetPassword));
         routes.delete(ACCOUNTS + "/{user}", forManagers(this::removeAccount));
-        routes.get("/api/v1/oidc-users", forManagers(ctx -> ctx.json(Map.of("oidc_users", oidcUsers.list(Viewer.of(ctx))))));
+        routes.get(
+                "/api/v1/oidc-users",
+                forManagers(ctx -> ctx.json(Map.of("oidc_users", oidcUsers.list(Viewer.of(ctx))))));
         routes.post("/api/v1/oidc-users/sign-out", forManagers(this::signOut));
         routes.get(TOKENS, forManagers(this::listTokens));
         routes.post(TOKENS, forManagers(this::createToken));
@@ -81,11 +88,15 @@ public record AccountApi(AccountOperations accountOperations, OidcUsers oidcUser
         JsonBody.requireEmpty(ctx);
         Account account = account(ctx);
         IssuedSecret password = accountOperations.resetPassword(ctx, account);
-        ctx.json(new JsonObject().put("name", password.name()).put("secret", password.secret()).put("credentials", accountOperations.credentials(ctx, account)));
+        ctx.json(new JsonObject()
+                .put("name", password.name())
+                .put("secret", password.secret())
+                .put("credentials", accountOperations.leftBy(ctx, account, RoleBindings.NONE)));
     }
 
     private void signOut(Context ctx) {
-        ctx.json(Map.of("credentials", oidcUsers.signOut(ctx, JsonBody.of(ctx, "user").requiredText("user"))));
+        ctx.json(Map.of(
+                "credentials", oidcUsers.signOut(ctx, JsonBody.of(ctx, "user").requiredText("user"))));
     }
 
     private void removeAccount(Context ctx) {
@@ -99,7 +110,8 @@ public record AccountApi(AccountOperations accountOperations, OidcUsers oidcUser
     }
 
     private void createToken(Context ctx) throws ChangeRefusedException {
-        JsonBody body = JsonBody.of(ctx, "name", ROLE, TEAMS, NAMESPACES, ALL_NAMESPACES, ADDITIONAL_ROLES, "lifetime", "renews");
+        JsonBody body = JsonBody.of(
+                ctx, "name", ROLE, TEAMS, NAMESPACES, ALL_NAMESPACES, ADDITIONAL_ROLES, "lifetime", "renews");
         String name = body.requiredText("name").toLowerCase(Locale.ROOT);
         RoleBindings access = access(ctx, body);
         Duration lifetime = body.parsed("lifetime", text -> TokenOperations.requireValidLifetime(Durations.parse(text)))
@@ -109,7 +121,8 @@ public record AccountApi(AccountOperations accountOperations, OidcUsers oidcUser
         Optional<IssuedSecret> issued = held.isPresent()
                 ? tokenOperations.renew(ctx, name, access, lifetime, held.get())
                 : Optional.of(tokenOperations.create(ctx, name, access, lifetime));
-        issued.ifPresentOrElse(token -> ctx.status(HttpStatus.CREATED).json(token), () -> ctx.status(HttpStatus.NO_CONTENT));
+        issued.ifPresentOrElse(
+                token -> ctx.status(HttpStatus.CREATED).json(token), () -> ctx.status(HttpStatus.NO_CONTENT));
     }
 
     private void revokeToken(Context ctx) throws ChangeRefusedException {
@@ -119,12 +132,18 @@ public record AccountApi(AccountOperations accountOperations, OidcUsers oidcUser
             throw new ChangeRefusedException("conflict", "another token has this name now");
         }
         boolean keeps = body.flag("keep_credentials");
-        TokenRevoker.Outcome outcome = body.flag("dry_run") ? revoker.preview(Viewer.of(ctx), found.token(), keeps) : revoker.revoke(ctx, found, keeps);
+        TokenRevoker.Outcome outcome = body.flag("dry_run")
+                ? revoker.preview(Viewer.of(ctx), found.token(), keeps)
+                : revoker.revoke(ctx, found, keeps);
         ctx.json(new JsonObject()
                 .put("id", outcome.id())
                 .put("revoked", outcome.revoked())
                 .put("remaining", outcome.remaining())
-                .put("warnings", found.token().access().canManageAccounts() ? List.of(ActionWarnings.OF_A_CENTRAL_TOKEN) : List.of()));
+                .put(
+                        "warnings",
+                        found.token().access().canManageAccounts()
+                                ? List.of(ActionWarnings.OF_A_CENTRAL_TOKEN)
+                                : List.of()));
     }
 
     private Account account(Context ctx) {

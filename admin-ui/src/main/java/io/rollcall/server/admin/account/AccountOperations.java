@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.account;
 
-import io.rollcall.server.tenant.change.Administrator;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.javalin.http.ConflictResponse;
@@ -12,9 +11,10 @@ import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.AuditedActions;
-import io.rollcall.server.store.records.RecordStore.Change;
-import java.time.Clock;
+import io.rollcall.server.tenant.change.Administrator;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Validates, audits and applies changes to accounts. Both the console's pages and the API use this class.
@@ -24,6 +24,8 @@ import java.util.List;
  * would reveal another tenant's users.
  */
 public record AccountOperations(Accounts accounts, Creations creations, AuditedActions actions) {
+
+    private static final Logger log = LoggerFactory.getLogger(AccountOperations.class);
 
     /** Returns all accounts for display, without their roles in deleted teams. */
     public List<Account> list(Context ctx) {
@@ -57,7 +59,6 @@ public record AccountOperations(Accounts accounts, Creations creations, AuditedA
         return new IssuedSecret(name, actions.execute(ctx, action, () -> accounts.add(name, access, by(ctx))));
     }
 
-
     /**
      * Replaces the account's roles, and returns {@linkplain Creations#leftBy what the user may still hold}.
      */
@@ -72,7 +73,7 @@ public record AccountOperations(Accounts accounts, Creations creations, AuditedA
             accounts.setAccess(account, access, by(ctx).asCreator(), by(ctx).conditions());
             return access;
         });
-        return creations.leftBy(Viewer.of(ctx), account, access);
+        return leftBy(ctx, account, access);
     }
 
     /** Gives the account a new one-time password. */
@@ -91,12 +92,17 @@ public record AccountOperations(Accounts accounts, Creations creations, AuditedA
             accounts.remove(account, by(ctx).conditions());
             return account;
         });
-        return credentials(ctx, account);
+        return leftBy(ctx, account, RoleBindings.NONE);
     }
 
-    /** Returns what keeps working if the account is removed, or if a thief of its password is locked out. */
-    List<IssuedCredential> credentials(Context ctx, Account account) {
-        return creations.leftBy(Viewer.of(ctx), account, RoleBindings.NONE);
+    /** Lists what remains after a change, including what the user has just created at another gateway. */
+    List<IssuedCredential> leftBy(Context ctx, Account account, RoleBindings remaining) {
+        Viewer viewer = Viewer.of(ctx);
+        if (!viewer.facade().catchUp()) {
+            // The change has been made, and its reply may carry a password, so the request must not fail.
+            log.warn("The list of what {} has created may lack the latest changes of other gateways", account.name());
+        }
+        return creations.leftBy(viewer, account, remaining);
     }
 
     private void requireAnotherManager(Account account) {
@@ -106,7 +112,7 @@ public record AccountOperations(Accounts accounts, Creations creations, AuditedA
         }
     }
 
-private static Administrator by(Context ctx) {
-return Viewer.of(ctx).administrator();
-}
+    private static Administrator by(Context ctx) {
+        return Viewer.of(ctx).administrator();
+    }
 }

@@ -1,7 +1,5 @@
 package io.rollcall.server.admin.account;
 
-import io.rollcall.server.tenant.change.Administrator;
-import io.rollcall.server.tenant.change.Creator;
 import io.rollcall.server.access.https.limits.Requester;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.base.identity.Tenants;
@@ -10,7 +8,9 @@ import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.StoredRecords;
 import io.rollcall.server.store.records.WriteConflictException;
+import io.rollcall.server.tenant.change.Administrator;
 import io.rollcall.server.tenant.change.Conflicts;
+import io.rollcall.server.tenant.change.Creator;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -159,7 +159,11 @@ public final class Accounts {
                 old.access(),
                 hasher.hash(old.access().caller(name, tenants), password),
                 Secrets.generate(random),
-                old.editVersion(), null, null, old.passwordBy(), old.rolesBy());
+                old.editVersion(),
+                null,
+                null,
+                old.passwordBy(),
+                old.rolesBy());
         accounts.replace(name, old, changed, List.of());
         return changed;
     }
@@ -174,8 +178,7 @@ public final class Accounts {
     }
 
     /** @param location see {@link Account#passwordLocation} */
-    void create(String name, RoleBindings access, String hash, @Nullable String location)
-            throws IOException {
+    void create(String name, RoleBindings access, String hash, @Nullable String location) throws IOException {
         accounts.replace(name, null, edited(name, access, hash, expiry(hash), location), List.of());
     }
 
@@ -188,7 +191,11 @@ public final class Accounts {
     String resetPassword(Account account, Administrator by) throws IOException {
         String password = OneTimePassword.generate(random);
         String hash = OneTimePassword.hash(password);
-        edit(account, old -> edited(old.name(), old.access(), hash, expiry(hash), null).grantedBy(by.asCreator(), old.rolesBy()), by.conditions());
+        edit(
+                account,
+                old -> edited(old.name(), old.access(), hash, expiry(hash), null)
+                        .grantedBy(by.asCreator(), old.rolesBy()),
+                by.conditions());
         return password;
     }
 
@@ -197,10 +204,12 @@ public final class Accounts {
         edit(account, old -> edited(old.name(), access, hash, expiry(hash), null), List.of());
     }
 
-    void setAccess(Account account, RoleBindings access, @Nullable Creator by, List<Change> conditions) throws IOException {
+    void setAccess(Account account, RoleBindings access, @Nullable Creator by, List<Change> conditions)
+            throws IOException {
         edit(
                 account,
-                old -> edited(old.name(), access, old.password(), old.passwordExpiresAt(), old.passwordLocation()).grantedBy(old.passwordBy(), by),
+                old -> edited(old.name(), access, old.password(), old.passwordExpiresAt(), old.passwordLocation())
+                        .grantedBy(old.passwordBy(), by),
                 conditions);
     }
 

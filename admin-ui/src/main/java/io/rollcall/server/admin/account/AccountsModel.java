@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 public record AccountsModel(
         String user,
         String csrf,
-        List<Account> accounts, List<OidcUsers.Entry> oidcUsers,
+        List<Account> accounts,
+        List<OidcUsers.Entry> oidcUsers,
         Instant now,
         @Nullable IssuedSecret issued,
         String name,

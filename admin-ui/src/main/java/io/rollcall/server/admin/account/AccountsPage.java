@@ -31,7 +31,11 @@ public record AccountsPage(AccountOperations operations, OidcUsers oidcUsers, Pa
      * The view model of the page that an administrator sees after reducing a user's access. The page
      * lists the credentials that the account's user may still hold.
      */
-    public record Reduced(String title, String user, List<IssuedCredential> credentials, @Nullable IssuedSecret password) {}
+    public record Reduced(
+            String title,
+            String user,
+            List<IssuedCredential> credentials,
+            @Nullable IssuedSecret password) {}
 
     public void register(RoutesConfig routes) {
         routes.before(PATH, operations.actions()::requireAccountManager);
@@ -78,7 +82,11 @@ public record AccountsPage(AccountOperations operations, OidcUsers oidcUsers, Pa
     private void resetPassword(Context ctx) {
         Account account = editedAccount(ctx);
         IssuedSecret password = operations.resetPassword(ctx, account);
-        Reduced model = new Reduced("Reset the password of " + account.name(), account.name(), operations.credentials(ctx, account), password);
+        Reduced model = new Reduced(
+                "Reset the password of " + account.name(),
+                account.name(),
+                operations.leftBy(ctx, account, RoleBindings.NONE),
+                password);
         pages.renderStatic(ctx, model.title(), "users", "account-reduced.jte", model);
     }
 
@@ -118,7 +126,8 @@ public record AccountsPage(AccountOperations operations, OidcUsers oidcUsers, Pa
                 new AccountsModel(
                         user.user(),
                         user.csrf(),
-                        operations.list(ctx), oidcUsers.list(Viewer.of(ctx)),
+                        operations.list(ctx),
+                        oidcUsers.list(Viewer.of(ctx)),
                         clock.instant(),
                         issued,
                         name,
@@ -129,7 +138,7 @@ public record AccountsPage(AccountOperations operations, OidcUsers oidcUsers, Pa
     private void showAccount(Context ctx, Account account, AccessFields access, String refusal) {
         boolean isLastManager = operations.accounts().isLastManager(account);
         String csrf = PageUser.of(ctx).orElseThrow().csrf();
-        List<IssuedCredential> issued = operations.credentials(ctx, account);
+        List<IssuedCredential> issued = operations.creations().leftBy(Viewer.of(ctx), account, RoleBindings.NONE);
         pages.renderStatic(
                 ctx,
                 account.name(),

@@ -1,14 +1,14 @@
 package io.rollcall.server.admin.account;
 
 import com.google.common.collect.Comparators;
-import io.rollcall.server.tenant.change.Creator;
-import org.jspecify.annotations.Nullable;
-import io.rollcall.server.tenant.change.Revocation;
-import java.util.UUID;
 import io.rollcall.server.access.cert.Lifetime;
 import io.rollcall.server.admin.CallerNames;
 import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.tenant.change.Creator;
+import io.rollcall.server.tenant.change.Revocation;
 import java.time.Instant;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An API token, which gives a program access to {@code /api/v1}. The token's secret is not stored. This record is
@@ -24,7 +24,15 @@ import java.time.Instant;
  * @param revocation null unless the token was revoked
  */
 public record ApiToken(
-        String id, String name, TokenOwner owner, RoleBindings access, Creator createdBy, Instant createdAt, Instant end, boolean isReplaced, @Nullable Revocation revocation) {
+        String id,
+        String name,
+        TokenOwner owner,
+        RoleBindings access,
+        Creator createdBy,
+        Instant createdAt,
+        Instant end,
+        boolean isReplaced,
+        @Nullable Revocation revocation) {
     static final String USER_PREFIX = "token/";
 
     /** Creates a valid token with a new ID. */

@@ -1,10 +1,5 @@
 package io.rollcall.server.admin.account;
 
-import io.rollcall.server.tenant.change.Administrator;
-import java.time.temporal.ChronoUnit;
-import java.util.HashSet;
-import io.rollcall.server.tenant.change.Revocation;
-import java.util.Set;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Iterables;
 import io.rollcall.server.admin.viewer.RoleBindings;
@@ -14,18 +9,23 @@ import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.records.StoredRecords;
 import io.rollcall.server.store.records.WriteConflictException;
+import io.rollcall.server.tenant.change.Administrator;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
 import io.rollcall.server.tenant.change.Conflicts;
+import io.rollcall.server.tenant.change.Revocation;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -141,9 +141,6 @@ public final class ApiTokens {
                 .findFirst();
     }
 
-
-
-
     /** Returns all listed tokens, sorted by owner and name. */
     public List<ApiToken> all() {
         return list(token -> true).stream().map(Listed::token).toList();
@@ -153,7 +150,8 @@ public final class ApiTokens {
     public List<Listed> list(Predicate<ApiToken> filter) {
         Set<String> seen = new HashSet<>();
         return stored(filter).stream()
-                .filter(listed -> seen.add(listed.token().userName()) && listed.token().revocation() == null)
+                .filter(listed ->
+                        seen.add(listed.token().userName()) && listed.token().revocation() == null)
                 .toList();
     }
 
@@ -192,10 +190,6 @@ public final class ApiTokens {
         return token.expiresSoon(clock.instant());
     }
 
-
-
-
-
     /**
      * Refuses a new token if its name is taken, or if its owner already has the maximum number of tokens. This check
      * uses the cached tokens, and does not access the store.
@@ -219,7 +213,8 @@ public final class ApiTokens {
         }
         if (names.contains(token.name())) {
             throw new ChangeRefusedException(
-                    "already_exists", "a token named " + token.name() + " already exists; revoke it, or choose another name");
+                    "already_exists",
+                    "a token named " + token.name() + " already exists; revoke it, or choose another name");
         }
         if (names.size() >= MAX_PER_OWNER) {
             throw new ChangeRefusedException(
@@ -249,7 +244,8 @@ public final class ApiTokens {
      * @throws ChangeRefusedException see {@link #requireRoom}
      * @throws WriteConflictException if one of the conditions fails
      */
-    String create(ApiToken token, @Nullable String renewed, List<Change> conditions) throws IOException, ChangeRefusedException {
+    String create(ApiToken token, @Nullable String renewed, List<Change> conditions)
+            throws IOException, ChangeRefusedException {
         for (String old : Iterables.limit(tokens.matching(this::isPastRetention).keySet(), MAX_COLLECTED)) {
             remove(old, conditions);
         }
@@ -273,7 +269,8 @@ public final class ApiTokens {
      * and returns the owner's current {@link Index}. Removes the old tokens that have the new token's name, except the
      * one that it renews. If the owner has reached the maximum number of tokens, also removes ones that have ended.
      */
-    private Index makeRoom(ApiToken token, @Nullable String renewed, List<Change> conditions) throws IOException, ChangeRefusedException {
+    private Index makeRoom(ApiToken token, @Nullable String renewed, List<Change> conditions)
+            throws IOException, ChangeRefusedException {
         Index index = readIndex(token);
         for (String key : index.keys().toList()) {
             tokens.refresh(key);
@@ -302,7 +299,8 @@ public final class ApiTokens {
      * version in {@code newer} is itself outdated, the conditions passed to {@link #create} make the write fail.
      */
     private static boolean hasEnded(ApiToken old, ApiToken newer) {
-        return !old.isValid(newer.createdAt()) || !old.owner().version().equals(newer.owner().version());
+        return !old.isValid(newer.createdAt())
+                || !old.owner().version().equals(newer.owner().version());
     }
 
     /**
@@ -318,7 +316,8 @@ public final class ApiTokens {
             Index index = readIndex(seen.token());
             List<Change> changes = new ArrayList<>(by.and(List.of(index.replacedBy(index.keys()))));
             List<String> others = new ArrayList<>();
-            for (String key : index.keys().filter(key -> !key.equals(seen.key())).toList()) {
+            for (String key :
+                    index.keys().filter(key -> !key.equals(seen.key())).toList()) {
                 ApiToken other = tokens.refresh(key).orElse(null);
                 if (other != null && other.name().equals(seen.token().name()) && other.revocation() == null) {
                     changes.add(tokens.change(key, other, other.revoked(revocation)));
@@ -390,15 +389,18 @@ public final class ApiTokens {
         Change imported = new Change(
                 Kind.IMPORTED_TOKEN, fingerprint, null, token.createdAt().toString());
         ApiToken existing = tokens.get(fingerprint).orElse(null);
-        Map<String, ApiToken> replaced =
-                tokens.matching(old -> old.createdBy().equals(token.createdBy()) && !old.equals(existing) && !old.isReplaced());
+        Map<String, ApiToken> replaced = tokens.matching(
+                old -> old.createdBy().equals(token.createdBy()) && !old.equals(existing) && !old.isReplaced());
         List<Change> others = new ArrayList<>(List.of(imported));
         for (Map.Entry<String, ApiToken> old : replaced.entrySet()) {
-            others.add(tokens.change(old.getKey(), old.getValue(), old.getValue().replacedAt(token.createdAt())));
+            others.add(
+                    tokens.change(old.getKey(), old.getValue(), old.getValue().replacedAt(token.createdAt())));
         }
         tokens.replace(fingerprint, existing, existing == null ? token : existing, others);
         for (String key : replaced.keySet()) {
-            tokens.refresh(key); } }
+            tokens.refresh(key);
+        }
+    }
 
     /**
      * Removes a token, the time of its last use, and its entry in its owner's index of tokens. Does nothing if the

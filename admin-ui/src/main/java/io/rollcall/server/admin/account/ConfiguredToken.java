@@ -1,12 +1,12 @@
 package io.rollcall.server.admin.account;
 
-import io.rollcall.server.tenant.change.Creator;
 import io.rollcall.server.admin.AccountChange;
 import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.store.records.WriteConflictException;
+import io.rollcall.server.tenant.change.Creator;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,7 +49,8 @@ public final class ConfiguredToken {
         audit.recordAction(CREATOR, "", action);
         try {
             tokens.importToken(
-                    fingerprint, new ApiToken(name, TokenOwner.GATEWAY, access, new Creator(CREATOR), now, now.plus(LIFETIME)));
+                    fingerprint,
+                    new ApiToken(name, TokenOwner.GATEWAY, access, new Creator(CREATOR), now, now.plus(LIFETIME)));
             log.info("Imported the API token {}, which is valid for {} days", name, LIFETIME.toDays());
         } catch (IOException e) {
             audit.actionRefused(CREATOR, "", action, RefusalReason.FAILED);

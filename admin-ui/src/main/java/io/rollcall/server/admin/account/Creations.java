@@ -1,32 +1,32 @@
 package io.rollcall.server.admin.account;
 
+import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
+import io.rollcall.server.admin.CallerNames;
+import io.rollcall.server.admin.node.NodeActions;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.tenant.change.Creator;
+import io.rollcall.server.tenant.identity.EnrolledIdentity;
+import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
+import java.time.Clock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import io.rollcall.server.admin.CallerNames;
-import java.time.Clock;
 import java.util.Collections;
-import java.util.stream.Collectors;
 import java.util.Comparator;
-import io.rollcall.server.tenant.change.Creator;
 import java.util.Deque;
-import io.rollcall.server.tenant.identity.EnrolledIdentity;
-import java.util.function.Function;
 import java.util.HashMap;
 import java.util.HashSet;
-import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import java.util.LinkedHashMap;
 import java.util.List;
-import com.google.common.collect.Lists;
 import java.util.Map;
-import io.rollcall.server.admin.node.NodeActions;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Predicate;
-import io.rollcall.server.admin.viewer.RoleBindings;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import com.google.common.collect.Streams;
-import io.rollcall.server.admin.viewer.Viewer;
 
 /**
  * Finds the usable credentials that a caller has created, which outlast that caller's own access (I2). Every way to
@@ -62,12 +62,17 @@ public record Creations(Accounts accounts, ApiTokens tokens, Clock clock) {
      * </ul>
      */
     List<IssuedCredential> leftBy(Viewer viewer, Account account, RoleBindings remaining) {
-        RoleBindings lost = viewer.facade().resolve(account.access()).minus(viewer.facade().resolve(remaining));
+        RoleBindings lost =
+                viewer.facade().resolve(account.access()).minus(viewer.facade().resolve(remaining));
         if (lost.equals(RoleBindings.NONE) && !remaining.equals(RoleBindings.NONE)) {
             return List.of();
         }
         Ancestry ancestry = ancestry(false);
-        return list(viewer, ancestry.of(creator -> isUser(creator, account.name()) || ancestry.isUnknown(creator)), lost).stream()
+        return list(
+                        viewer,
+                        ancestry.of(creator -> isUser(creator, account.name()) || ancestry.isUnknown(creator)),
+                        lost)
+                .stream()
                 .filter(credential -> !credential.name().equals("Account " + account.name()))
                 .toList();
     }
@@ -104,27 +109,36 @@ public record Creations(Accounts accounts, ApiTokens tokens, Clock clock) {
     private List<IssuedCredential> list(Viewer viewer, Predicate<Creator> isSuspect, RoleBindings shared) {
         List<IssuedCredential> all = new ArrayList<>();
         joinTokens(viewer)
-                .filter(token -> isSuspect.test(token.createdBy()) || shared.canView(token.namespace().name()))
+                .filter(token -> isSuspect.test(token.createdBy())
+                        || shared.canView(token.namespace().name()))
                 .forEach(token -> all.add(IssuedCredential.of(token)));
         identities(viewer)
                 .filter(identity -> isSuspect.test(identity.invitedBy()) || isSharedByATeam(identity, shared))
                 .collect(Collectors.groupingBy(Creations::group, LinkedHashMap::new, Collectors.toList()))
                 .values()
-                .forEach(group -> Lists.partition(group, NodeActions.MAX_NODES).forEach(part -> all.add(IssuedCredential.of(part))));
+                .forEach(group -> Lists.partition(group, NodeActions.MAX_NODES)
+                        .forEach(part -> all.add(IssuedCredential.of(part))));
         apiTokens(viewer)
-                .filter(token -> isSuspect.test(token.createdBy()) || overlaps(shared, viewer.facade().resolve(token.access())))
+                .filter(token -> isSuspect.test(token.createdBy())
+                        || overlaps(shared, viewer.facade().resolve(token.access())))
                 .sorted(Comparator.comparing(ApiToken::createdAt).reversed())
                 .map(IssuedCredential::of)
                 .distinct()
                 .forEach(all::add);
-        accounts(viewer).forEach(account -> account.creators().filter(isSuspect).findFirst()
+        accounts(viewer).forEach(account -> account.creators()
+                .filter(isSuspect)
+                .findFirst()
                 .ifPresent(creator -> all.add(IssuedCredential.of(account, creator))));
         return all;
     }
 
     /** One join token can enroll a whole cluster, so its nodes share one entry of a list. */
     private static Object group(EnrolledIdentity identity) {
-        return identity.name().nodeId().isEmpty() ? identity : List.of(identity.namespace(), Objects.requireNonNull(identity.invitedBy()).name());
+        return identity.name().nodeId().isEmpty()
+                ? identity
+                : List.of(
+                        identity.namespace(),
+                        Objects.requireNonNull(identity.invitedBy()).name());
     }
 
     private static boolean isSharedByATeam(EnrolledIdentity identity, RoleBindings shared) {
@@ -149,7 +163,11 @@ public record Creations(Accounts accounts, ApiTokens tokens, Clock clock) {
     }
 
     private Stream<ApiToken> apiTokens(Viewer viewer) {
-        return tokens.stored(token -> !token.owner().isPerson() && token.owner().isManagedBy(viewer) && token.isValid(clock.instant())).stream()
+        return tokens
+                .stored(token -> !token.owner().isPerson()
+                        && token.owner().isManagedBy(viewer)
+                        && token.isValid(clock.instant()))
+                .stream()
                 .map(ApiTokens.Listed::token);
     }
 
@@ -159,7 +177,9 @@ public record Creations(Accounts accounts, ApiTokens tokens, Clock clock) {
 
     private Ancestry ancestry(boolean followsAccounts) {
         Map<String, Creator> ofTokens = new HashMap<>();
-        tokens.stored(token -> true).forEach(listed -> ofTokens.put(listed.token().id(), listed.token().createdBy()));
+        tokens.stored(token -> true)
+                .forEach(listed ->
+                        ofTokens.put(listed.token().id(), listed.token().createdBy()));
         return new Ancestry(ofTokens, followsAccounts ? accounts::find : name -> Optional.empty());
     }
 
@@ -168,7 +188,8 @@ public record Creations(Accounts accounts, ApiTokens tokens, Clock clock) {
         /** Returns a test for the callers that match, or whose access comes from one that matches. */
         Predicate<Creator> of(Predicate<Creator> isSource) {
             Map<Creator, Boolean> known = new HashMap<>();
-            return creator -> known.computeIfAbsent(creator, same -> upFrom(same).stream().anyMatch(isSource));
+            return creator ->
+                    known.computeIfAbsent(creator, same -> upFrom(same).stream().anyMatch(isSource));
         }
 
         /** Returns a caller, and all callers from which its access comes. Accounts can have reset each other. */
@@ -179,7 +200,9 @@ public record Creations(Accounts accounts, ApiTokens tokens, Clock clock) {
                 Creator next = pending.remove();
                 if (found.add(next)) {
                     Optional.ofNullable(next.tokenId()).map(ofTokens::get).ifPresent(pending::add);
-                    accounts.apply(CallerNames.principal(next.name())).stream().flatMap(Account::creators).forEach(pending::add);
+                    accounts.apply(CallerNames.principal(next.name())).stream()
+                            .flatMap(Account::creators)
+                            .forEach(pending::add);
                 }
             }
             return found;

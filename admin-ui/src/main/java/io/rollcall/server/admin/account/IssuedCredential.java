@@ -1,14 +1,13 @@
 package io.rollcall.server.admin.account;
 
+import io.rollcall.server.admin.web.EnrollmentLinks;
 import io.rollcall.server.tenant.change.Creator;
 import io.rollcall.server.tenant.identity.EnrolledIdentity;
-import io.rollcall.server.admin.web.EnrollmentLinks;
 import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import io.rollcall.text.ShellWords;
-
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A credential that keeps working although the caller that created it has lost its access.
@@ -17,9 +16,16 @@ import io.rollcall.text.ShellWords;
  * @param revokePath the page on which the credential can be revoked
  * @param command the command that revokes it, or null for an account, which only the console and the API can remove
  */
-public record IssuedCredential(String name, String access, String createdBy, String revokePath, @Nullable String command) {
+public record IssuedCredential(
+        String name,
+        String access,
+        String createdBy,
+        String revokePath,
+        @Nullable String command) {
     static IssuedCredential of(ApiToken token) {
-        String owner = token.owner().isGateway() ? "" : " --owner " + ShellWords.quote(token.owner().name());
+        String owner = token.owner().isGateway()
+                ? ""
+                : " --owner " + ShellWords.quote(token.owner().name());
         return new IssuedCredential(
                 "API token " + token.qualifiedName(),
                 token.access().describe(),
@@ -30,7 +36,11 @@ public record IssuedCredential(String name, String access, String createdBy, Str
 
     static IssuedCredential of(Account account, Creator creator) {
         return new IssuedCredential(
-                "Account " + account.name(), account.access().describe(), creator.name(), "/accounts/" + account.name(), null);
+                "Account " + account.name(),
+                account.access().describe(),
+                creator.name(),
+                "/accounts/" + account.name(),
+                null);
     }
 
     static IssuedCredential of(JoinTokenRecord token) {
@@ -47,7 +57,8 @@ public record IssuedCredential(String name, String access, String createdBy, Str
     static IssuedCredential of(List<EnrolledIdentity> identities) {
         EnrolledIdentity first = identities.get(0);
         String namespace = first.namespace().name();
-        List<String> names = identities.stream().map(identity -> identity.name().toString()).toList();
+        List<String> names =
+                identities.stream().map(identity -> identity.name().toString()).toList();
         return new IssuedCredential(
                 (names.size() == 1 ? "Identity " : "Identities ") + String.join(", ", names),
                 first.name().kind().label() + " of " + namespace,

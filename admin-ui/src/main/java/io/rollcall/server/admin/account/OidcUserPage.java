@@ -1,20 +1,20 @@
 package io.rollcall.server.admin.account;
 
+import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
-import java.util.List;
 import io.javalin.http.NotFoundResponse;
+import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.PageUser;
 import io.rollcall.server.admin.web.Pages;
 import io.rollcall.server.admin.web.Parameters;
 import io.rollcall.server.admin.web.QueryString;
-import io.javalin.config.RoutesConfig;
-import io.rollcall.server.admin.viewer.Viewer;
+import java.util.List;
 
 /** Serves the page that shows what an OIDC user has created, and signs that user out. */
 public record OidcUserPage(OidcUsers users, Pages pages) {
     /** The user is a query parameter, because an OIDC subject can contain slashes. */
-    private static final String PATH = "/oidc-user";
+    private static final String PATH = "/oidc-users/sign-out";
 
     public record Model(OidcUsers.Entry user, List<IssuedCredential> credentials, String csrf) {}
 
@@ -36,8 +36,12 @@ public record OidcUserPage(OidcUsers users, Pages pages) {
         OidcUsers.Entry user = users.list(viewer).stream()
                 .filter(entry -> entry.user().equals(ctx.queryParam("user")))
                 .findFirst()
-                .orElseThrow(() -> new NotFoundResponse("This OIDC user has no session, no token and no usable credentials."));
-        Model model = new Model(user, users.creations().of(viewer, user.user()), PageUser.of(ctx).orElseThrow().csrf());
+                .orElseThrow(() ->
+                        new NotFoundResponse("This OIDC user has no session, no token and no usable credentials."));
+        Model model = new Model(
+                user,
+                users.creations().of(viewer, user.user()),
+                PageUser.of(ctx).orElseThrow().csrf());
         pages.renderStatic(ctx, user.displayName(), "users", "oidc-user.jte", model);
     }
 }

@@ -1,20 +1,20 @@
 package io.rollcall.server.admin.account;
 
-import io.rollcall.server.admin.AccountChange;
-import io.rollcall.server.admin.web.AuditedActions;
-import io.javalin.http.BadRequestResponse;
-import io.rollcall.server.admin.CallerNames;
-import io.javalin.http.Context;
 import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Multiset;
+import io.javalin.http.BadRequestResponse;
+import io.javalin.http.Context;
+import io.rollcall.server.admin.AccountChange;
+import io.rollcall.server.admin.CallerNames;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.admin.web.AuditedActions;
 import java.io.IOException;
 import java.util.List;
-import com.google.common.collect.Lists;
 import java.util.Map;
-import com.google.common.collect.Multiset;
-import java.util.function.Predicate;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import io.rollcall.server.admin.viewer.Viewer;
+import java.util.function.Predicate;
 
 /**
  * Lists the OIDC users that still have some access, and signs them out. Such a user has no account, and the provider
@@ -31,16 +31,23 @@ public record OidcUsers(SignIns signIns, Creations creations, AuditedActions act
     /** Returns the users with a session or a personal token, or from whom a usable credential comes, ordered by name. */
     public List<Entry> list(Viewer viewer) {
         SortedMap<String, String> names = new TreeMap<>();
-        creations.creators(viewer)
+        creations
+                .creators(viewer)
                 .filter(creator -> creator.displayName() != null)
                 .forEach(creator -> names.put(CallerNames.principal(creator.name()), creator.displayName()));
-        List<TokenOwner> owners = personalTokens(owner -> true).stream().map(listed -> listed.token().owner()).toList();
+        List<TokenOwner> owners = personalTokens(owner -> true).stream()
+                .map(listed -> listed.token().owner())
+                .toList();
         owners.forEach(owner -> names.put(owner.name(), owner.displayName()));
         Multiset<String> tokens = HashMultiset.create(Lists.transform(owners, TokenOwner::name));
         Map<String, String> signedIn = signIns.oidcUsers();
         names.putAll(signedIn);
         return names.entrySet().stream()
-                .map(name -> new Entry(name.getKey(), name.getValue(), signedIn.containsKey(name.getKey()), tokens.count(name.getKey())))
+                .map(name -> new Entry(
+                        name.getKey(),
+                        name.getValue(),
+                        signedIn.containsKey(name.getKey()),
+                        tokens.count(name.getKey())))
                 .toList();
     }
 
@@ -74,6 +81,9 @@ public record OidcUsers(SignIns signIns, Creations creations, AuditedActions act
     }
 
     private List<ApiTokens.Listed> personalTokens(Predicate<String> ofUser) {
-        return creations.tokens().list(token -> token.owner().type() == TokenOwner.Type.OIDC_USER && ofUser.test(token.owner().name()));
+        return creations
+                .tokens()
+                .list(token -> token.owner().type() == TokenOwner.Type.OIDC_USER
+                        && ofUser.test(token.owner().name()));
     }
 }

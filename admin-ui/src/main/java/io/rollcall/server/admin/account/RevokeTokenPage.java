@@ -1,15 +1,15 @@
 package io.rollcall.server.admin.account;
 
+import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
-import io.rollcall.server.admin.web.FormVersion;
 import io.javalin.http.HttpStatus;
-import java.util.Objects;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.admin.web.FormVersion;
 import io.rollcall.server.admin.web.PageUser;
 import io.rollcall.server.admin.web.Pages;
 import io.rollcall.server.admin.web.Parameters;
 import io.rollcall.server.admin.web.QueryString;
-import io.javalin.config.RoutesConfig;
-import io.rollcall.server.admin.viewer.Viewer;
+import java.util.Objects;
 
 /** Serves the page that shows what an API token has created, and revokes the token. */
 public record RevokeTokenPage(TokenRevoker revoker, Pages pages) {
@@ -19,7 +19,8 @@ public record RevokeTokenPage(TokenRevoker revoker, Pages pages) {
     public record Model(ApiToken token, TokenRevoker.Outcome outcome, boolean isDone, String csrf) {}
 
     public static String path(ApiToken token) {
-        return PATH.replace("{token}", token.name()) + new QueryString().with("owner", token.owner().name());
+        return PATH.replace("{token}", token.name())
+                + new QueryString().with("owner", token.owner().name());
     }
 
     public void register(RoutesConfig routes) {
@@ -41,7 +42,8 @@ public record RevokeTokenPage(TokenRevoker revoker, Pages pages) {
     }
 
     private void show(Context ctx, ApiToken token, TokenRevoker.Outcome outcome, boolean isDone) {
-        Model model = new Model(token, outcome, isDone, PageUser.of(ctx).orElseThrow().csrf());
+        Model model =
+                new Model(token, outcome, isDone, PageUser.of(ctx).orElseThrow().csrf());
         pages.renderStatic(ctx, "Revoke " + token.qualifiedName(), "tokens", "token-revoke.jte", model);
     }
 }

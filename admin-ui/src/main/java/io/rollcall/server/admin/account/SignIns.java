@@ -1,12 +1,12 @@
 package io.rollcall.server.admin.account;
 
-import java.util.Map;
 import io.javalin.http.Context;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.store.records.RecordStore.Change;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The operations on browser sessions that are needed to create API tokens, and to sign users out. */
@@ -17,7 +17,7 @@ public interface SignIns {
      * @param access the roles to store in the token. They are empty for a user with an account, whose token always has
      *     the account's current roles.
      * @param end the time at which an OIDC user's token expires; empty if the user chooses the lifetime
-         */
+     */
     record SignIn(TokenOwner owner, RoleBindings access, Optional<Instant> end) {}
 
     /**

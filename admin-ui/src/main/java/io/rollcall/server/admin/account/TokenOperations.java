@@ -1,14 +1,10 @@
 package io.rollcall.server.admin.account;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.javalin.http.Context;
 import io.javalin.http.ForbiddenResponse;
-import io.javalin.http.NotFoundResponse;
 import io.rollcall.server.admin.AccountChange;
-import io.rollcall.server.admin.CallerNames;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
@@ -20,10 +16,10 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists, creates and renews API tokens, for the pages and the API. An invalid name or
@@ -43,9 +39,9 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
         return tokens.list(token -> token.owner().isManagedBy(viewer));
     }
 
-
     /** Creates a token for automation, which belongs to {@linkplain TokenOwner#ofAutomation a team or the gateway}. */
-    public IssuedSecret create(Context ctx, String name, RoleBindings access, Duration lifetime) throws ChangeRefusedException {
+    public IssuedSecret create(Context ctx, String name, RoleBindings access, Duration lifetime)
+            throws ChangeRefusedException {
         return issue(ctx, forAutomation(ctx, name, access, lifetime), access, null);
     }
 
@@ -56,17 +52,20 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
      * @param held the SHA-256 hash of the secret that the caller has
      * @throws ChangeRefusedException if the token was revoked, or if the hash is that of another token
      */
-    public Optional<IssuedSecret> renew(Context ctx, String name, RoleBindings access, Duration lifetime, String held) throws ChangeRefusedException {
+    public Optional<IssuedSecret> renew(Context ctx, String name, RoleBindings access, Duration lifetime, String held)
+            throws ChangeRefusedException {
         ApiToken token = forAutomation(ctx, name, access, lifetime);
         ApiToken old = tokens.stored(any -> true).stream()
                 .filter(listed -> listed.key().equals(held))
                 .map(ApiTokens.Listed::token)
                 .findFirst()
                 .orElse(null);
-        if (old != null && !(old.userName().equals(token.userName()) && old.access().equals(access))) {
+        if (old != null
+                && !(old.userName().equals(token.userName()) && old.access().equals(access))) {
             throw new ChangeRefusedException(
                     "already_exists",
-                    "the token to renew is " + old.qualifiedName() + " (" + old.access().describe() + "), which has another name or other roles");
+                    "the token to renew is " + old.qualifiedName() + " ("
+                            + old.access().describe() + "), which has another name or other roles");
         }
         return old != null && old.isValid(token.createdAt()) && !old.expiresSoon(token.createdAt())
                 ? Optional.empty()
@@ -80,7 +79,13 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
         }
         actions.requireMayGrantAccess(ctx);
         Instant now = clock.instant();
-        return new ApiToken(name, owner, access, Viewer.of(ctx).administrator().asCreator(), now, now.plus(requireValidLifetime(lifetime)));
+        return new ApiToken(
+                name,
+                owner,
+                access,
+                Viewer.of(ctx).administrator().asCreator(),
+                now,
+                now.plus(requireValidLifetime(lifetime)));
     }
 
     /**
@@ -100,7 +105,8 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
         Viewer viewer = Viewer.of(ctx);
         Instant now = clock.instant();
         Instant end = signIn.end().orElseGet(() -> now.plus(requireValidLifetime(lifetime)));
-        ApiToken token = new ApiToken(name, signIn.owner(), signIn.access(), viewer.administrator().asCreator(), now, end);
+        ApiToken token = new ApiToken(
+                name, signIn.owner(), signIn.access(), viewer.administrator().asCreator(), now, end);
         return issue(ctx, token, viewer.facade().granted(), null);
     }
 
@@ -120,17 +126,18 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
         return name;
     }
 
-
-
-    private IssuedSecret issue(Context ctx, ApiToken token, RoleBindings audited, @Nullable String renewed) throws ChangeRefusedException {
+    private IssuedSecret issue(Context ctx, ApiToken token, RoleBindings audited, @Nullable String renewed)
+            throws ChangeRefusedException {
         requireValidName(token.name());
         tokens.requireRoom(token, renewed);
         Duration lifetime = Duration.between(token.createdAt(), token.end()).truncatedTo(ChronoUnit.SECONDS);
-        String details = token.qualifiedName() + ": " + audited.describe() + " for " + Durations.format(lifetime) + (renewed == null ? "" : ", as a renewal");
+        String details = token.qualifiedName() + ": " + audited.describe() + " for " + Durations.format(lifetime)
+                + (renewed == null ? "" : ", as a renewal");
         // The write fails if the user is signed out in the meantime.
         List<Change> conditions = Viewer.of(ctx).administrator().and(signIns.conditionsOf(ctx));
         UserAction action = action(ctx, AccountChange.CREATE_API_TOKEN, "create-own-token", details);
-        return new IssuedSecret(token.name(), actions.execute(ctx, action, () -> tokens.create(token, renewed, conditions)));
+        return new IssuedSecret(
+                token.name(), actions.execute(ctx, action, () -> tokens.create(token, renewed, conditions)));
     }
 
     /**

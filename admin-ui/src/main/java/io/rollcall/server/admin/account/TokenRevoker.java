@@ -1,29 +1,29 @@
 package io.rollcall.server.admin.account;
 
-import io.rollcall.server.admin.AccountChange;
-import io.rollcall.server.admin.viewer.Actor;
-import io.rollcall.server.tenant.change.Administrator;
-import java.util.ArrayList;
-import io.rollcall.server.admin.web.AuditedActions;
-import io.rollcall.server.admin.CallerNames;
-import io.rollcall.server.tenant.change.ChangeRefusedException;
 import io.javalin.http.Context;
+import io.javalin.http.HttpResponseException;
+import io.javalin.http.NotFoundResponse;
+import io.rollcall.server.admin.AccountChange;
+import io.rollcall.server.admin.CallerNames;
+import io.rollcall.server.admin.ConsoleAudit.UserAction;
+import io.rollcall.server.admin.jointoken.JoinTokenOperations;
+import io.rollcall.server.admin.viewer.Actor;
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.admin.web.AuditedActions;
+import io.rollcall.server.admin.web.Operation;
+import io.rollcall.server.tenant.change.Administrator;
+import io.rollcall.server.tenant.change.ChangeRefusedException;
 import io.rollcall.server.tenant.change.Creator;
 import io.rollcall.server.tenant.identity.EnrolledIdentity;
-import java.util.HashSet;
-import io.javalin.http.HttpResponseException;
-import java.time.Instant;
-import io.rollcall.server.admin.jointoken.JoinTokenOperations;
 import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import io.javalin.http.NotFoundResponse;
-import io.rollcall.server.admin.web.Operation;
-import java.util.function.Predicate;
-import io.rollcall.server.admin.viewer.Role;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
-import io.rollcall.server.admin.viewer.Viewer;
-import io.rollcall.server.admin.ConsoleAudit.UserAction;
 
 /**
  * Revokes an API token, and the usable join tokens, operators and readers that it has created (I2). It only lists the
@@ -50,9 +50,14 @@ public record TokenRevoker(ApiTokens tokens, Creations creations, OidcUsers oidc
             actions.requireAccountManager(ctx);
         }
         Viewer viewer = Viewer.of(ctx);
-        return tokens.stored(token -> token.owner().name().equals(owner) && token.name().equals(name) && token.owner().isManagedBy(viewer)).stream()
+        return tokens
+                .stored(token -> token.owner().name().equals(owner)
+                        && token.name().equals(name)
+                        && token.owner().isManagedBy(viewer))
+                .stream()
                 .findFirst()
-                .orElseThrow(() -> new NotFoundResponse("No API token has this name and owner. For a personal or team token, also give its owner."));
+                .orElseThrow(() -> new NotFoundResponse(
+                        "No API token has this name and owner. For a personal or team token, also give its owner."));
     }
 
     /** Returns what {@link #revoke} would do now. */
@@ -60,7 +65,8 @@ public record TokenRevoker(ApiTokens tokens, Creations creations, OidcUsers oidc
         Predicate<Creator> isToken = keepsCredentials ? creator -> false : sameToken(token);
         List<IssuedCredential> revoked = Stream.concat(
                         joinTokens(viewer, isToken).stream().map(IssuedCredential::of),
-                        operatorsAndReaders(viewer, isToken).stream().map(identity -> IssuedCredential.of(List.of(identity))))
+                        operatorsAndReaders(viewer, isToken).stream()
+                                .map(identity -> IssuedCredential.of(List.of(identity))))
                 .toList();
         List<IssuedCredential> remaining = new ArrayList<>(creations.of(viewer, token));
         remaining.removeAll(Set.copyOf(revoked));
@@ -78,17 +84,21 @@ public record TokenRevoker(ApiTokens tokens, Creations creations, OidcUsers oidc
         ApiToken token = found.token();
         Administrator by = viewer.administrator();
         String details = token.qualifiedName() + (keepsCredentials ? ", keeping its credentials" : "");
-        actions.execute(ctx, TokenOperations.action(ctx, AccountChange.REVOKE_API_TOKEN, "revoke-own-token", details), () -> {
-            tokens.revoke(found, by);
-            return token;
-        });
+        actions.execute(
+                ctx, TokenOperations.action(ctx, AccountChange.REVOKE_API_TOKEN, "revoke-own-token", details), () -> {
+                    tokens.revoke(found, by);
+                    return token;
+                });
         // An OIDC user could create a new token from an open session, and has no account that could be removed.
-        if (token.owner().type() == TokenOwner.Type.OIDC_USER && !token.owner().name().equals(CallerNames.principal(by.name()))) {
+        if (token.owner().type() == TokenOwner.Type.OIDC_USER
+                && !token.owner().name().equals(CallerNames.principal(by.name()))) {
             oidcUsers.signOut(ctx, token.owner().name());
         }
 
         // A token that revokes itself has just invalidated its own write conditions, which held a moment ago.
-        Actor actor = new Actor(by.name().equals(token.userName()) ? by.withConditions(List.of()) : by, ctx.req().getRemoteAddr());
+        Actor actor = new Actor(
+                by.name().equals(token.userName()) ? by.withConditions(List.of()) : by,
+                ctx.req().getRemoteAddr());
         String reason = "the API token " + token.qualifiedName() + ", which created it, was revoked";
         List<IssuedCredential> revoked = new ArrayList<>();
         requireCaughtUp(viewer);
@@ -107,7 +117,9 @@ public record TokenRevoker(ApiTokens tokens, Creations creations, OidcUsers oidc
 
     /** Matches the token, and its predecessor if that one is revoked with it before it has expired. */
     private Predicate<Creator> sameToken(ApiToken token) {
-        Instant revokedAt = token.revocation() == null ? creations.clock().instant() : token.revocation().at();
+        Instant revokedAt = token.revocation() == null
+                ? creations.clock().instant()
+                : token.revocation().at();
         Set<String> ids = new HashSet<>(Set.of(token.id()));
         tokens.stored(other -> other.userName().equals(token.userName()) && !other.isExpired(revokedAt))
                 .forEach(other -> ids.add(other.token().id()));
@@ -115,15 +127,20 @@ public record TokenRevoker(ApiTokens tokens, Creations creations, OidcUsers oidc
     }
 
     private List<JoinTokenRecord> joinTokens(Viewer viewer, Predicate<Creator> isToken) {
-        return creations.joinTokens(viewer)
-                .filter(token -> isToken.test(token.createdBy()) && viewer.access().allows(Role.ADMINISTRATOR, token.namespace().name()))
+        return creations
+                .joinTokens(viewer)
+                .filter(token -> isToken.test(token.createdBy())
+                        && viewer.access()
+                                .allows(Role.ADMINISTRATOR, token.namespace().name()))
                 .toList();
     }
 
     private List<EnrolledIdentity> operatorsAndReaders(Viewer viewer, Predicate<Creator> isToken) {
-        return creations.identities(viewer)
+        return creations
+                .identities(viewer)
                 .filter(identity -> identity.name().nodeId().isEmpty() && isToken.test(identity.invitedBy()))
-                .filter(identity -> viewer.access().allows(Role.ADMINISTRATOR, identity.namespace().name()))
+                .filter(identity -> viewer.access()
+                        .allows(Role.ADMINISTRATOR, identity.namespace().name()))
                 .toList();
     }
 
@@ -136,12 +153,14 @@ public record TokenRevoker(ApiTokens tokens, Creations creations, OidcUsers oidc
                 (gateway, actor, reason) -> gateway.identities().revoke(actor, identity, reason));
     }
 
-    private void followUp(Context ctx, Actor actor, Operation<?> revocation, String reason) throws ChangeRefusedException {
+    private void followUp(Context ctx, Actor actor, Operation<?> revocation, String reason)
+            throws ChangeRefusedException {
         try {
             actions.followUp(ctx, actor, revocation, reason);
         } catch (ChangeRefusedException | HttpResponseException e) {
             // Another request may have revoked the credential first, which is as good.
-            if (!(e instanceof ChangeRefusedException refusal && refusal.reason().equals("already_revoked"))) {
+            if (!(e instanceof ChangeRefusedException refusal
+                    && refusal.reason().equals("already_revoked"))) {
                 throw incomplete(revocation.action().details() + " could not be revoked (" + e.getMessage() + ")");
             }
         }
@@ -154,6 +173,7 @@ public record TokenRevoker(ApiTokens tokens, Creations creations, OidcUsers oidc
     }
 
     private static ChangeRefusedException incomplete(String cause) {
-        return ChangeRefusedException.withMessage("partially_applied", "The token is revoked, but " + cause + ". Repeat the request.");
+        return ChangeRefusedException.withMessage(
+                "partially_applied", "The token is revoked, but " + cause + ". Repeat the request.");
     }
 }

@@ -10,7 +10,6 @@ import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.ApiEquivalent;
-import io.rollcall.server.admin.web.FormVersion;
 import io.rollcall.server.admin.web.PageUser;
 import io.rollcall.server.admin.web.Pages;
 import io.rollcall.server.admin.web.Parameters;
@@ -47,7 +46,6 @@ public record TokensPage(TokenOperations operations, Pages pages, GatewayConfig 
         });
         routes.post(PATH + "/team", ctx -> submit(ctx, this::createForTeam));
         routes.post(PATH + "/personal", ctx -> submit(ctx, operations::createPersonal));
-        
     }
 
     private IssuedSecret createWithAnyRoles(Context ctx, String name, Duration lifetime) throws ChangeRefusedException {
@@ -91,7 +89,6 @@ public record TokensPage(TokenOperations operations, Pages pages, GatewayConfig 
                     "Nothing was changed: the gateway cannot read its tls-ca file. Contact its administrator.");
         }
     }
-
 
     private void show(Context ctx, @Nullable Issued issued, Form submitted) {
         RoleBindings roles = Viewer.of(ctx).access();

@@ -2,6 +2,7 @@ package io.rollcall.server.admin.auth;
 
 import io.rollcall.server.admin.account.IssuedCredential;
 import java.util.List;
+
 /**
  * The view model of the signed-in user's account page.
  *
@@ -10,4 +11,10 @@ import java.util.List;
  * @param hasPassword whether the user signs in with a console password instead of through the OIDC provider
  * @param refusal the reason why the password change was refused, or empty if there is no error
  */
-public record AccountForm(String user, String csrf, String access, boolean hasPassword, List<IssuedCredential> credentials, String refusal) {}
+public record AccountForm(
+        String user,
+        String csrf,
+        String access,
+        boolean hasPassword,
+        List<IssuedCredential> credentials,
+        String refusal) {}

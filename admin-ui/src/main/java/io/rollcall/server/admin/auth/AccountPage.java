@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.auth;
 
-import io.rollcall.server.admin.account.Creations;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
@@ -9,6 +8,7 @@ import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.account.Account;
 import io.rollcall.server.admin.account.Accounts;
+import io.rollcall.server.admin.account.Creations;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.AuditedActions;
 import io.rollcall.server.admin.web.Formats;
@@ -23,7 +23,8 @@ import java.util.Optional;
  * open any other page.
  */
 public record AccountPage(
-        Accounts accounts, Creations creations,
+        Accounts accounts,
+        Creations creations,
         Sessions sessions,
         FailureCounter failures,
         Pages pages,
@@ -94,7 +95,9 @@ public record AccountPage(
                                 .facade()
                                 .withoutDeletedTeams(session.access())
                                 .describe(),
-                        session.hasPassword(), creations.of(Viewer.of(ctx), session.user()), refusal));
+                        session.hasPassword(),
+                        creations.of(Viewer.of(ctx), session.user()),
+                        refusal));
     }
 
     private void replaceOneTimePassword(Context ctx) {

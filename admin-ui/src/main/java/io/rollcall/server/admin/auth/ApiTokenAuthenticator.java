@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.auth;
 
-import io.rollcall.server.tenant.change.Administrator;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.http.Context;
 import io.javalin.http.Header;
@@ -16,6 +15,7 @@ import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.store.records.RecordStore.Change;
+import io.rollcall.server.tenant.change.Administrator;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -64,7 +64,9 @@ public final class ApiTokenAuthenticator {
                     token.owner().isGateway() ? null : token.createdBy().name(),
                     Sessions.isOidcUser(token.owner().name()) ? token.owner().displayName() : null);
             // The viewer's event streams are closed after any change to the token, including a change to its roles.
-            new Viewer(caller, facades.forRoles(token.access()), () -> tokens.find(secret).equals(found)).attachTo(ctx);
+            new Viewer(caller, facades.forRoles(token.access()), () -> tokens.find(secret)
+                            .equals(found))
+                    .attachTo(ctx);
         } else {
             ctx.header(Header.WWW_AUTHENTICATE, "Bearer");
             Problem.json(ctx, recordFailure(ctx), "This API token is unknown, has expired or was revoked.");

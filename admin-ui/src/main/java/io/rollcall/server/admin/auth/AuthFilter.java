@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.auth;
 
-import io.rollcall.server.tenant.change.Administrator;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.ForbiddenResponse;
@@ -18,6 +17,7 @@ import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.PageUser;
 import io.rollcall.server.base.system.Secrets;
+import io.rollcall.server.tenant.change.Administrator;
 import java.util.Optional;
 import java.util.Set;
 
@@ -107,7 +107,8 @@ public record AuthFilter(
         if (!session.isPasswordDue()) {
             new PageUser(session.user(), session.displayName(), session.csrf()).attachTo(ctx);
             String displayName = session.hasPassword() ? null : session.displayName();
-            Administrator user = new Administrator(session.user(), sessions.conditions(session), null, null, displayName);
+            Administrator user =
+                    new Administrator(session.user(), sessions.conditions(session), null, null, displayName);
             new Viewer(user, facades.forRoles(session.access()), () -> sessions.isValid(session)).attachTo(ctx);
         }
     }

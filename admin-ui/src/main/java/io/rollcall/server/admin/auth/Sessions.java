@@ -1,7 +1,5 @@
 package io.rollcall.server.admin.auth;
 
-import java.util.HashMap;
-import java.util.Map;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.javalin.http.Context;
@@ -26,7 +24,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -223,7 +223,7 @@ public final class Sessions implements SignIns {
     public SignIn of(Context ctx) {
         BrowserSession session = BrowserSession.of(ctx);
         StoredSession stored = sessions.get(session.id()).orElseThrow(Sessions::ended);
-        
+
         if (session.hasPassword()) {
             Account account = accounts.find(session.user()).orElseThrow(Sessions::ended);
             return new SignIn(TokenOwner.of(account), RoleBindings.NONE, Optional.empty());
@@ -246,7 +246,8 @@ public final class Sessions implements SignIns {
     public Map<String, String> oidcUsers() {
         Map<String, String> users = new HashMap<>();
         sessions.matching(stored -> !stored.session().hasPassword() && isValid(stored))
-                .forEach((id, stored) -> users.put(stored.session().user(), stored.session().displayName()));
+                .forEach((id, stored) ->
+                        users.put(stored.session().user(), stored.session().displayName()));
         return users;
     }
 

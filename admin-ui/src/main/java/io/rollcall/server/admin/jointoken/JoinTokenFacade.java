@@ -1,8 +1,5 @@
 package io.rollcall.server.admin.jointoken;
 
-import java.util.Comparator;
-import java.time.Instant;
-import java.util.stream.Stream;
 import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.view.Diagnosis.Problem;
@@ -16,8 +13,11 @@ import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import io.rollcall.server.tenant.jointoken.JoinTokens;
 import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
 import java.io.IOException;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The part of {@link AdminFacade} for join tokens. Queries never block. A change is durable when its method returns, and
@@ -44,8 +44,12 @@ public final class JoinTokenFacade {
     public Stream<JoinTokenRecord> usable(Instant now) {
         return backend.tenants().state().tokens().all().stream()
                 .filter(token -> token.state(now) == JoinTokenRecord.State.USABLE)
-                .filter(token -> managed(token.namespace().name()).filter(it -> it.ref().equals(token.namespace())).isPresent())
-                .sorted(Comparator.comparing((JoinTokenRecord token) -> token.namespace().name()).thenComparing(JoinTokenRecord::createdAt));
+                .filter(token -> managed(token.namespace().name())
+                        .filter(it -> it.ref().equals(token.namespace()))
+                        .isPresent())
+                .sorted(Comparator.comparing(
+                                (JoinTokenRecord token) -> token.namespace().name())
+                        .thenComparing(JoinTokenRecord::createdAt));
     }
 
     /**

@@ -77,7 +77,12 @@ public record JoinTokensPage(Pages pages, Clock clock) {
 
     private static String searchText(JoinTokenRecord token) {
         JoinTokenOptions options = token.options();
-        return String.join(" ", token.id(), options.description(), options.describe(), token.createdBy().name())
+        return String.join(
+                        " ",
+                        token.id(),
+                        options.description(),
+                        options.describe(),
+                        token.createdBy().name())
                 .toLowerCase(Locale.ROOT);
     }
 }

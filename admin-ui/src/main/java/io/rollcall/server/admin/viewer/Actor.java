@@ -1,12 +1,10 @@
 package io.rollcall.server.admin.viewer;
 
 import io.rollcall.peer.AdministratorAction;
-import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.tenant.change.Administrator;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The console user or API client that requests a change.
@@ -37,5 +35,4 @@ public record Actor(Administrator administrator, String address) {
                 .setUser(user())
                 .setAddress(address);
     }
-
 }

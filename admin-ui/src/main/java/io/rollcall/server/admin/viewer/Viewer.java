@@ -1,19 +1,16 @@
 package io.rollcall.server.admin.viewer;
 
-import io.rollcall.server.tenant.change.Administrator;
 import io.javalin.http.ConflictResponse;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
 import io.rollcall.server.admin.view.NamespaceDetail;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.base.identity.NamespaceName;
-import io.rollcall.server.store.records.RecordStore.Change;
+import io.rollcall.server.tenant.change.Administrator;
 import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
 import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The authenticated caller: a signed-in user, or a program with an API token. Page handlers read the gateway's state

@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.web;
 
-import io.rollcall.server.admin.viewer.Actor;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import com.github.benmanes.caffeine.cache.Ticker;
@@ -14,6 +13,7 @@ import io.rollcall.server.admin.CallerNames;
 import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
+import io.rollcall.server.admin.viewer.Actor;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.base.logging.GatewayLog;
@@ -199,13 +199,16 @@ public final class AuditedActions {
      * the rate limit, so that a thief cannot outlast a revocation by creating many credentials. The caller must ensure
      * that an earlier recorded action has caused each such operation.
      */
-    public <T> T followUp(Context ctx, Actor actor, Operation<T> operation, String reason) throws ChangeRefusedException {
+    public <T> T followUp(Context ctx, Actor actor, Operation<T> operation, String reason)
+            throws ChangeRefusedException {
         Viewer viewer = Viewer.of(ctx);
         UserAction action = recorded(viewer, operation, reason).chargedTo(mainTeam(viewer));
-        return recordAndExecute(ctx, viewer.name(), action, () -> operation.effect().apply(viewer.facade(), actor, reason));
+        return recordAndExecute(
+                ctx, viewer.name(), action, () -> operation.effect().apply(viewer.facade(), actor, reason));
     }
 
-    private <T, E extends Exception> T recordAndExecute(Context ctx, String user, UserAction userAction, Action<T, E> action) throws E {
+    private <T, E extends Exception> T recordAndExecute(
+            Context ctx, String user, UserAction userAction, Action<T, E> action) throws E {
         String address = ctx.req().getRemoteAddr();
         try {
             audit.recordAction(user, address, userAction);

@@ -116,7 +116,7 @@ class ConcurrentChangesTest extends GatewayConsoleTest {
         addAnna(admin);
         createToken(admin);
         String account = version("/accounts/anna");
-        String token = version("/api-tokens");
+        String token = version("/api-tokens/job/revoke");
         assertThat(post(admin, "/accounts/anna/remove", "version", account).body())
                 .contains("Removed anna");
         assertThat(post(admin, "/api-tokens/job/revoke", "version", token).statusCode())

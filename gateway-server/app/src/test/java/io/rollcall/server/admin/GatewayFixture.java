@@ -398,7 +398,7 @@ public final class GatewayFixture implements AutoCloseable {
     static FakeRecordStore withAdministrator(FakeRecordStore store) {
         store.put(Kind.ACCOUNT, "admin", """
                 {"name":"admin","access":{"everywhere":"ADMINISTRATOR","teams":{},"namespaces":{}},
-                 "password_expires_at":null,"password_location":null,
+                 "password_expires_at":null,"password_location":null,"password_by":null,"roles_by":null,
                  "password":"%s","version":"1","edit_version":"1"}""".formatted(cheapHash(PASSWORD)));
         return store;
     }
@@ -463,7 +463,11 @@ public final class GatewayFixture implements AutoCloseable {
     public Browser signedIn(String user, RoleBindings access) throws IOException {
         String password = "the password of " + user;
         new StoredRecords<>(store, Kind.ACCOUNT, Account.class)
-                .replace(user, null, new Account(user, access, cheapHash(password), "1", "1", null, null), List.of());
+                .replace(
+                        user,
+                        null,
+                        new Account(user, access, cheapHash(password), "1", "1", null, null, null, null),
+                        List.of());
         store.notifyListeners();
         Browser browser = newBrowser();
         expect(303, browser.signInAs(user, password));

@@ -16,6 +16,7 @@ import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.RegisterNode;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.tenant.change.Creator;
 import io.rollcall.server.tenant.change.Revocation;
 import io.rollcall.server.tenant.identity.EnrolledIdentity;
 import io.rollcall.server.tenant.jointoken.JoinTokenOptions;
@@ -75,7 +76,15 @@ class NodeListTest extends GatewayConsoleTest {
         JoinTokenOptions options =
                 new JoinTokenOptions(null, NodeIdRange.DEFAULT, 5, Duration.ofHours(1), true, "Spot <fleet>");
         JoinTokenRecord spot = enrollment.put(new JoinTokenRecord(
-                token.namespace(), "spot00000000", token.secretHash(), options, "admin", Instant.now(), 0, null, null));
+                token.namespace(),
+                "spot00000000",
+                token.secretHash(),
+                options,
+                new Creator("admin"),
+                Instant.now(),
+                0,
+                null,
+                null));
         enrollment.enroll(spot, "node/10", Duration.ZERO);
 
         assertThat(listed("")).containsExactly("node/1", "node/2", "node/3", "node/9", "node/10", "reader/prom");

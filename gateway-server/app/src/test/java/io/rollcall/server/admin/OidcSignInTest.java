@@ -237,6 +237,31 @@ class OidcSignInTest {
         assertThat(namespacesOf(token).statusCode()).isEqualTo(401);
     }
 
+    @Test
+    void i2_anAdministrator_findsAndSignsOutAnOidcUser_whoStaysListedWhileItsCreationsWork() throws Exception {
+        Browser admin = fixture.signedIn();
+        String page = "/oidc-users/sign-out?user=oidc%2F4711";
+        assertThat(admin.get("/accounts").body()).doesNotContain(page);
+        provider.groups = List.of("admins");
+        Browser user = fixture.newBrowser();
+        signIn(user);
+        assertThat(admin.get("/accounts").body()).contains(page, "signed in");
+        String personal = personalToken(user);
+        String job = GatewayFixture.issue(user, "/api-tokens", Map.of("token", "job", "lifetime", "366d"), "viewer");
+        provider.claims = token -> token.subject("colleague");
+        Browser colleague = developer();
+
+        fixture.submit("/oidc-users/sign-out", Map.of("user", "oidc/4711"));
+
+        assertThat(user.get("/api-tokens").statusCode()).isEqualTo(303);
+        assertThat(namespacesOf(personal).statusCode()).isEqualTo(401);
+        assertThat(colleague.get("/api-tokens").statusCode()).isEqualTo(200);
+        assertThat(namespacesOf(job).statusCode()).isEqualTo(200);
+        assertThat(admin.get(page).body()).contains("anna", "signed-out", "rollcall api-token revoke job");
+        fixture.submit("/api-tokens/job/revoke", Map.of());
+        assertThat(admin.get("/accounts").body()).doesNotContain(page);
+    }
+
     private Browser developer() throws Exception {
         provider.groups = List.of("developers");
         Browser user = fixture.newBrowser();

@@ -16,6 +16,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.io.Resources;
 import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.tenant.change.Creator;
 import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import java.io.IOException;
 import java.net.URI;
@@ -387,6 +388,11 @@ class RoleMatrixTest {
             case "token" -> {
                 setup.teamToken(unused, "viewer", TEAM);
                 yield unused;
+            }
+            case "oidc" -> {
+                // The users page lists an OIDC user while a join token that the user has created is usable.
+                new TestEnrollment(fixture).addToken(value("name"), unused, 1, Duration.ZERO, new Creator("oidc/4711", null, "Anna"));
+yield "oidc/4711";
             }
             case "gateway" -> {
                 Path home = Files.createDirectory(directory.resolve(unused));

@@ -6,6 +6,7 @@ import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.records.StoredRecords;
 import io.rollcall.server.tenant.authority.MasterKey;
+import io.rollcall.server.tenant.change.Creator;
 import io.rollcall.server.tenant.identity.EnrolledIdentity;
 import io.rollcall.server.tenant.jointoken.JoinTokenOptions;
 import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
@@ -98,14 +99,17 @@ public record TestEnrollment(GatewayFixture fixture) {
 
     /** Adds a token for the next free node ids, which expires an hour after it was created. */
     public JoinTokenRecord addToken(String namespace, String id, int maxUses, Duration age) {
+        return addToken(namespace, id, maxUses, age, new Creator("admin"));
+    }
+
+    public JoinTokenRecord addToken(String namespace, String id, int maxUses, Duration age, Creator by) {
         JoinTokenOptions options = new JoinTokenOptions(
                 null, NodeIdRange.DEFAULT, maxUses, Duration.ofHours(1), false, "Machines of " + namespace);
         return put(new JoinTokenRecord(
                 namespace(namespace).ref(),
                 id,
                 "0".repeat(64),
-                options,
-                "admin",
+                options, by,
                 Instant.now().minus(age),
                 0,
                 null,

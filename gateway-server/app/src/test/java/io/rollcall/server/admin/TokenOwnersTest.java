@@ -109,8 +109,7 @@ class TokenOwnersTest extends GatewayConsoleTest {
         }
 
         // Another gateway has removed the account, and this gateway has not received that change yet.
-        assertThat(call(owned.get(0), "POST /api-tokens/more/revoke", "").statusCode())
-                .isEqualTo(204);
+        assertThat(call(owned.get(0), "POST /api-tokens/more/revoke", "").statusCode()).isEqualTo(200);
         store.put(Kind.ACCOUNT, "admin", null);
         assertThat(call(owned.get(0), "POST /api-tokens/job/revoke", "").statusCode())
                 .isEqualTo(409);
@@ -247,9 +246,10 @@ class TokenOwnersTest extends GatewayConsoleTest {
             personal(admin, "laptop");
             post(admin, "/api-tokens/laptop/revoke", "owner", "admin");
         }
-        for (Kind kind : List.of(Kind.API_TOKEN, Kind.API_TOKEN_NAME, Kind.API_TOKEN_USE)) {
-            assertThat(fixture.records(kind)).as(kind.name()).isEmpty();
-        }
+        // Only the record of the last revocation is left.
+        assertThat(fixture.records(Kind.API_TOKEN).values()).singleElement().asString().contains("laptop");
+        assertThat(fixture.records(Kind.API_TOKEN_NAME)).hasSize(1);
+        assertThat(fixture.records(Kind.API_TOKEN_USE)).isEmpty();
     }
 
     @Test
@@ -273,6 +273,9 @@ class TokenOwnersTest extends GatewayConsoleTest {
         store.setFailing(false);
         fixture.submit("/api-tokens/job/revoke", Map.of());
         assertEnded(token);
+        fixture.advanceTime(Duration.ofDays(2 * 366));
+        fixture.createToken("later", "viewer");
+        assertThat(fixture.records(Kind.API_TOKEN)).hasSize(1);
         assertThat(fixture.records(Kind.API_TOKEN_USE)).isEmpty();
     }
 

@@ -64,10 +64,10 @@ class AccountRemovalIT {
                 .contains("Join token " + usable, "API token second")
                 .doesNotContain("API token first", "operator/kept");
         assertThat(console.page("/accounts/bystander"))
-                .contains("No valid API token")
+                .contains("No usable credential")
                 .doesNotContain("/revoke");
 
-        api.ok("POST /api-tokens/second/revoke");
+        api.ok("POST /api-tokens/second/revoke", "{'keep_credentials': true}");
         assertThat(console.page("/accounts/admin"))
                 .contains("Join token " + usable)
                 .doesNotContain("API token second");

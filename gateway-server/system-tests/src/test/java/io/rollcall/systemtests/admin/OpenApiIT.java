@@ -225,6 +225,7 @@ class OpenApiIT {
         api.ok("POST /accounts/anna/password");
         api.ok("DELETE /accounts/anna");
         api.ok("POST /api-tokens/job/revoke");
+        api.ok("POST /oidc-users/sign-out", "{'user': 'oidc/4711'}");
         api.ok("DELETE /teams/ml");
         api.ok("DELETE /namespaces/old", "{'confirm': 'old'}");
 

@@ -159,8 +159,9 @@ class ProvisioningIT {
         }
 
         admin.ok("api-token revoke shop --yes");
+        assertReason(admin, "api-token create shop --namespace shop --output " + file, 1, "token_revoked");
         admin.ok("api-token create shop --namespace shop --output " + dir.resolve("successor.json"));
-        assertReason(admin, "api-token create shop --namespace shop --output " + file, 4, "unauthorized");
+        assertReason(admin, "api-token create shop --namespace shop --output " + file, 1, "already_exists");
     }
 
     @Test

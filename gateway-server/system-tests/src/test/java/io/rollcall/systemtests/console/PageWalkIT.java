@@ -1,5 +1,6 @@
 package io.rollcall.systemtests.console;
 
+import io.rollcall.server.tenant.change.Creator;
 import static io.rollcall.systemtests.console.SampleNodes.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -94,8 +95,7 @@ class PageWalkIT extends ChromiumIT {
             "/search",
             "/signout",
             "/api-tokens/personal",
-            "/api-tokens/team",
-            "/api-tokens/{token}/revoke");
+            "/api-tokens/team");
 
     private final List<String> visited = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
@@ -129,6 +129,7 @@ class PageWalkIT extends ChromiumIT {
                 "/events/" + fixture.eventId("kind=refusal"),
                 "/gateways/" + fixture.gatewayId("stopped") + "/dismiss");
         PAGES.forEach(path -> visit("", path));
+        visit("", "/api-tokens/" + addTokenWithCreations() + "/revoke", "/oidc-users/sign-out?user=oidc/4711");
         page.context().clearCookies();
         visit("", "/signin");
 
@@ -201,6 +202,19 @@ class PageWalkIT extends ChromiumIT {
             problems.addAll(PageChecks.overflows(page, name, OTHER_WIDTHS));
             visited.add(path);
         }
+    }
+
+    /** Adds an API token that has created a join token, and a join token and a node that come from an OIDC user. */
+    private String addTokenWithCreations() throws IOException {
+        String secret = fixture.createToken("deploy", "administrator");
+        assertThat(fixture.newBrowser()
+                        .sendJson("POST", "/api/v1/namespaces/managed/join-tokens", "{}", "Authorization", "Bearer " + secret)
+                        .statusCode())
+                .isEqualTo(201);
+        TestEnrollment enrollment = new TestEnrollment(fixture);
+        JoinTokenRecord token = enrollment.addToken("managed", "ofoidcuser00", 5, Duration.ZERO, new Creator("oidc/4711", null, "Anna"));
+        enrollment.enroll(token, "node/40", Duration.ZERO);
+        return "deploy";
     }
 
     private void assertNoProblems() {

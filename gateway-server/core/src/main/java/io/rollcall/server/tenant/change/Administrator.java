@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record Administrator(
         String name,
-        List<Change> conditions, @Nullable String tokenId, @Nullable String tokenCreator,
+        List<Change> conditions,
+        @Nullable String tokenId,
+        @Nullable String tokenCreator,
         @Nullable String displayName) {
     public Administrator(String name, List<Change> conditions) {
         this(name, conditions, null, null, null);

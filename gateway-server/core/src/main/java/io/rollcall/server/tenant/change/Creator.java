@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *     never reused.
  * @param displayName see {@link Administrator#displayName}
  */
-public record Creator(String name, @Nullable String tokenId, @Nullable String displayName) {
+public record Creator(
+        String name, @Nullable String tokenId, @Nullable String displayName) {
     public Creator(String name) {
         this(name, null, null);
     }

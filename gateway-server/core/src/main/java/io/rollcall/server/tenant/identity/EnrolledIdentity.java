@@ -1,8 +1,8 @@
 package io.rollcall.server.tenant.identity;
 
-import io.rollcall.server.tenant.change.Creator;
 import com.google.common.collect.Comparators;
 import io.rollcall.server.base.identity.IdentityName;
+import io.rollcall.server.tenant.change.Creator;
 import io.rollcall.server.tenant.change.Revocation;
 import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.rollcall.server.tenant.jointoken;
 
-import io.rollcall.server.tenant.change.Creator;
 import io.rollcall.server.base.identity.IdentityName;
+import io.rollcall.server.tenant.change.Creator;
 import io.rollcall.server.tenant.change.Revocation;
 import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
 import java.time.Instant;

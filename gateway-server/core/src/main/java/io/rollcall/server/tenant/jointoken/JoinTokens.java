@@ -1,6 +1,5 @@
 package io.rollcall.server.tenant.jointoken;
 
-import java.util.Collection;
 import static io.rollcall.server.access.limits.NamespaceBudget.RECORD_BYTES;
 
 import com.google.common.collect.Lists;
@@ -24,6 +23,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -17,6 +17,7 @@ import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.records.StoredRecords;
 import io.rollcall.server.store.testing.ScriptedNamespace;
+import io.rollcall.server.tenant.change.Creator;
 import io.rollcall.server.tenant.identity.EnrollmentRestore;
 import io.rollcall.server.tenant.jointoken.JoinTokenOptions;
 import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
@@ -187,8 +188,8 @@ class EtcdRegistryTest {
         Instant now = Instant.now();
         Ref alpha = new Ref("alpha", "id");
         List<RawRecord> tokens = IntStream.range(0, 130)
-                .mapToObj(id ->
-                        new JoinTokenRecord(alpha, "t" + id, "", JoinTokenOptions.DEFAULT, "ana", now, 0, null, null))
+                .mapToObj(id -> new JoinTokenRecord(
+                        alpha, "t" + id, "", JoinTokenOptions.DEFAULT, new Creator("ana"), now, 0, null, null))
                 .map(token -> new RawRecord("JOIN_TOKEN", alpha.key(token.id()), StoredRecords.toJson(token)))
                 .toList();
         new EtcdRestore(etcd, keys).run(new StoreContent(Map.of(), tokens), "0123");

@@ -220,11 +220,11 @@ class TeamsTest {
 
     @Test
     void theTokensOfOneUser_displaceNoOtherUsersDeletion_andNameTheirCreator() {
-        Administrator first = new Administrator("team/ml#ci", List.of(), "bob", null);
+        Administrator first = new Administrator("team/ml#ci", List.of(), "1", "bob", null);
         NamespaceDeletion record = NamespaceDeletion.started("ml-db", "ml", first, Instant.EPOCH, null);
         for (int i = 0; i < 20; i++) {
             Administrator token =
-                    new Administrator((i % 2 == 0 ? "team/ml#t" : "anna#t") + i, List.of(), "anna", "Anna");
+                    new Administrator((i % 2 == 0 ? "team/ml#t" : "anna#t") + i, List.of(), "id" + i, "anna", "Anna");
             record = NamespaceDeletion.started("ml-db", "ml", token, Instant.EPOCH, record);
         }
 
