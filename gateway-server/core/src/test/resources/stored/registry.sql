@@ -1,7 +1,7 @@
 -- The database of a backup, with one statement per line. A gateway's own database has the same tables and rows.
 -- A backup must also keep the last two records, which this release cannot read.
 PRAGMA application_id = 1131376761;
-PRAGMA user_version = 19;
+PRAGMA user_version = 20;
 CREATE TABLE registry (one INTEGER PRIMARY KEY CHECK (one = 1), id TEXT NOT NULL) STRICT;
 CREATE TABLE namespace ( number INTEGER PRIMARY KEY, name TEXT NOT NULL UNIQUE, body TEXT NOT NULL, checksum INTEGER NOT NULL ) STRICT;
 CREATE TABLE node ( namespace INTEGER NOT NULL, id INTEGER NOT NULL, body TEXT NOT NULL, checksum INTEGER NOT NULL, PRIMARY KEY (namespace, id) ) STRICT, WITHOUT ROWID;

@@ -58,7 +58,10 @@ class RecordFixturesTest {
     private static final Set<Kind> PLAIN = Set.of(Kind.API_TOKEN_NAME, Kind.IMPORTED_TOKEN, Kind.GATEWAY_CA);
 
     /** The objects that are maps, so that each of their entries is optional. */
-    private static final Pattern MAP = Pattern.compile(".*/(teams|namespaces|values|external/options|files)");
+    private static final Pattern MAP = Pattern.compile(".*/(teams|namespaces|settings|external/options|files)");
+
+    /** A Kubernetes rule omits this part if the JVM's trust store verifies its key set. */
+    private static final String OPTIONAL_PART = "/settings/kubernetes/jwks-ca";
 
     private final FakeRecordStore store = new FakeRecordStore();
 
@@ -142,10 +145,10 @@ class RecordFixturesTest {
     /** Each of these kinds has one record. Under another key, the gateway would take that record for missing. */
     @ParameterizedTest
     @CsvSource({
-        "COOKIE_KEY, admin.signin.CookieSigner, RECORD",
+        "COOKIE_KEY, admin.auth.CookieSigner, RECORD",
         "GATEWAY_CA, tenant.enroll.ServerChainGuard, KEY",
         "METRICS_TOKEN, api.metrics.ScrapeToken, KEY",
-        "UPTIME, tenant.state.Uptime, KEY"
+        "UPTIME, tenant.identity.Uptime, KEY"
     })
     void aSingleRecord_keepsItsKey(Kind kind, String owner, String constant) throws ReflectiveOperationException {
         Field field = Class.forName("io.rollcall.server." + owner).getDeclaredField(constant);
@@ -206,7 +209,8 @@ class RecordFixturesTest {
             }
             variants.add(
                     sample.json().replace('"' + name + "\":", "\"%s\":%s,\"%1$s\":".formatted(name, root.at(field))));
-            if (!MAP.matcher(field.head().toString()).matches()) {
+            if (!MAP.matcher(field.head().toString()).matches()
+                    && !field.toString().equals(OPTIONAL_PART)) {
                 variants.add(edit(root, field, parent -> parent.remove(name)));
             }
             if (!nullable.contains(name)) {

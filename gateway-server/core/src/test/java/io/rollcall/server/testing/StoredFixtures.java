@@ -1,6 +1,7 @@
 package io.rollcall.server.testing;
 
 import com.google.common.collect.Sets;
+import io.rollcall.server.base.config.NamespaceSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
@@ -44,7 +45,10 @@ public final class StoredFixtures {
 
     /** Returns whether the value differs from its type's default. */
     private boolean visit(@Nullable Object value) throws ReflectiveOperationException {
-        if (value instanceof Map<?, ?> map) {
+        if (value instanceof NamespaceSettings settings) {
+            // The keys are not fields. RecordFixturesTest compares them with the table of keys.
+            return visit(settings.values().values());
+        } else if (value instanceof Map<?, ?> map) {
             return visit(map.keySet()) && visit(map.values());
         } else if (value instanceof Collection<?> elements) {
             for (Object element : elements) {

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BackupArchive {
     /** The version of the archive's format. Lower versions were written only by unreleased builds, and are refused. */
-    private static final int FORMAT = 12;
+    private static final int FORMAT = 13;
 
     private static final String MANIFEST = "backup.json";
     private static final String REGISTRY = "registry.db";

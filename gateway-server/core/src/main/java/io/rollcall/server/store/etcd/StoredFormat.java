@@ -29,9 +29,9 @@ public final class StoredFormat {
      * The oldest storage format that this gateway version can read. Lower format numbers were used only by development
      * builds before the first release.
      */
-    public static final int FIRST = 15;
+    public static final int FIRST = 16;
 
-    private static final int NEWEST = 15;
+    private static final int NEWEST = 16;
 
     private final Etcd etcd;
     private final ByteString key;

@@ -34,7 +34,7 @@ record Schema(List<List<String>> steps) {
      * The schema version that the first migration step creates. Lower versions were used only by development builds
      * before the first release.
      */
-    static final int FIRST_VERSION = 19;
+    static final int FIRST_VERSION = 20;
 
     private static final List<String> STORE_TABLES = List.of(
             "CREATE TABLE registry (one INTEGER PRIMARY KEY CHECK (one = 1), id TEXT NOT NULL) STRICT",

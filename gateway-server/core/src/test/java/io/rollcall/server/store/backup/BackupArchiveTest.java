@@ -64,14 +64,14 @@ class BackupArchiveTest {
     @Test
     void theFirstFormat_isReadable_andAllOthersAreRefused(@TempDir Path dir) throws IOException {
         Path registry = SampleData.registryCopy(dir.resolve("backup.db"));
-        String manifest = "{\"format\":12,\"time\":\"2030-01-02T03:04:05Z\"}";
+        String manifest = "{\"format\":13,\"time\":\"2030-01-02T03:04:05Z\"}";
         assertThat(read(zip(manifest, registry))).isEqualTo(State.of(SampleData.NEW));
-        assertThatThrownBy(() -> read(zip("{\"format\":13,\"other\":1}", registry)))
+        assertThatThrownBy(() -> read(zip("{\"format\":14,\"other\":1}", registry)))
                 .hasMessageContaining("written by a newer version");
-        assertThatThrownBy(() -> read(zip(manifest.replace(":12,", ":11,"), registry)))
+        assertThatThrownBy(() -> read(zip(manifest.replace(":13,", ":12,"), registry)))
                 .hasMessageContaining("written by an unreleased build");
         assertThatThrownBy(() -> BackupArchive.read(registry)).hasMessageContainingAll("SQLite database", "unreleased");
-        assertThatThrownBy(() -> read(zip("{\"format\":12}", registry))).hasMessageContaining("is incomplete");
+        assertThatThrownBy(() -> read(zip("{\"format\":13}", registry))).hasMessageContaining("is incomplete");
     }
 
     static byte[] zip(String manifest, Path registry) throws IOException {

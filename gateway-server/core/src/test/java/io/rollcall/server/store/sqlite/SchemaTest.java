@@ -48,7 +48,7 @@ class SchemaTest {
             upgrade(connection, List.of(FIRST));
             upgrade(connection, List.of(FIRST, SECOND));
             assertThat(read(connection, "SELECT name || age FROM pet")).isEqualTo("Rex7");
-            assertThat(read(connection, "PRAGMA user_version")).isEqualTo("20");
+            assertThat(read(connection, "PRAGMA user_version")).isEqualTo("21");
             upgrade(connection, List.of(FIRST, SECOND));
             assertThat(read(connection, "SELECT count(*) FROM pet")).isEqualTo("1");
         }
@@ -60,7 +60,7 @@ class SchemaTest {
             assertThatThrownBy(() -> upgrade(connection, List.of(FIRST, SECOND, BROKEN)))
                     .isInstanceOf(SQLException.class);
             assertThat(read(connection, "SELECT age FROM pet")).isEqualTo("7");
-            assertThat(read(connection, "PRAGMA user_version")).isEqualTo("20");
+            assertThat(read(connection, "PRAGMA user_version")).isEqualTo("21");
         }
     }
 
@@ -69,7 +69,7 @@ class SchemaTest {
         try (Connection connection = connect()) {
             upgrade(connection, List.of(FIRST, SECOND));
             assertThatThrownBy(() -> upgrade(connection, List.of(FIRST)))
-                    .hasMessageContaining("schema version 20, but this gateway supports only up to version 19");
+                    .hasMessageContaining("schema version 21, but this gateway supports only up to version 20");
         }
     }
 
