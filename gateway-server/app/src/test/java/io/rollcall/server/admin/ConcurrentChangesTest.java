@@ -138,14 +138,14 @@ class ConcurrentChangesTest extends GatewayConsoleTest {
     void staleQuotaUnblockAndResetForms_areRefused() {
         String quota = "/namespaces/alpha/settings";
         String form = version(quota);
-        assertThat(post(admin, quota, "version", form, "quota_nodes", "5", "reason", "r")
+        assertThat(post(admin, quota, "version", form, "quota-nodes", "5", "reason", "r")
                         .statusCode())
                 .isEqualTo(303);
         post(admin, "/certificates/block", "member", "alpha/node/1", "serial", "1f", "reason", "r");
 
         for (String path :
                 List.of(quota, "/certificates/unblock?member=alpha/node/1&serial=1f", "/namespaces/alpha/reset")) {
-            assertThat(post(admin, path, "version", form, "confirmed", "yes", "quota_nodes", "9", "reason", "r")
+            assertThat(post(admin, path, "version", form, "confirmed", "yes", "quota-nodes", "9", "reason", "r")
                             .statusCode())
                     .as(path)
                     .isEqualTo(409);
@@ -156,7 +156,7 @@ class ConcurrentChangesTest extends GatewayConsoleTest {
                                     version(path),
                                     "confirmed",
                                     "yes",
-                                    "quota_nodes",
+                                    "quota-nodes",
                                     "9",
                                     "reason",
                                     "r")

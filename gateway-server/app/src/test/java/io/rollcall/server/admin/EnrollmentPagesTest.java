@@ -69,7 +69,7 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
                 "1",
                 "namespace",
                 "alpha",
-                "bootstrap_policy",
+                "bootstrap-policy",
                 "once"));
         for (int i = 0; i < fields.length; i += 2) {
             form.put(fields[i], fields[i + 1]);
@@ -96,56 +96,65 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
     void aNamespace_isCreatedAndConfigured_andARefusedFormKeepsItsInput() throws Exception {
         List<Map<String, String>> before = enrollment.snapshot();
         assertResponse(
-                submit(admin, "/create-namespace", "name", "beta", "lifetime", "soon"),
+                submit(admin, "/create-namespace", "name", "beta", "credential-lifetime", "soon"),
                 422,
-                "invalid credential lifetime",
+                "credential-lifetime: ",
                 "value=\"soon\"",
                 "value=\"beta\"");
         assertResponse(
-                submit(admin, "/create-namespace", "name", "beta", "stateful_set", "raft"), 422, "value=\"raft\"");
-        assertResponse(submit(admin, "/create-namespace", "name", "alpha"), 409, "already", "value=\"alpha\"");
-        assertResponse(submit(admin, "/namespaces/alpha/configure", "version", "outdated"), 409);
+                submit(admin, "/create-namespace", "name", "beta", "kubernetes.stateful-set", "raft"),
+                422,
+                "value=\"raft\"");
+        assertResponse(
+                submit(admin, "/create-namespace", "name", "alpha", "credential-lifetime", "2h"),
+                409,
+                "already",
+                "value=\"alpha\"");
+        assertResponse(submit(admin, SETTINGS, "version", "outdated"), 409);
         assertThat(enrollment.snapshot()).isEqualTo(before);
 
-        assertThat(submit(admin, "/create-namespace", "name", "beta", "lifetime", "")
+        assertThat(submit(admin, "/create-namespace", "name", "beta", "credential-lifetime", "")
                         .headers()
                         .firstValue("Location"))
                 .hasValue("/connect?namespace=beta");
         assertResponse(
                 submit(
                         admin,
-                        "/namespaces/alpha/configure",
-                        "lifetime",
+                        SETTINGS,
+                        "credential-lifetime",
                         "5m",
-                        "certificate_only",
-                        "yes",
-                        "pod_namespace",
+                        "discovery-credentials",
+                        "certificate",
+                        "kubernetes.namespace",
                         "prod",
-                        "service_account",
+                        "kubernetes.service-account",
                         "sa",
-                        "stateful_set",
+                        "kubernetes.stateful-set",
                         "raft",
-                        "node_ids",
+                        "kubernetes.node-ids",
                         "0-7",
-                        "issuer",
+                        "kubernetes.issuer",
                         "https://localhost:1",
-                        "jwks",
+                        "kubernetes.jwks",
                         "https://localhost:1/keys"),
                 303);
 
         KubernetesRule rule = new KubernetesRule(
                 "prod", "sa", "raft", new NodeIdRange(0, 7), "https://localhost:1", "https://localhost:1/keys", "");
-        NamespaceSettings settings = NamespaceSettings.NONE
-                .with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofMinutes(5))
+        NamespaceSettings initial = NamespaceSettings.NONE
+                .with(NamespaceKey.BOOTSTRAP_POLICY, "once")
+                .with(NamespaceKey.HEARTBEAT_INTERVAL, Duration.ofSeconds(5))
+                .with(NamespaceKey.NODE_TIMEOUT, Duration.ofSeconds(15));
+        NamespaceSettings settings = initial.with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofMinutes(5))
                 .with(NamespaceKey.DISCOVERY_CREDENTIALS, "certificate")
                 .with(NamespaceKey.KUBERNETES, rule);
-        assertThat(enrollment.namespace("beta").settings()).isEqualTo(NamespaceSettings.NONE);
+        assertThat(enrollment.namespace("beta").settings()).isEqualTo(initial);
         assertThat(enrollment.namespace("alpha").settings()).isEqualTo(settings);
         assertResponse(
-                admin.get("/namespaces/alpha/configure"),
+                admin.get(SETTINGS),
                 200,
                 "value=\"5m\"",
-                " checked",
+                "selected>certificate",
                 "does not stop the pods",
                 "value=\"prod\"",
                 "value=\"sa\"",
@@ -360,10 +369,10 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
         assertThat(tabs(operator)).contains("node/1", TOKEN).doesNotContain("/revoke", "/remove", "/rotate-ca");
         assertThat(tabs(tenant))
                 .contains(TOKEN + "/revoke", "/revoke-nodes", "/remove-nodes", "/rotate-ca")
-                .doesNotContain("/configure", "/delete");
+                .doesNotContain("/delete");
         assertResponse(tenant.get("/create-namespace"), 200, "Only an administrator of all namespaces");
         assertResponse(submit(tenant, "/create-namespace", "name", "beta"), 403);
-        assertResponse(submit(tenant, "/namespaces/alpha/configure"), 403);
+        assertResponse(submit(tenant, SETTINGS, "credential-lifetime", "2h"), 403);
         List<String> actions = List.of(
                 "/connect",
                 "/namespaces/alpha/rotate-ca",

@@ -71,6 +71,9 @@ public final class GatewayFixture implements AutoCloseable {
     /** An option with which the namespaces are applied instead of imported, so that the console can change them. */
     public static final String APPLIED = "applied";
 
+    /** An option that names a configuration file to read instead of the generated one. */
+    static final String CONFIGURATION = "configuration";
+
     private static final String PASSWORD = "the password of admin";
     private static final Pattern SECRET = Pattern.compile("data-testid=\"secret\">([^<]+)<");
     private static final Map<List<String>, DevCerts> CONFIGURATIONS = new HashMap<>();
@@ -125,8 +128,9 @@ public final class GatewayFixture implements AutoCloseable {
         certs = configuration(namespaces);
         boolean isApplied =
                 settings.remove(APPLIED) != null || settings.get("store").equals("etcd");
-        GatewayConfig config = ConfigReader.read(
-                isApplied ? certs.dir().resolve("no-namespaces.yaml") : certs.configuration(), settings);
+        Path generated = isApplied ? certs.dir().resolve("no-namespaces.yaml") : certs.configuration();
+        String ownFile = settings.remove(CONFIGURATION);
+        GatewayConfig config = ConfigReader.read(ownFile == null ? generated : Path.of(ownFile), settings);
         leaseTiming = LeaseTiming.of(config.get(Setting.HEARTBEAT_INTERVAL), config.get(Setting.NODE_TIMEOUT));
         gateway = new TestGateway(config, store, new AdminConsole.Timing(timings, ticker, clock));
         if (isApplied) {

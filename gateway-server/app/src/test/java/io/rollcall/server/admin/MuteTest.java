@@ -82,7 +82,7 @@ class MuteTest extends GatewayConsoleTest {
 
     @Test
     void aThrowawayNamespace_isMarked_andListedAsMuted() throws IOException {
-        setup.call("POST", "/namespaces", "{'name': 'ci', 'delete_when_idle': 3600}");
+        setup.call("POST", "/namespaces", "{'name': 'ci', 'document': {'delete-when-idle': '1h'}}");
         fixture.register("ci", 1, List.of(TestNode.failed(1)));
 
         assertThat(setup.admin.get("/").body()).contains("1 muted").doesNotContain("data-severity");
@@ -162,7 +162,7 @@ class MuteTest extends GatewayConsoleTest {
         setup.createTeam("ml");
         setup.createNamespace("ml-db");
         setup.createNamespace("ml-cache");
-        setup.call("POST", "/namespaces", "{'name': 'ml-ci', 'delete_when_idle': 3600}");
+        setup.call("POST", "/namespaces", "{'name': 'ml-ci', 'document': {'delete-when-idle': '1h'}}");
         setup.call("POST", "/namespaces/ml-db/mute", FOR_AN_HOUR);
         setup.call("POST", "/namespaces/alpha/mute", FOR_AN_HOUR);
 

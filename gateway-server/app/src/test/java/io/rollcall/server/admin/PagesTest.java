@@ -134,7 +134,7 @@ class PagesTest extends GatewayConsoleTest {
     void refusedInput_isHtmlEscaped() {
         assertEscaped(browser.get("/namespaces?order=" + URLEncoder.encode(MARKUP, StandardCharsets.UTF_8)));
         assertEscaped(browser.post(
-                "/namespaces/alpha/settings", Map.of("csrf", browser.csrf(), "quota_nodes", MARKUP, "reason", MARKUP)));
+                "/namespaces/alpha/settings", Map.of("csrf", browser.csrf(), "quota-nodes", MARKUP, "reason", MARKUP)));
     }
 
     @Test
@@ -299,8 +299,8 @@ class PagesTest extends GatewayConsoleTest {
         JsonNode namespace = json("/api/v1/namespaces/alpha");
         assertThat(namespace.get("revision").asLong())
                 .isEqualTo(fixture.state("alpha").revision());
-        assertThat(namespace.get("heartbeat_interval").asDouble()).isEqualTo(5.0);
-        assertThat(namespace.get("node_timeout").asDouble()).isEqualTo(15.0);
+        assertThat(namespace.at("/settings/heartbeat-interval").asText()).isEqualTo("5s");
+        assertThat(namespace.at("/settings/node-timeout").asText()).isEqualTo("15s");
 
         JsonNode node = json("/api/v1/namespaces/alpha/nodes").get("nodes").get(1);
         assertThat(node.get("node_id").asInt()).isEqualTo(2);

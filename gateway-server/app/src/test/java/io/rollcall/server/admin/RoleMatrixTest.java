@@ -55,7 +55,7 @@ class RoleMatrixTest {
     private static final String RIVAL = "can";
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(?:\\w+:)?(\\w+)}");
-    private static final String TRUST = "{'definition': {'trust-bundle': 'ca', 'jwks': 'keys', 'issuer': 'a'},"
+    private static final String TRUST = "{'document': {'trust-bundle': 'ca', 'jwks': 'keys', 'issuer': 'a'},"
             + " 'files': {'ca': '%s', 'keys': '%s'}}";
     private static final int MAX_TARGETS = 400;
 

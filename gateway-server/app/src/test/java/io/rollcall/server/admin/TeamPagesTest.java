@@ -90,15 +90,15 @@ class TeamPagesTest {
     void aTeamsAdministrator_createsConfiguresAndDeletes_butKeepsTheKubernetesRule() throws IOException {
         submit(303, admin, "/teams", "name=ml&max_namespaces=0");
         Browser anna = administratorOf("ml", "anna");
-        assertThat(submit(409, anna, "/create-namespace", "name=ml-db&lifetime=1h"))
+        assertThat(submit(409, anna, "/create-namespace", "name=ml-db&credential-lifetime=1h"))
                 .contains("maximum");
         submit(403, anna, "/teams/ml", "max_namespaces=1");
         submit(303, admin, "/teams/ml", "max_namespaces=1");
-        assertThat(submit(403, anna, "/create-namespace", "name=ml-db&lifetime=1h&quota_nodes=9"))
+        assertThat(submit(403, anna, "/create-namespace", "name=ml-db&credential-lifetime=1h&quota-nodes=9"))
                 .contains("cannot set quota-nodes");
-        assertThat(submit(403, anna, "/create-namespace", "name=db&lifetime=2h"))
+        assertThat(submit(403, anna, "/create-namespace", "name=db&credential-lifetime=2h"))
                 .contains("names start with ml-", "value=\"db\"", "value=\"2h\"");
-        submit(303, anna, "/create-namespace", "name=ml-db&lifetime=1h");
+        submit(303, anna, "/create-namespace", "name=ml-db&credential-lifetime=1h");
 
         TestEnrollment enrollment = new TestEnrollment(fixture);
         KubernetesRule rule = new KubernetesRule("db", "db", "db", NodeIdRange.parse("1-5"), "", "", "");
@@ -107,14 +107,16 @@ class TeamPagesTest {
                 NamespaceSettings.NONE
                         .with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofHours(1))
                         .with(NamespaceKey.KUBERNETES, rule));
-        submit(303, anna, "/namespaces/ml-db/configure", "lifetime=2h");
+        submit(303, anna, "/namespaces/ml-db/settings", "credential-lifetime=2h");
         submit(
                 403,
                 anna,
-                "/namespaces/ml-db/configure",
-                "lifetime=3h&pod_namespace=x&service_account=x&stateful_set=x&node_ids=1-5");
+                "/namespaces/ml-db/settings",
+                "credential-lifetime=3h&kubernetes.namespace=x&kubernetes.service-account=x"
+                        + "&kubernetes.stateful-set=x&kubernetes.node-ids=1-5");
         assertThat(enrollment.namespace("ml-db").settings())
                 .isEqualTo(NamespaceSettings.NONE
+                        .with(NamespaceKey.BOOTSTRAP_POLICY, "once")
                         .with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofHours(2))
                         .with(NamespaceKey.KUBERNETES, rule));
 
@@ -135,15 +137,15 @@ class TeamPagesTest {
         List<Browser> users = List.of(administratorOf("busy", "ben"), administratorOf("busy", "bea"));
         for (int i = 0; i < 100; i++) {
             fixture.advanceTime(Duration.ofSeconds(1));
-            submit(409, users.get(i % 2), "/create-namespace", "name=busy-a&lifetime=1h");
+            submit(409, users.get(i % 2), "/create-namespace", "name=busy-a&credential-lifetime=1h");
         }
         submit(303, admin, "/teams/busy", "max_namespaces=1");
 
-        assertThat(submit(429, users.get(0), "/create-namespace", "name=busy-a&lifetime=1h"))
+        assertThat(submit(429, users.get(0), "/create-namespace", "name=busy-a&credential-lifetime=1h"))
                 .contains("your team has");
-        submit(303, administratorOf("calm", "cleo"), "/create-namespace", "name=calm-a&lifetime=1h");
+        submit(303, administratorOf("calm", "cleo"), "/create-namespace", "name=calm-a&credential-lifetime=1h");
         fixture.advanceTime(Duration.ofMinutes(10));
-        submit(303, users.get(0), "/create-namespace", "name=busy-a&lifetime=1h");
+        submit(303, users.get(0), "/create-namespace", "name=busy-a&credential-lifetime=1h");
     }
 
     @Test
@@ -153,8 +155,8 @@ class TeamPagesTest {
         String token = GatewayFixture.secret(
                 TeamSetup.submit(wanda, "/api-tokens/team", "token=ci&role=administrator&teams=web"));
         TeamSetup.personalToken(wanda);
-        submit(303, wanda, "/create-namespace", "name=web-a&lifetime=1h");
-        submit(409, wanda, "/create-namespace", "name=web-b&lifetime=1h");
+        submit(303, wanda, "/create-namespace", "name=web-a&credential-lifetime=1h");
+        submit(409, wanda, "/create-namespace", "name=web-b&credential-lifetime=1h");
         wanda.sendJson(
                 "DELETE", "/api/v1/namespaces/web-a", "{\"confirm\": \"web-a\"}", "Authorization", "Bearer " + token);
 

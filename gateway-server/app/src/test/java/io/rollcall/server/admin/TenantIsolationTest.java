@@ -75,9 +75,9 @@ class TenantIsolationTest extends GatewayConsoleTest {
         fixture.callWithUntrustedCertificate(FROM_FILE, NODE);
         fixture.submit(
                 "/certificates/block", Map.of("member", FROM_FILE + "/node/777", "serial", "777", "reason", MARKER));
-        fixture.submit("/namespaces/" + OTHER + "/settings", Map.of("quota_nodes", "777"));
+        fixture.submit("/namespaces/" + OTHER + "/settings", Map.of("quota-nodes", "777"));
         // Tenant alpha may see this event, but not the address of the console user who caused it.
-        fixture.submit("/namespaces/alpha/settings", Map.of("quota_nodes", "9"));
+        fixture.submit("/namespaces/alpha/settings", Map.of("quota-nodes", "9"));
         globalAdmin = fixture.signedIn();
         tenantAdmin = fixture.signedIn("anna", "administrator", "alpha");
     }
@@ -177,7 +177,6 @@ class TenantIsolationTest extends GatewayConsoleTest {
         for (String path : List.of(
                 "/connect",
                 "/create-namespace",
-                "/namespaces/%s/configure",
                 "/namespaces/%s/settings",
                 "/namespaces/%s/rotate-ca",
                 "/namespaces/%s/clear-leader",
@@ -201,7 +200,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
                                     "test",
                                     "uses",
                                     "1",
-                                    "bootstrap_policy",
+                                    "bootstrap-policy",
                                     "once",
                                     "lifetime",
                                     "1h"))))
