@@ -3,11 +3,13 @@ package io.rollcall.server.admin.node;
 import io.rollcall.peer.NodeRemoval;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.viewer.Actor;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
 import io.rollcall.server.tenant.identity.EnrolledIdentity;
+import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
 import java.io.IOException;
 import java.time.Instant;
@@ -50,6 +52,14 @@ public final class IdentityFacade {
                 .sorted()
                 .flatMap(namespace -> all(namespace).stream())
                 .filter(identity -> identity.state(now) == EnrolledIdentity.State.ENROLLED);
+    }
+
+    /** Returns the IDs of the join tokens with which further identities can enroll, newest first. */
+    Stream<String> usableJoinTokens(String namespace, Instant now) {
+        return managed(namespace).stream()
+                .flatMap(managed -> backend.tenants().state().tokens().all(managed.ref()).stream())
+                .filter(token -> token.state(now) == JoinTokenRecord.State.USABLE)
+                .map(JoinTokenRecord::id);
     }
 
     public Optional<EnrolledIdentity> find(String namespace, IdentityName name) {

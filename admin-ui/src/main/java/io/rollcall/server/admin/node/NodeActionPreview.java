@@ -8,7 +8,6 @@ import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.ActionForm;
 import io.rollcall.server.admin.web.Formats;
-import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import io.rollcall.text.ActionWarnings;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -48,9 +47,9 @@ final class NodeActionPreview {
     }
 
     static ActionForm of(Viewer viewer, String namespace, NodeAction action, List<NodeRow> rows, Instant now) {
-        List<String> usableTokens = viewer.facade().joinTokens().all(namespace).stream()
-                .filter(token -> token.state(now) == JoinTokenRecord.State.USABLE)
-                .map(JoinTokenRecord::id)
+        List<String> usableTokens = viewer.facade()
+                .identities()
+                .usableJoinTokens(namespace, now)
                 .filter(id -> rows.stream()
                         .anyMatch(row ->
                                 row.hasEnrollment(it -> id.equals(it.identity().joinToken()))))

@@ -142,7 +142,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyAuthAndEnrollment_useTheJwtLibrary = noClasses()
             .that()
-            .resideOutsideOfPackages("..access..", "..tenant..", "..admin.oidc")
+            .resideOutsideOfPackages("..access..", "..tenant..", "..admin.auth.oidc")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("com.nimbusds..");
@@ -255,7 +255,7 @@ class ArchitectureTest {
     static final ArchRule pages_keepNoFacade = noFields()
             .that()
             .areDeclaredInClassesThat()
-            .resideOutsideOfPackages("..admin.viewer", "..admin.live")
+            .resideOutsideOfPackages("..admin.viewer", "..admin.web.live")
             .should()
             .haveRawType(JavaClass.Predicates.simpleNameEndingWith("Facade"));
 
