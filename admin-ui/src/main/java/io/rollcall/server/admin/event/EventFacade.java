@@ -7,6 +7,7 @@ import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.FoldedEvents;
 import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.admin.view.RefusalCount;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import java.util.Comparator;
 import java.util.List;

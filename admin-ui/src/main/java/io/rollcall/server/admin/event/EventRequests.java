@@ -16,7 +16,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /** Parses the path and query parameters of requests for events. */
-public final class EventRequests {
+final class EventRequests {
 
     /** The values of the parameter {@code kind}, in the order in which the Events page offers them. */
     static final ImmutableBiMap<String, Set<EventKind>> KINDS = kinds();
@@ -39,7 +39,7 @@ public final class EventRequests {
      *     parameter
      * @param defaultSize the page size to use if the request has no {@code size} parameter
      */
-    public static EventQuery query(Context ctx, Set<EventKind> defaultKinds, int defaultSize, int maxSize) {
+    static EventQuery query(Context ctx, Set<EventKind> defaultKinds, int defaultSize, int maxSize) {
         Parameters parameters = new Parameters(ctx);
         int node = parameters.number("node", -1, 0, Integer.MAX_VALUE);
         String reason = parameters.text("reason");
@@ -68,7 +68,7 @@ public final class EventRequests {
      *
      * @throws NotFoundResponse if the event does not exist or the user may not see it
      */
-    public static GatewayEvent event(Context ctx) {
+    static GatewayEvent event(Context ctx) {
         EventFacade log = Viewer.of(ctx).facade().events();
         return EventId.parse(ctx.pathParam("event"))
                 .flatMap(id -> find(log, id))

@@ -5,6 +5,7 @@ import io.rollcall.server.admin.view.BackupView;
 import io.rollcall.server.admin.view.GatewayClusterView;
 import io.rollcall.server.admin.view.GatewayMemberView;
 import io.rollcall.server.admin.view.GatewayState;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.base.identity.NamespaceName;

@@ -11,11 +11,11 @@ import io.rollcall.server.admin.web.Operation.Done;
 import io.rollcall.server.base.identity.NamespaceName;
 
 /** The operation that dismisses a lost or stopped gateway. */
-public final class GatewayOperations {
+final class GatewayOperations {
     private GatewayOperations() {}
 
     /** Returns a lost or stopped gateway. Responds with 404 if there is none with this id. */
-    public static GatewayMemberView absentGateway(Viewer viewer, String id) {
+    static GatewayMemberView absentGateway(Viewer viewer, String id) {
         return viewer.facade().gateways().cluster().gateways().stream()
                 .filter(gateway -> gateway.id().equals(id) && gateway.state() != GatewayState.RUNNING)
                 .findFirst()
@@ -23,7 +23,7 @@ public final class GatewayOperations {
                         "No lost or stopped gateway has this ID. The gateway may have returned or been dismissed."));
     }
 
-    public static Operation<Done> dismissGateway(GatewayMemberView absent) {
+    static Operation<Done> dismissGateway(GatewayMemberView absent) {
         return Operation.withoutResult(
                 new UserAction("dismiss-gateway", "gateway " + absent.id() + " at " + absent.nodeAddress()),
                 Role.ADMINISTRATOR,

@@ -5,6 +5,7 @@ import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.view.IncidentReport;
 import io.rollcall.server.admin.view.IncidentReport.Period;
 import io.rollcall.server.admin.viewer.Actor;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.registry.NamespaceRegistry;

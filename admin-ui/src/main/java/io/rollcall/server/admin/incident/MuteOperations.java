@@ -10,12 +10,12 @@ import io.rollcall.text.Durations;
 import java.time.Duration;
 
 /** The operations that start and end a cluster's {@link Mute}. */
-public final class MuteOperations {
+final class MuteOperations {
 
     private MuteOperations() {}
 
     /** @throws IllegalArgumentException if a mute cannot last this long; the message is meant for the user */
-    public static Operation<Mute> mute(NamespaceRecord namespace, Duration duration) {
+    static Operation<Mute> mute(NamespaceRecord namespace, Duration duration) {
         String name = namespace.name();
         return new Operation<>(
                 new UserAction("mute-cluster", name, name + " for " + Durations.format(Mute.requireValid(duration))),
@@ -24,7 +24,7 @@ public final class MuteOperations {
                 (gateway, actor, reason) -> gateway.incidents().mute(actor, namespace, duration, reason));
     }
 
-    public static Operation<Done> unmute(NamespaceRecord namespace) {
+    static Operation<Done> unmute(NamespaceRecord namespace) {
         String name = namespace.name();
         return Operation.withoutResult(
                 new UserAction("unmute-cluster", name, name),

@@ -4,6 +4,7 @@ import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.view.Diagnosis.Problem;
 import io.rollcall.server.admin.viewer.Actor;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.base.config.KubernetesRule;

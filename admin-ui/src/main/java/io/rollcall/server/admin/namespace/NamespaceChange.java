@@ -4,6 +4,7 @@ import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.viewer.Actor;
 import io.rollcall.server.base.config.NamespaceDocument;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
+import io.rollcall.server.tenant.namespace.NamespaceEditor;
 import io.rollcall.server.tenant.namespace.NamespaceEditor.Mode;
 import io.rollcall.server.tenant.namespace.NamespaceEditor.Request;
 import io.rollcall.server.tenant.namespace.NamespaceEditor.Result;

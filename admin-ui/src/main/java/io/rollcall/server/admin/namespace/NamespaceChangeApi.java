@@ -29,8 +29,8 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Serves the routes that create, update and delete namespaces, rotate their CAs and reset their clusters. POST, PUT and PATCH take the same
- * {@link NamespaceDocument}, and differ only in their {@link Mode}.
+ * Serves the routes that create, update and delete namespaces, rotate their CAs and reset their clusters. POST, PUT and
+ * PATCH take the same {@link NamespaceDocument}, and differ only in their {@link Mode}.
  */
 public record NamespaceChangeApi(AuditedActions actions, Clock clock) {
     private static final String DOCUMENT = "document";
@@ -97,7 +97,9 @@ public record NamespaceChangeApi(AuditedActions actions, Clock clock) {
         perform(ctx, name, body, namespaces(ctx).change(document(name, body), mode));
     }
 
-    /** Refuses other parameters. If a misspelled {@code dry_run} were ignored, the request would change the namespace. */
+    /**
+     * Refuses other parameters. If a misspelled {@code dry_run} were ignored, the request would change the namespace.
+     */
     private static void requireOnlyFlags(Context ctx, String... flags) {
         ctx.queryParamMap().forEach((key, values) -> {
             if (!List.of(flags).contains(key) || !String.join(",", values).matches("true|false")) {

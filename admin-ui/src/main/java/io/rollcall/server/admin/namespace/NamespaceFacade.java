@@ -8,6 +8,7 @@ import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.view.QuotaReport;
 import io.rollcall.server.admin.view.XdsReport;
 import io.rollcall.server.admin.viewer.Actor;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Delegation;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
@@ -69,12 +70,12 @@ public final class NamespaceFacade {
     }
 
     /** See {@link NamespaceEditor#effectiveSettings}. */
-    public NamespaceSettings effectiveSettings(NamespaceRecord namespace) {
+    NamespaceSettings effectiveSettings(NamespaceRecord namespace) {
         return backend.tenants().editor().effectiveSettings(namespace);
     }
 
     /** See {@link NamespaceEditor#howToChangeImported}. */
-    public String howToChangeImported() {
+    String howToChangeImported() {
         return backend.tenants().editor().howToChangeImported();
     }
 
@@ -129,7 +130,7 @@ public final class NamespaceFacade {
         return new NamespaceChange(backend, document, Mode.UPDATE, seen, permissionToUpdate(seen, document.keys()));
     }
 
-    public boolean maySet(NamespaceRecord namespace, NamespaceKey<?> key) {
+    boolean maySet(NamespaceRecord namespace, NamespaceKey<?> key) {
         return permissionToUpdate(namespace, List.of(key)).isGranted();
     }
 
@@ -138,7 +139,7 @@ public final class NamespaceFacade {
         return permission(isOwn ? seen.name() : NamespaceName.GATEWAY, seen.name(), seen, keys);
     }
 
-    public NamespacePermission permissionToDelete(String name) {
+    NamespacePermission permissionToDelete(String name) {
         return permission(NamespaceName.GATEWAY, name, stored(name).orElse(null), List.of());
     }
 
@@ -149,7 +150,8 @@ public final class NamespaceFacade {
     }
 
     /**
-     * Deletes a namespace that the configuration file does not define, and its data. Requires the {@link #permissionToDelete}. Blocks for up to ten seconds.
+     * Deletes a namespace that the configuration file does not define, and its data. Requires the
+     * {@link #permissionToDelete}. Blocks for up to ten seconds.
      *
      * @param force whether to proceed despite a {@link #deletionWarning}
      * @return true if the deletion is complete, or false if it continues in the background
@@ -177,7 +179,7 @@ public final class NamespaceFacade {
      * members that keep data on disk, or if its state is unknown and it may have such members. Returns empty otherwise,
      * and for a namespace without a team.
      */
-    public Optional<String> deletionWarning(String namespace) {
+    Optional<String> deletionWarning(String namespace) {
         if (!access.canView(namespace)
                 || stored(namespace).map(NamespaceRecord::team).isEmpty()) {
             return Optional.empty();

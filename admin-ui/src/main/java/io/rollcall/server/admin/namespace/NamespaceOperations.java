@@ -22,18 +22,17 @@ import java.io.IOException;
 import java.util.stream.Collectors;
 
 /** The operations on a namespace, which the pages and the API share. */
-public final class NamespaceOperations {
+final class NamespaceOperations {
     private NamespaceOperations() {}
 
     /**
-     * Checks the user's permission, records a creation or an update in the audit log, and stores it. A request that changes nothing
-     * leaves no audit record, and neither does a dry run.
+     * Checks the user's permission, records a creation or an update in the audit log, and stores it. A request that
+     * changes nothing leaves no audit record, and neither does a dry run.
      *
      * @param reason the user's reason, or an empty string
      * @throws ChangeRefusedException if the document is refused; the namespace is then unchanged
      */
-    public static Result perform(
-            Context ctx, AuditedActions actions, NamespaceChange change, String reason, boolean isDryRun)
+    static Result perform(Context ctx, AuditedActions actions, NamespaceChange change, String reason, boolean isDryRun)
             throws ChangeRefusedException {
         String keys = change.document().keys().stream().map(NamespaceKey::name).collect(Collectors.joining(", "));
         actions.requireRole(ctx, operation(change, change.isCreation(), keys));
@@ -62,7 +61,7 @@ public final class NamespaceOperations {
     }
 
     /** See {@link NamespaceFacade#rotateCa}. */
-    public static Operation<ManagedNamespace> rotateCa(String namespace, boolean immediately) {
+    static Operation<ManagedNamespace> rotateCa(String namespace, boolean immediately) {
         return new Operation<>(
                 new UserAction("rotate-ca", namespace, namespace + (immediately ? ", immediately" : "")),
                 Role.ADMINISTRATOR,
@@ -71,7 +70,7 @@ public final class NamespaceOperations {
     }
 
     /** See {@link NamespaceFacade#forceRotation}. */
-    public static Operation<ManagedNamespace> forceRotation(String namespace) {
+    static Operation<ManagedNamespace> forceRotation(String namespace) {
         return new Operation<>(
                 new UserAction("rotate-ca", namespace, namespace + ", next step forced"),
                 Role.ADMINISTRATOR,
@@ -80,7 +79,7 @@ public final class NamespaceOperations {
     }
 
     /** See {@link NamespaceFacade#resetBootstrap}. */
-    public static Operation<Done> resetBootstrap(String namespace, long epoch, boolean force) {
+    static Operation<Done> resetBootstrap(String namespace, long epoch, boolean force) {
         return Operation.withoutResult(
                 new UserAction("reset-cluster", namespace, namespace + ", epoch " + epoch),
                 Role.OPERATOR,
@@ -90,7 +89,7 @@ public final class NamespaceOperations {
     }
 
     /** See {@link NamespaceFacade#clearLeader}. */
-    public static Operation<Done> clearLeader(NamespaceSummary namespace) {
+    static Operation<Done> clearLeader(NamespaceSummary namespace) {
         String name = namespace.name();
         return Operation.withoutResult(
                 new UserAction("clear-leader", name, name + ", term " + namespace.term()),
@@ -103,7 +102,7 @@ public final class NamespaceOperations {
      * Returns {@code name} if the gateway serves that namespace, or still stores data for it. Responds with 404
      * otherwise.
      */
-    public static String servedOrStoredNamespace(Viewer viewer, String name) {
+    static String servedOrStoredNamespace(Viewer viewer, String name) {
         AdminFacade facade = viewer.facade();
         if (facade.summary(name).isEmpty()
                 && facade.managed(name).isEmpty()
@@ -115,7 +114,7 @@ public final class NamespaceOperations {
     }
 
     /** See {@link NamespaceFacade#delete}. */
-    public static Operation<Boolean> delete(Viewer viewer, String namespace, boolean force) {
+    static Operation<Boolean> delete(Viewer viewer, String namespace, boolean force) {
         return viewer.facade()
                 .namespaces()
                 .permissionToDelete(namespace)

@@ -7,6 +7,7 @@ import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.web.Operation;
 import io.rollcall.server.base.config.NamespaceKind;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.change.Administrator;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
 import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
@@ -15,7 +16,7 @@ import io.rollcall.server.tenant.team.Teams;
 import java.util.Optional;
 
 /** The decision on whether a user may make one change to a namespace, either through a role or on behalf of a team. */
-public final class NamespacePermission {
+final class NamespacePermission {
     private final RoleBindings access;
     private final String scope;
     private final Delegation delegation;
@@ -29,12 +30,12 @@ public final class NamespacePermission {
         this.teams = teams;
     }
 
-    public boolean isGranted() {
+    boolean isGranted() {
         return access.allows(Role.ADMINISTRATOR, scope) || delegation.team() != null;
     }
 
     /** Returns an operation that requires this permission. */
-    public <T> Operation<T> operation(UserAction action, Operation.Effect<T> effect) {
+    <T> Operation<T> operation(UserAction action, Operation.Effect<T> effect) {
         return new Operation<>(action, Role.ADMINISTRATOR, scope, delegation, effect);
     }
 

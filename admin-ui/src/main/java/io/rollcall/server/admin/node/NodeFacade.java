@@ -9,6 +9,7 @@ import io.rollcall.server.admin.view.NodeReport;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.admin.viewer.Actor;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -44,7 +45,10 @@ public final class NodeFacade {
         this.access = access;
     }
 
-    /** Returns the namespace's registered nodes, missing members and enrolled identities as one list, ordered by identity. */
+    /**
+     * Returns the namespace's registered nodes, missing members and enrolled identities as one list, ordered by
+     * identity.
+     */
     public List<NodeRow> rows(NamespaceDetail detail) {
         String name = detail.summary().name();
         ClusterHealth cluster = detail.summary().cluster();
@@ -114,8 +118,8 @@ public final class NodeFacade {
     }
 
     /**
-     * Returns whether {@link AdminFacade#namespace} lists all running nodes, and includes every write that this gateway has
-     * acknowledged to a caller (R1). Returns false if the namespace does not exist.
+     * Returns whether {@link AdminFacade#namespace} lists all running nodes, and includes every write that this gateway
+     * has acknowledged to a caller (R1). Returns false if the namespace does not exist.
      */
     public boolean hasCompleteNodeList(String name) {
         return find(name)

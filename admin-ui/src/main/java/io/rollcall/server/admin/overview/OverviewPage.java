@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Serves {@code /}, which shows issues, totals, incidents, the fleet map (a grid with one cell per node) and the leaders of the
- * last hour.
+ * Serves {@code /}, which shows issues, totals, incidents, the fleet map (a grid with one cell per node) and the
+ * leaders of the last hour.
  */
 public record OverviewPage(Pages pages, Clock clock) {
 

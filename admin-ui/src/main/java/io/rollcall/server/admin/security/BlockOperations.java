@@ -10,11 +10,11 @@ import io.rollcall.server.tenant.blocklist.CertificateBlock;
 import io.rollcall.server.tenant.blocklist.MemberCertificate;
 
 /** The operations of {@link SecurityFacade}, which block certificates. */
-public final class BlockOperations {
+final class BlockOperations {
 
     private BlockOperations() {}
 
-    public static Operation<Done> block(MemberCertificate certificate) {
+    static Operation<Done> block(MemberCertificate certificate) {
         return Operation.withoutResult(
                 action("block-certificate", certificate),
                 Role.ADMINISTRATOR,
@@ -26,7 +26,7 @@ public final class BlockOperations {
      * Returns the blocklist entry of a certificate. Responds with 404 if the certificate is not blocked, or if the
      * viewer may not see the entry.
      */
-    public static CertificateBlock existingBlock(Viewer viewer, String member, String serial) {
+    static CertificateBlock existingBlock(Viewer viewer, String member, String serial) {
         return viewer.facade().security().blocks().stream()
                 .filter(block -> block.certificate().member().equals(member)
                         && block.certificate().serial().equals(serial))
@@ -34,7 +34,7 @@ public final class BlockOperations {
                 .orElseThrow(() -> new NotFoundResponse("This certificate is not blocked."));
     }
 
-    public static Operation<Done> unblock(CertificateBlock block) {
+    static Operation<Done> unblock(CertificateBlock block) {
         return Operation.withoutResult(
                 action("unblock-certificate", block.certificate()),
                 Role.ADMINISTRATOR,

@@ -5,6 +5,7 @@ import io.rollcall.server.access.limits.NamespaceBudget;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.view.CertificateValidity;
 import io.rollcall.server.admin.viewer.Actor;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.base.identity.NamespaceName;

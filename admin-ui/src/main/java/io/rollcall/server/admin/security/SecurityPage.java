@@ -10,7 +10,8 @@ import io.rollcall.server.admin.web.View;
 import java.time.Clock;
 
 /**
- * Serves {@code /security}, which shows certificate expiry, blocked certificates, refused callers, file reloads and backups.
+ * Serves {@code /security}, which shows certificate expiry, blocked certificates, refused callers, file reloads and
+ * backups.
  */
 public record SecurityPage(Pages pages, Clock clock) {
 

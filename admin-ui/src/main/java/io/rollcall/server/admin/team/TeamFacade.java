@@ -3,6 +3,7 @@ package io.rollcall.server.admin.team;
 import com.google.common.collect.Comparators;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.viewer.Actor;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.base.config.Setting;

@@ -37,9 +37,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The gateway as one user may see and change it. Pages and API routes reach the core only through this class
- * and the facades that it returns (I1). Every query treats the namespaces that the user may not view as nonexistent,
- * and every change first checks the user's role. This class has the queries that most pages need, and each subject's package has the facade for the rest.
+ * The gateway as one user may see and change it. Pages and API routes reach the core only through this class and the
+ * facades that it returns (I1). Every query treats the namespaces that the user may not view as nonexistent, and every
+ * change first checks the user's role. This class has the queries that most pages need, and each subject's package has
+ * the facade for the rest.
  *
  * <p>All facades are thread-safe. Queries never wait for a write in progress, and each result is a consistent snapshot.
  * For example, the nodes, counts and leader in a {@link NamespaceDetail} all come from the same revision.

@@ -25,10 +25,6 @@ public record Operation<T>(UserAction action, Role role, String scope, Delegatio
         this(action, role, scope, Delegation.NONE, effect);
     }
 
-    public Operation<T> with(Delegation toTeam) {
-        return new Operation<>(action, role, scope, toTeam, effect);
-    }
-
     /**
      * The code that applies an operation's change. It makes the change through the {@code AdminFacade} that it
      * receives, which enforces the user's permissions.

@@ -104,8 +104,8 @@ public final class Pages {
     }
 
     /**
-     * Same as {@link #renderStatic(Context, String, String, String, Object)}, but also shows the "API" menu, which offers a
-     * JSON link or shell command as an alternative to the page.
+     * Same as {@link #renderStatic(Context, String, String, String, Object)}, but also shows the "API" menu, which
+     * offers a JSON link or shell command as an alternative to the page.
      */
     public void renderStatic(
             Context ctx, String title, String active, ApiEquivalent api, String template, Object model) {

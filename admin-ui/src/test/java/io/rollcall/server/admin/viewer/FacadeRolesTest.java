@@ -37,7 +37,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks that every change of the facade tests the user's role before it uses the core. No request can show this,
- * because {@code AuditedActions} refuses it earlier. The facades have only an empty table of namespaces here, so a permitted change fails for lack of the rest.
+ * because {@code AuditedActions} refuses it earlier. The facades have only an empty table of namespaces here, so a
+ * permitted change fails for lack of the rest.
  */
 @SuppressWarnings("NullAway")
 class FacadeRolesTest {

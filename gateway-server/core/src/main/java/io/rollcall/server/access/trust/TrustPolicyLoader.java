@@ -18,6 +18,7 @@ import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.config.IdentityConfig;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.system.Problems;
+import io.rollcall.server.base.system.StartRefusedException;
 import io.rollcall.tls.ServerTrust;
 import java.time.Clock;
 import java.time.Duration;

@@ -83,7 +83,7 @@ public record NamespaceDocument(
                 .toList();
     }
 
-    /** Returns a copy without the settings that are not {@linkplain NamespaceKey#isWatched watched}. */
+    /** Returns a copy without the settings that are not applied by {@code rollcall namespace apply --watch}. */
     public NamespaceDocument onlyWatched() {
         return new NamespaceDocument(
                 name,

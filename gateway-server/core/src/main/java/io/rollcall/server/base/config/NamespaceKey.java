@@ -122,7 +122,7 @@ public final class NamespaceKey<T> {
 
     // The following keys form the ExternalTrust. A document with one of them replaces all of them.
 
-    public static final NamespaceKey<String> TRUST_BUNDLE =
+    static final NamespaceKey<String> TRUST_BUNDLE =
             trust(ExternalTrust.BUNDLE, "PEM file with the CAs that issue client certificates. Required.");
 
     static final NamespaceKey<String> CRL = trust(ExternalTrust.CRL, "PEM or DER file with the CRLs of those CAs.");
@@ -313,7 +313,7 @@ public final class NamespaceKey<T> {
     }
 
     /** Returns whether {@code rollcall namespace apply --watch} applies the key, because it decides who is admitted. */
-    public boolean isWatched() {
+    boolean isWatched() {
         return isWatched;
     }
 

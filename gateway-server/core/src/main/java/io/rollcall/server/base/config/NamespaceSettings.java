@@ -10,7 +10,6 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Maps;
@@ -95,11 +94,6 @@ public record NamespaceSettings(Map<NamespaceKey<?>, Object> values) {
 
     public <T> NamespaceSettings with(NamespaceKey<T> key, T value) {
         return withAll(new NamespaceSettings(Map.of(key, value)));
-    }
-
-    /** @throws IllegalArgumentException if the text is invalid; the message describes the expected format */
-    public <T> NamespaceSettings withText(NamespaceKey<T> key, String text) {
-        return with(key, key.parse(TextNode.valueOf(text)));
     }
 
     /** Returns a copy in which the values of {@code changes} replace the current ones. */

@@ -3,7 +3,6 @@ package io.rollcall.server.base.config;
 import com.google.common.collect.Maps;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.text.Durations;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -39,22 +38,6 @@ public record Settings(Map<Setting<?>, Object> values) {
         Map<Setting<?>, Object> changed = new HashMap<>(values);
         changed.put(setting, value);
         return new Settings(changed);
-    }
-
-    /**
-     * Returns a copy in which {@code setting} has the value parsed from {@code text}. The text uses the configuration
-     * file syntax.
-     *
-     * @param setting the setting to replace, which must not be a path setting
-     * @throws IllegalArgumentException if the text is invalid; the message describes the expected format
-     */
-    public <T> Settings withText(Setting<T> setting, String text) {
-        return with(setting, setting.parse(text, Path.of("")));
-    }
-
-    /** Returns the value of a setting that a namespace can override, in configuration syntax. */
-    public String text(Setting<?> setting) {
-        return format(get(setting));
     }
 
     static String format(Object value) {

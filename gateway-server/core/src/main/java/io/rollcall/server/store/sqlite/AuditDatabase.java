@@ -35,7 +35,7 @@ public final class AuditDatabase {
     /**
      * Opens {@value #FILE}, or creates it if there is none.
      *
-     * @param directory the data directory, which the caller must have locked ({@link DataDirectory})
+     * @param directory the data directory, which the caller must have locked ({@code DataDirectory})
      * @throws IOException if the database cannot be used, is damaged, or was written by a newer gateway; the message
      *     explains what to do
      */

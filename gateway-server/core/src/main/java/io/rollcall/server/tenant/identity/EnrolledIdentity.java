@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.tenant.change.Creator;
 import io.rollcall.server.tenant.change.Revocation;
+import io.rollcall.server.tenant.namespace.record.Authority;
 import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
 import java.time.Duration;
 import java.time.Instant;

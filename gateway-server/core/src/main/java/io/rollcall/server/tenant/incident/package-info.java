@@ -1,4 +1,6 @@
-/** Records when each cluster was down or degraded, and when no gateway could have noticed that (H5). Also stores mutes. */
+/**
+ * Records when each cluster was down or degraded, and when no gateway could have noticed that (H5). Also stores mutes.
+ */
 @NullMarked
 package io.rollcall.server.tenant.incident;
 

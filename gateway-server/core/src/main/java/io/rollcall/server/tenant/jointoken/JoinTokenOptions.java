@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param nodeIds the range from which each key gets the lowest free node id
  * @param maxUses the number of keys that may enroll, from 1 to 10,000; always 1 with an {@code identity}
  * @param lifetime how long the token can be used, from 1 s to 366 days
- * @param ephemeral whether the token enrolls {@linkplain EnrolledIdentity#ephemeral ephemeral} identities, which
- *     requires {@code nodeIds}
+ * @param ephemeral whether the token enrolls ephemeral identities, which requires {@code nodeIds}
  * @param description the token's purpose, in at most 200 printable characters; may be empty
  */
 public record JoinTokenOptions(

@@ -42,9 +42,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates the documents of namespaces and stores them. Every request to create or change a namespace ends in {@link #apply}. A write succeeds only if the namespace's record has not changed
- * since the validation, so that a request cannot overwrite a concurrent change, such as the upload of a newer CRL. By
- * the time a method returns, its change is in effect at this gateway. Thread-safe.
+ * Validates the documents of namespaces and stores them. Every request to create or change a namespace ends in
+ * {@link #apply}. A write succeeds only if the namespace's record has not changed since the validation, so that a
+ * request cannot overwrite a concurrent change, such as the upload of a newer CRL. By the time a method returns, its
+ * change is in effect at this gateway. Thread-safe.
  *
  * <p>If the new CAs, CRL, signing keys or settings are invalid, the methods throw an {@link IllegalArgumentException}
  * that explains why. The namespace then keeps its previous record (I3).
@@ -78,7 +79,7 @@ public final class NamespaceEditor {
         UPDATE,
         /** The namespace is created or updated as necessary. */
         APPLY,
-        /** The namespace exists, and only the {@linkplain NamespaceKey#isWatched watched} keys are applied. */
+        /** The namespace exists, and only the keys that {@link NamespaceDocument#onlyWatched} keeps are applied. */
         WATCH
     }
 

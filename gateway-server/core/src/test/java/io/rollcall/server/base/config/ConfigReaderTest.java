@@ -507,8 +507,8 @@ class ConfigReaderTest {
                 .withInitialTimeouts(config.explicitTimeouts())
                 .completed(NamespaceSettings.NONE, config.settings())
                 .over(config.settings());
-        assertThat(result.text(Setting.HEARTBEAT_INTERVAL)).isEqualTo(interval);
-        assertThat(result.text(Setting.NODE_TIMEOUT)).isEqualTo(timeout);
+        assertThat(Settings.format(result.get(Setting.HEARTBEAT_INTERVAL))).isEqualTo(interval);
+        assertThat(Settings.format(result.get(Setting.NODE_TIMEOUT))).isEqualTo(timeout);
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.rollcall.server.tenant.namespace.record;
 
 import com.google.common.collect.Comparators;
-import com.google.common.collect.Iterables;
 import io.rollcall.server.base.config.KubernetesRule;
 import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceSettings;
@@ -83,7 +82,7 @@ public record ManagedNamespace(String name, String id, NamespaceSettings setting
      * switched to the new CA yet.
      */
     public Authority newest() {
-        return Iterables.getLast(authorities());
+        return authorities().get(authorities().size() - 1);
     }
 
     public boolean isRotating(Instant now) {

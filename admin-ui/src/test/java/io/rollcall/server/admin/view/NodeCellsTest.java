@@ -1,10 +1,9 @@
-package io.rollcall.server.admin;
+package io.rollcall.server.admin.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.protocol.NodeState;
-import io.rollcall.server.admin.view.NodeCells;
 import io.rollcall.server.admin.view.NodeCells.Cell;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,9 +1,5 @@
-package io.rollcall.server.admin;
+package io.rollcall.server.admin.view;
 
-import io.rollcall.server.admin.view.EventId;
-import io.rollcall.server.admin.view.EventKind;
-import io.rollcall.server.admin.view.EventOrigin;
-import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.admin.web.Formats;
 import io.rollcall.server.base.identity.NamespaceName;
 import java.time.Instant;

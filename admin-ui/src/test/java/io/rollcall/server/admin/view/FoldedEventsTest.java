@@ -1,14 +1,7 @@
-package io.rollcall.server.admin;
+package io.rollcall.server.admin.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.admin.view.EventId;
-import io.rollcall.server.admin.view.EventKind;
-import io.rollcall.server.admin.view.EventOrigin;
-import io.rollcall.server.admin.view.EventPage;
-import io.rollcall.server.admin.view.EventQuery;
-import io.rollcall.server.admin.view.FoldedEvents;
-import io.rollcall.server.admin.view.GatewayEvent;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,7 @@
-package io.rollcall.server.admin;
+package io.rollcall.server.admin.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.admin.view.EventQuery;
-import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.base.identity.NamespaceName;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
