@@ -1,4 +1,5 @@
 @import io.rollcall.server.admin.namespace.CreateNamespacePage
+@import io.rollcall.server.base.config.NamespaceKey
 @param CreateNamespacePage.Model model
 !{var form = model.form();}
 <div class="page">
@@ -13,9 +14,9 @@
         <input type="hidden" name="csrf" value="${model.csrf()}">
         @template.part.field(name = "name", label = "Name", value = model.name(), hint = model.nameHint(), isRequired = true)
         @template.namespace.policy(form = form)
-        <details class="options" id="more-settings" open="${form.keys().stream().anyMatch(form::isInUse)}">
+        <details class="options" id="more-settings" open="${form.keys().stream().anyMatch(key -> !key.equals(NamespaceKey.BOOTSTRAP_POLICY) && form.isInUse(key))}">
             <summary>More settings</summary>
-            @template.namespace.fields(form = form)
+            @template.namespace.fields(form = form, isNew = true)
         </details>
         <button class="button primary" type="submit">Create namespace</button>
     </form>

@@ -1,7 +1,9 @@
 @import io.rollcall.server.admin.namespace.NamespaceForm
+@import io.rollcall.server.admin.web.Formats
 @import io.rollcall.server.base.config.NamespaceKey
 @import io.rollcall.text.ActionWarnings
 @param NamespaceForm form
+@param boolean isNew = false
 <%-- All fields but the bootstrap policy, which each form places itself. --%>
 !{var quotas = form.keys().stream().filter(key -> key.isQuota()).toList();}
 @for(var key : form.keys())
@@ -10,10 +12,10 @@
 @for(var key : form.keys())
     @if(!key.parts().isEmpty())
     <details class="options" id="${key.name()}" open="${form.isInUse(key)}">
-        <summary>${key.name()}</summary>
+        <summary>${Formats.capitalized(key.name())}</summary>
         <fieldset class="form" disabled="${!form.editable().test(key)}" aria-label="${key.name()}">
             <p class="small">${key.description()} To do without it, leave all fields empty.</p>
-            @if(key.equals(NamespaceKey.KUBERNETES) && form.isInUse(key))<p>${ActionWarnings.OF_CHANGING_A_KUBERNETES_RULE}</p>@endif
+            @if(!isNew && key.equals(NamespaceKey.KUBERNETES) && form.isInUse(key))<p>${ActionWarnings.OF_CHANGING_A_KUBERNETES_RULE}</p>@endif
             @for(var part : key.parts())
                 !{var name = key.name() + "." + part.name();}
                 @if(part.name().endsWith("-ca"))

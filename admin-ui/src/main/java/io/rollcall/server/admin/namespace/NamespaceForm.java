@@ -51,7 +51,7 @@ public record NamespaceForm(
 
     /** Returns whether the user has to see a key's field, because it has a value or is named in the refusal. */
     public boolean isInUse(NamespaceKey<?> key) {
-        return values.path(key.name()).isObject() || refusal.contains(key.name());
+        return values.has(key.name()) || refusal.contains(key.name());
     }
 
     /**
