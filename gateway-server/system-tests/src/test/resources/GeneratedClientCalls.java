@@ -78,8 +78,9 @@ public class GeneratedClientCalls {
 
     private static void documents(EnrollmentApi enrollment, NamespacesApi api) throws ApiException {
         String name = "documented";
-        NamespaceDocumentKubernetesAnyOf rule =
-                new NamespaceDocumentKubernetesAnyOf().namespace("db").serviceAccount("a").statefulSet("a").nodeIds("1-5");
+        NamespaceDocumentKubernetesAnyOf rule = new NamespaceDocumentKubernetesAnyOf()
+                .namespace("db").serviceAccount("a").statefulSet("a").nodeIds("1-5")
+                .issuer("pods").jwks("https://localhost:1");
         NamespaceDocument document =
                 new NamespaceDocument().credentialLifetime("2h").kubernetes(new NamespaceDocumentKubernetes(rule));
         NamespaceChangeResult created = enrollment.createNamespace(new NewNamespace().name(name).document(document), null);

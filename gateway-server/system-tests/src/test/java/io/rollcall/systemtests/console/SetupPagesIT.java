@@ -89,7 +89,17 @@ class SetupPagesIT {
         page.click("#quota-settings summary");
         page.getByLabel("quota-nodes").fill("7");
         page.click("#kubernetes summary");
-        Map.of("namespace", "db", "service-account", "raft", "stateful-set", "raft")
+        Map.of(
+                        "namespace",
+                        "db",
+                        "service-account",
+                        "raft",
+                        "stateful-set",
+                        "raft",
+                        "issuer",
+                        "pods",
+                        "jwks",
+                        "https://localhost:1")
                 .forEach((part, value) -> page.fill("[name='kubernetes." + part + "']", value));
         page.getByText("Create namespace").click();
         assertThat(page.locator(".refusal")).containsText("node-ids is missing");
