@@ -143,7 +143,7 @@ class ConfigReaderTest {
     void anEmptyCrlPath_isRejected() {
         assertThatThrownBy(() -> read(MINIMAL + "    crl:\n"))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("namespaces.alpha.crl: expected a file");
+                .hasMessageContaining("namespaces.alpha.crl: expected a single value");
     }
 
     @Test
@@ -209,9 +209,7 @@ class ConfigReaderTest {
                                 "jwks-rsa-algorithm",
                                 "RS256",
                                 "require-token-binding",
-                                "false",
-                                "discovery-credentials",
-                                "certificate"),
+                                "false"),
                         Map.of(
                                 "trust-bundle",
                                 dir.resolve("alpha/ca.pem"),
@@ -219,6 +217,8 @@ class ConfigReaderTest {
                                 dir.resolve("alpha/crl.pem"),
                                 "jwks",
                                 dir.resolve("alpha/jwks.json"))));
+        assertThat(config.ownSettings().get(new NamespaceName("alpha")).allowsDiscoveryWithoutToken())
+                .isTrue();
     }
 
     @Test
@@ -349,7 +349,7 @@ class ConfigReaderTest {
         assertThatThrownBy(() -> read(MINIMAL + "    jwks-ca: keys/ca.pem\n"))
                 .hasMessage("namespaces.alpha.jwks-ca: 'keys/ca.pem' (allowed only if jwks is an https URL)");
         assertThatThrownBy(() -> read(https + "    jwks-ca: ''\n"))
-                .hasMessage("namespaces.alpha.jwks-ca: expected a file path; omit the key if there is no file");
+                .hasMessage("namespaces.alpha.jwks-ca: expected a value");
     }
 
     @Test
@@ -378,7 +378,7 @@ class ConfigReaderTest {
                 .isEmpty();
         assertThatThrownBy(() -> read(withoutIssuer)).hasMessage("namespaces.alpha.issuer: missing");
         assertThatThrownBy(() -> read(withoutIssuer + "    require-token-binding: false\n    issuer: ''\n"))
-                .hasMessage("namespaces.alpha.issuer: missing");
+                .hasMessage("namespaces.alpha.issuer: expected a value");
     }
 
     @Test
@@ -520,7 +520,7 @@ class ConfigReaderTest {
                 .hasMessageContaining("namespaces.Alpha.issuer: missing")
                 .hasMessageContaining("namespaces.Alpha.jwks-ca: 'web.pem' (allowed only if jwks is an https")
                 .hasMessageContaining("namespaces.Alpha.require-token-binding: 'maybe' (expected true or false)")
-                .hasMessageContaining("namespaces.Alpha.discovery-credentials: 'token' (expected both or certificate)");
+                .hasMessageContaining("Alpha.discovery-credentials: 'token' (expected one of [both, certificate])");
     }
 
     @Test
