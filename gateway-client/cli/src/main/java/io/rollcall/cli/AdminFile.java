@@ -3,7 +3,6 @@ package io.rollcall.cli;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.google.common.hash.Hashing;
 import io.rollcall.file.RootGuard;
 import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
@@ -16,7 +15,10 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.security.cert.X509Certificate;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -146,7 +148,12 @@ record AdminFile(
 
     /** Returns the SHA-256 hash of the token in hexadecimal, which identifies the token without revealing it. */
     String tokenHash() {
-        return Hashing.sha256().hashString(token, StandardCharsets.UTF_8).toString();
+        try {
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM has SHA-256", e);
+        }
     }
 
     /** Omits the token. */

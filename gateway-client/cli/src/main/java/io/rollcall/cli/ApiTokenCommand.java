@@ -86,7 +86,11 @@ final class ApiTokenCommand {
             }
             boolean isWritten = write(api, old, old != null && isEdited ? old : api.file());
             if (old != null) {
-                connect(AdminFile.readFirst(List.of(file))).get("/namespaces");
+                // This first use also tells the gateway that a renewed token has arrived.
+                AdminFile gateway = api.file();
+                String token = AdminFile.readFirst(List.of(file)).token();
+                connect(new AdminFile(file, gateway.url(), gateway.authorities(), gateway.ca(), token))
+                        .get("/namespaces");
             }
             String result = old == null ? " written to " + file : " renewed in " + file;
             output.print(

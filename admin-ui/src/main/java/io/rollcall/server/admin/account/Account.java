@@ -58,7 +58,7 @@ public record Account(
     }
 
     /** Returns those who gave the account its password and its roles. */
-    Stream<Creator> creators() {
+    public Stream<Creator> creators() {
         return Stream.concat(Stream.ofNullable(passwordBy), Stream.ofNullable(rolesBy));
     }
 

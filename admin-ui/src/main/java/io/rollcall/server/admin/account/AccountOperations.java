@@ -70,7 +70,7 @@ public record AccountOperations(Accounts accounts, Creations creations, AuditedA
         String details = account.name() + ": " + access.describe() + " (was "
                 + account.access().describe() + ")";
         actions.execute(ctx, AccountChange.CHANGE_ACCOUNT.action(details), () -> {
-            accounts.setAccess(account, access, by(ctx).asCreator(), by(ctx).conditions());
+            accounts.setAccess(account, access, by(ctx).creator(), by(ctx).conditions());
             return access;
         });
         return leftBy(ctx, account, access);

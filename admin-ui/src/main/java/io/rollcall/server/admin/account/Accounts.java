@@ -172,7 +172,7 @@ public final class Accounts {
     String add(String name, RoleBindings access, Administrator by) throws IOException {
         String password = OneTimePassword.generate(random);
         String hash = OneTimePassword.hash(password);
-        Account added = edited(name, access, hash, expiry(hash), null).grantedBy(by.asCreator(), by.asCreator());
+        Account added = edited(name, access, hash, expiry(hash), null).grantedBy(by.creator(), by.creator());
         accounts.replace(name, null, added, by.conditions());
         return password;
     }
@@ -194,7 +194,7 @@ public final class Accounts {
         edit(
                 account,
                 old -> edited(old.name(), old.access(), hash, expiry(hash), null)
-                        .grantedBy(by.asCreator(), old.rolesBy()),
+                        .grantedBy(by.creator(), old.rolesBy()),
                 by.conditions());
         return password;
     }

@@ -138,7 +138,7 @@ public final class ApiTokens {
                 .filter(token -> token.userName().equals(user))
                 .flatMap(token -> ifValid(token).stream())
                 .map(ApiToken::access)
-                .findFirst();
+                .reduce(RoleBindings::union);
     }
 
     /** Returns all listed tokens, sorted by owner and name. */

@@ -2,7 +2,6 @@ package io.rollcall.server.admin.account;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
-import io.rollcall.server.admin.CallerNames;
 import io.rollcall.server.admin.node.NodeActions;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
@@ -10,20 +9,12 @@ import io.rollcall.server.tenant.change.Creator;
 import io.rollcall.server.tenant.identity.EnrolledIdentity;
 import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import java.time.Clock;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -48,33 +39,7 @@ public record Creations(Accounts accounts, ApiTokens tokens, Clock clock) {
 
     /** Returns what a user has created. */
     public List<IssuedCredential> of(Viewer viewer, String user) {
-        return list(viewer, ancestry(false).of(creator -> isUser(creator, user)), RoleBindings.NONE);
-    }
-
-    /**
-     * Returns what an account's user may still hold after the account is reduced to the {@code remaining} roles. The
-     * result is empty if the account loses none. Besides the user's own creations, it has:
-     *
-     * <ul>
-     *   <li>What a token of the gateway has created, if that token's record is gone. Its creator may have been the user.
-     *   <li>The API tokens and join tokens of the teams and namespaces in which the user loses a role, because the user
-     *       may have received them from a colleague. Likewise, the operators and readers from a team's token.
-     * </ul>
-     */
-    List<IssuedCredential> leftBy(Viewer viewer, Account account, RoleBindings remaining) {
-        RoleBindings lost =
-                viewer.facade().resolve(account.access()).minus(viewer.facade().resolve(remaining));
-        if (lost.equals(RoleBindings.NONE) && !remaining.equals(RoleBindings.NONE)) {
-            return List.of();
-        }
-        Ancestry ancestry = ancestry(false);
-        return list(
-                        viewer,
-                        ancestry.of(creator -> isUser(creator, account.name()) || ancestry.isUnknown(creator)),
-                        lost)
-                .stream()
-                .filter(credential -> !credential.name().equals("Account " + account.name()))
-                .toList();
+        return list(viewer, creator -> user.equals(creator.user()), RoleBindings.NONE);
     }
 
     /**
@@ -82,23 +47,31 @@ public record Creations(Accounts accounts, ApiTokens tokens, Clock clock) {
      * that it has set, so the result also has what those accounts have created.
      */
     List<IssuedCredential> of(Viewer viewer, ApiToken token) {
-        return list(viewer, ancestry(true).of(creator -> creator.name().equals(token.userName())), RoleBindings.NONE);
+        return list(viewer, creator -> creator.mayComeFrom(token.userName()), RoleBindings.NONE);
     }
 
-    /** Returns the callers from which a usable credential comes, directly or through API tokens. */
+    /**
+     * Returns what an account's user may still hold after the account is reduced to the {@code remaining} roles. The
+     * result is empty if the account loses none. Besides the user's own creations, it has the API tokens and join
+     * tokens of the teams and namespaces in which the user loses a role, because the user may have received them from a
+     * colleague. Likewise, it has the operators and readers from a team's token.
+     */
+    List<IssuedCredential> leftBy(Viewer viewer, Account account, RoleBindings remaining) {
+        RoleBindings lost =
+                viewer.facade().resolve(account.access()).minus(viewer.facade().resolve(remaining));
+        if (lost.equals(RoleBindings.NONE) && !remaining.equals(RoleBindings.NONE)) {
+            return List.of();
+        }
+        return list(viewer, creator -> account.name().equals(creator.user()), lost);
+    }
+
+    /** Returns the creators of all usable credentials. */
     Stream<Creator> creators(Viewer viewer) {
-        Ancestry ancestry = ancestry(false);
         return Streams.concat(
-                        joinTokens(viewer).map(JoinTokenRecord::createdBy),
-                        identities(viewer).map(EnrolledIdentity::invitedBy),
-                        apiTokens(viewer).map(ApiToken::createdBy),
-                        accounts(viewer).flatMap(Account::creators))
-                .distinct()
-                .flatMap(creator -> ancestry.upFrom(creator).stream());
-    }
-
-    private static boolean isUser(Creator creator, String user) {
-        return CallerNames.principal(creator.name()).equals(user);
+                joinTokens(viewer).map(JoinTokenRecord::createdBy),
+                identities(viewer).map(EnrolledIdentity::invitedBy),
+                apiTokens(viewer).map(ApiToken::createdBy),
+                accounts(viewer).flatMap(Account::creators));
     }
 
     /**
@@ -173,44 +146,5 @@ public record Creations(Accounts accounts, ApiTokens tokens, Clock clock) {
 
     private Stream<Account> accounts(Viewer viewer) {
         return viewer.access().canManageAccounts() ? accounts.all().stream() : Stream.empty();
-    }
-
-    private Ancestry ancestry(boolean followsAccounts) {
-        Map<String, Creator> ofTokens = new HashMap<>();
-        tokens.stored(token -> true)
-                .forEach(listed ->
-                        ofTokens.put(listed.token().id(), listed.token().createdBy()));
-        return new Ancestry(ofTokens, followsAccounts ? accounts::find : name -> Optional.empty());
-    }
-
-    /** @param ofTokens the creator of each API token, by the token's ID */
-    private record Ancestry(Map<String, Creator> ofTokens, Function<String, Optional<Account>> accounts) {
-        /** Returns a test for the callers that match, or whose access comes from one that matches. */
-        Predicate<Creator> of(Predicate<Creator> isSource) {
-            Map<Creator, Boolean> known = new HashMap<>();
-            return creator ->
-                    known.computeIfAbsent(creator, same -> upFrom(same).stream().anyMatch(isSource));
-        }
-
-        /** Returns a caller, and all callers from which its access comes. Accounts can have reset each other. */
-        Set<Creator> upFrom(Creator start) {
-            Set<Creator> found = new HashSet<>();
-            Deque<Creator> pending = new ArrayDeque<>(List.of(start));
-            while (!pending.isEmpty()) {
-                Creator next = pending.remove();
-                if (found.add(next)) {
-                    Optional.ofNullable(next.tokenId()).map(ofTokens::get).ifPresent(pending::add);
-                    accounts.apply(CallerNames.principal(next.name())).stream()
-                            .flatMap(Account::creators)
-                            .forEach(pending::add);
-                }
-            }
-            return found;
-        }
-
-        /** Returns whether the caller was a token whose record is gone, and whose name does not show who was behind it. */
-        boolean isUnknown(Creator creator) {
-            return creator.name().startsWith(ApiToken.USER_PREFIX) && !ofTokens.containsKey(creator.tokenId());
-        }
     }
 }

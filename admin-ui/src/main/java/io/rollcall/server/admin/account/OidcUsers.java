@@ -9,6 +9,7 @@ import io.rollcall.server.admin.AccountChange;
 import io.rollcall.server.admin.CallerNames;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.AuditedActions;
+import io.rollcall.server.store.records.RecordStore.Change;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -33,8 +34,8 @@ public record OidcUsers(SignIns signIns, Creations creations, AuditedActions act
         SortedMap<String, String> names = new TreeMap<>();
         creations
                 .creators(viewer)
-                .filter(creator -> creator.displayName() != null)
-                .forEach(creator -> names.put(CallerNames.principal(creator.name()), creator.displayName()));
+                .filter(creator -> creator.userDisplayName() != null)
+                .forEach(creator -> names.put(creator.user(), creator.userDisplayName()));
         List<TokenOwner> owners = personalTokens(owner -> true).stream()
                 .map(listed -> listed.token().owner())
                 .toList();
@@ -60,15 +61,19 @@ public record OidcUsers(SignIns signIns, Creations creations, AuditedActions act
             throw new BadRequestResponse("user: invalid value (expected: the name of an OIDC user, such as oidc/4711)");
         }
         Viewer viewer = Viewer.of(ctx);
+        // A user who signs out itself invalidates its own write conditions with the first step.
+        boolean isSelf = user.equals(CallerNames.principal(viewer.name()));
+        List<Change> conditions = isSelf ? List.of() : viewer.administrator().conditions();
         actions.execute(ctx, AccountChange.SIGN_OUT_USER.action(user), () -> {
             // A session or a token that another gateway has just created must not be missed. The sessions go first,
             // because a token can be created only from a session.
             requireCaughtUp(viewer);
-            signIns.endAllOf(user, viewer.administrator().conditions());
+            signIns.endAllOf(user, conditions);
             requireCaughtUp(viewer);
             for (ApiTokens.Listed token : personalTokens(user::equals)) {
-                creations.tokens().remove(token.key(), viewer.administrator().conditions());
+                creations.tokens().remove(token.key(), conditions);
             }
+            requireCaughtUp(viewer);
             return user;
         });
         return creations.of(viewer, user);

@@ -26,9 +26,6 @@ public interface SignIns {
      */
     SignIn of(Context ctx);
 
-    /** Returns the write conditions that hold while the request's session exists; none for a request with an API token. */
-    List<Change> conditionsOf(Context ctx);
-
     /** Returns the display name of each OIDC user who has a valid session, by the user's name. */
     Map<String, String> oidcUsers();
 

@@ -60,16 +60,25 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
                 .map(ApiTokens.Listed::token)
                 .findFirst()
                 .orElse(null);
-        if (old != null
-                && !(old.userName().equals(token.userName()) && old.access().equals(access))) {
+        if (old != null && !(old.userName().equals(token.userName()) && hasOnlyLostRoles(old.access(), access))) {
             throw new ChangeRefusedException(
                     "already_exists",
                     "the token to renew is " + old.qualifiedName() + " ("
                             + old.access().describe() + "), which has another name or other roles");
         }
-        return old != null && old.isValid(token.createdAt()) && !old.expiresSoon(token.createdAt())
+        return old != null
+                        && old.access().equals(access)
+                        && old.isValid(token.createdAt())
+                        && !old.expiresSoon(token.createdAt())
                 ? Optional.empty()
                 : Optional.of(issue(ctx, token, access, held));
+    }
+
+    /** A token loses its role in a namespace or a team when that is deleted. A script may then create it again. */
+    private static boolean hasOnlyLostRoles(RoleBindings held, RoleBindings wanted) {
+        return held.everywhere() == wanted.everywhere()
+                && wanted.namespaces().entrySet().containsAll(held.namespaces().entrySet())
+                && wanted.teams().entrySet().containsAll(held.teams().entrySet());
     }
 
     private ApiToken forAutomation(Context ctx, String name, RoleBindings access, Duration lifetime) {
@@ -83,7 +92,7 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
                 name,
                 owner,
                 access,
-                Viewer.of(ctx).administrator().asCreator(),
+                Viewer.of(ctx).administrator().creator(),
                 now,
                 now.plus(requireValidLifetime(lifetime)));
     }
@@ -106,7 +115,7 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
         Instant now = clock.instant();
         Instant end = signIn.end().orElseGet(() -> now.plus(requireValidLifetime(lifetime)));
         ApiToken token = new ApiToken(
-                name, signIn.owner(), signIn.access(), viewer.administrator().asCreator(), now, end);
+                name, signIn.owner(), signIn.access(), viewer.administrator().creator(), now, end);
         return issue(ctx, token, viewer.facade().granted(), null);
     }
 
@@ -133,8 +142,7 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
         Duration lifetime = Duration.between(token.createdAt(), token.end()).truncatedTo(ChronoUnit.SECONDS);
         String details = token.qualifiedName() + ": " + audited.describe() + " for " + Durations.format(lifetime)
                 + (renewed == null ? "" : ", as a renewal");
-        // The write fails if the user is signed out in the meantime.
-        List<Change> conditions = Viewer.of(ctx).administrator().and(signIns.conditionsOf(ctx));
+        List<Change> conditions = Viewer.of(ctx).administrator().conditions();
         UserAction action = action(ctx, AccountChange.CREATE_API_TOKEN, "create-own-token", details);
         return new IssuedSecret(
                 token.name(), actions.execute(ctx, action, () -> tokens.create(token, renewed, conditions)));

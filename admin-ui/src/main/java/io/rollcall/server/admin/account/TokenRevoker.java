@@ -92,7 +92,11 @@ public record TokenRevoker(ApiTokens tokens, Creations creations, OidcUsers oidc
         // An OIDC user could create a new token from an open session, and has no account that could be removed.
         if (token.owner().type() == TokenOwner.Type.OIDC_USER
                 && !token.owner().name().equals(CallerNames.principal(by.name()))) {
-            oidcUsers.signOut(ctx, token.owner().name());
+            try {
+                oidcUsers.signOut(ctx, token.owner().name());
+            } catch (HttpResponseException e) {
+                throw incomplete("its owner could not be signed out (" + e.getMessage() + ")");
+            }
         }
 
         // A token that revokes itself has just invalidated its own write conditions, which held a moment ago.

@@ -58,9 +58,8 @@ public final class ApiTokenAuthenticator {
                         token.end().truncatedTo(ChronoUnit.SECONDS).toString());
             }
             Administrator caller = new Administrator(
-                    token.userName(),
+                    token.createdBy().token(token.userName(), token.id()),
                     conditions,
-                    token.id(),
                     token.owner().isGateway() ? null : token.createdBy().name(),
                     Sessions.isOidcUser(token.owner().name()) ? token.owner().displayName() : null);
             // The viewer's event streams are closed after any change to the token, including a change to its roles.

@@ -17,7 +17,6 @@ import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.PageUser;
 import io.rollcall.server.base.system.Secrets;
-import io.rollcall.server.tenant.change.Administrator;
 import java.util.Optional;
 import java.util.Set;
 
@@ -106,10 +105,11 @@ public record AuthFilter(
         session.attachTo(ctx);
         if (!session.isPasswordDue()) {
             new PageUser(session.user(), session.displayName(), session.csrf()).attachTo(ctx);
-            String displayName = session.hasPassword() ? null : session.displayName();
-            Administrator user =
-                    new Administrator(session.user(), sessions.conditions(session), null, null, displayName);
-            new Viewer(user, facades.forRoles(session.access()), () -> sessions.isValid(session)).attachTo(ctx);
+            new Viewer(
+                            sessions.administrator(session),
+                            facades.forRoles(session.access()),
+                            () -> sessions.isValid(session))
+                    .attachTo(ctx);
         }
     }
 

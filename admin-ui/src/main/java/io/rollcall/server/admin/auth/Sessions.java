@@ -16,6 +16,9 @@ import io.rollcall.server.base.system.Secrets;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.StoredRecords;
+import io.rollcall.server.tenant.change.Administrator;
+import io.rollcall.server.tenant.change.Conflicts;
+import io.rollcall.server.tenant.change.Creator;
 import java.io.IOException;
 import java.net.URI;
 import java.security.SecureRandom;
@@ -30,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -147,8 +151,21 @@ public final class Sessions implements SignIns {
                 : Optional.empty();
     }
 
+    /**
+     * Returns the identity under which a session's changes are written. They fail if the user's account has changed
+     * since the sign-in. An OIDC user has no account, so that user's changes fail once the session has been ended.
+     */
+    Administrator administrator(BrowserSession session) {
+        String displayName = session.hasPassword() ? null : session.displayName();
+        Stream<Creator> grantors = accounts.find(session.user()).stream().flatMap(Account::creators);
+        List<Change> conditions = session.hasPassword()
+                ? conditions(session)
+                : List.of(sessions.condition(session.id(), latest -> isValidFor(latest, session)));
+        return new Administrator(Creator.ofUser(session.user(), displayName, grantors), conditions, null, displayName);
+    }
+
     /** Returns the conditions that make a write to the store fail if the user's account has changed since sign-in. */
-    List<Change> conditions(BrowserSession session) {
+    private List<Change> conditions(BrowserSession session) {
         return session.hasPassword() ? List.of(accounts.hasVersion(session.user(), session.version())) : List.of();
     }
 
@@ -234,15 +251,6 @@ public final class Sessions implements SignIns {
     }
 
     @Override
-    public List<Change> conditionsOf(Context ctx) {
-        if (!BrowserSession.isPresent(ctx)) {
-            return List.of();
-        }
-        BrowserSession session = BrowserSession.of(ctx);
-        return List.of(sessions.condition(session.id(), latest -> isValidFor(latest, session)));
-    }
-
-    @Override
     public Map<String, String> oidcUsers() {
         Map<String, String> users = new HashMap<>();
         sessions.matching(stored -> !stored.session().hasPassword() && isValid(stored))
@@ -257,7 +265,11 @@ public final class Sessions implements SignIns {
 
     @Override
     public void endAllOf(String user, List<Change> conditions) throws IOException {
-        sessions.removeAll(stored -> stored.session().user().equals(user), conditions);
+        // An active user's request may update a session's time of last use first.
+        Conflicts.retry(() -> {
+            sessions.removeAll(stored -> stored.session().user().equals(user), conditions);
+            return user;
+        });
     }
 
     private boolean remove(StoredSession stored) {

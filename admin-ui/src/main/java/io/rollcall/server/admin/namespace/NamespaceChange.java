@@ -52,7 +52,20 @@ public final class NamespaceChange {
 
     /** See {@link NamespaceEditor#apply}. */
     public Result apply(Actor actor, Step last) throws IOException, ChangeRefusedException {
-        Request request = new Request(permission.authorize(actor), document, mode, this::covers);
+        return apply(actor, last, null);
+    }
+
+    /** Stores the change, unless it now differs from the one that has been recorded in the audit log. */
+    Result store(Actor actor, Result audited) throws IOException, ChangeRefusedException {
+        return apply(actor, Step.STORE, audited);
+    }
+
+    private Result apply(Actor actor, Step last, @Nullable Result audited) throws IOException, ChangeRefusedException {
+        Request request = new Request(permission.authorize(actor), document, mode, this::covers, audited);
+        if (mode == Mode.CREATE && seen != null && backend.registry().damaged().containsKey(document.name())) {
+            throw new ChangeRefusedException(
+                    "already_exists", "the namespace " + document.name() + " already exists, and its data is damaged");
+        }
         try {
             return backend.tenants().editor().apply(request, last, backend.deleter()::requireUnused);
         } catch (IllegalArgumentException e) {

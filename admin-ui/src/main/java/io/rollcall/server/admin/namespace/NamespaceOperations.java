@@ -35,7 +35,12 @@ final class NamespaceOperations {
     static Result perform(Context ctx, AuditedActions actions, NamespaceChange change, String reason, boolean isDryRun)
             throws ChangeRefusedException {
         String keys = change.document().keys().stream().map(NamespaceKey::name).collect(Collectors.joining(", "));
-        actions.requireRole(ctx, operation(change, change.isCreation(), keys));
+        actions.requireRole(
+                ctx,
+                change.permission()
+                        .operation(
+                                action(change, change.isCreation(), keys),
+                                (gateway, actor, unused) -> change.apply(actor, Step.COMPARE)));
         Result planned;
         try {
             planned = change.apply(Viewer.actor(ctx), isDryRun ? Step.VALIDATE : Step.COMPARE);
@@ -44,20 +49,22 @@ final class NamespaceOperations {
         } catch (IOException e) {
             throw new ServiceUnavailableResponse("Nothing was changed: the store cannot be read: " + e.getMessage());
         }
-        return isDryRun || planned.changes().isEmpty()
-                ? planned
-                : actions.perform(ctx, operation(change, planned.isNew(), planned.description()), reason);
+        if (isDryRun || planned.changes().isEmpty()) {
+            return planned;
+        }
+        UserAction action = action(change, planned.isNew(), planned.description());
+        return actions.perform(
+                ctx,
+                change.permission().operation(action, (gateway, actor, unused) -> change.store(actor, planned)),
+                reason);
     }
 
-    private static Operation<Result> operation(NamespaceChange change, boolean isNew, String details) {
+    private static UserAction action(NamespaceChange change, boolean isNew, String details) {
         String name = change.document().name().value();
-        return change.permission()
-                .operation(
-                        new UserAction(
-                                isNew ? "create-namespace" : "configure-namespace",
-                                name,
-                                name + (details.isEmpty() ? "" : ": " + details)),
-                        (gateway, actor, reason) -> change.apply(actor, Step.STORE));
+        return new UserAction(
+                isNew ? "create-namespace" : "configure-namespace",
+                name,
+                name + (details.isEmpty() ? "" : ": " + details));
     }
 
     /** See {@link NamespaceFacade#rotateCa}. */

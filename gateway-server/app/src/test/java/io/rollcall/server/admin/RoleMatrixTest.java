@@ -37,6 +37,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -391,8 +392,14 @@ class RoleMatrixTest {
             }
             case "oidc" -> {
                 // The users page lists an OIDC user while a join token that the user has created is usable.
-                new TestEnrollment(fixture).addToken(value("name"), unused, 1, Duration.ZERO, new Creator("oidc/4711", null, "Anna"));
-yield "oidc/4711";
+                new TestEnrollment(fixture)
+                        .addToken(
+                                value("name"),
+                                unused,
+                                1,
+                                Duration.ZERO,
+                                Creator.ofUser("oidc/4711", "Anna", Stream.empty()));
+                yield "oidc/4711";
             }
             case "gateway" -> {
                 Path home = Files.createDirectory(directory.resolve(unused));

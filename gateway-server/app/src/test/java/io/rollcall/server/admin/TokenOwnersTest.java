@@ -109,7 +109,8 @@ class TokenOwnersTest extends GatewayConsoleTest {
         }
 
         // Another gateway has removed the account, and this gateway has not received that change yet.
-        assertThat(call(owned.get(0), "POST /api-tokens/more/revoke", "").statusCode()).isEqualTo(200);
+        assertThat(call(owned.get(0), "POST /api-tokens/more/revoke", "").statusCode())
+                .isEqualTo(200);
         store.put(Kind.ACCOUNT, "admin", null);
         assertThat(call(owned.get(0), "POST /api-tokens/job/revoke", "").statusCode())
                 .isEqualTo(409);
@@ -247,7 +248,10 @@ class TokenOwnersTest extends GatewayConsoleTest {
             post(admin, "/api-tokens/laptop/revoke", "owner", "admin");
         }
         // Only the record of the last revocation is left.
-        assertThat(fixture.records(Kind.API_TOKEN).values()).singleElement().asString().contains("laptop");
+        assertThat(fixture.records(Kind.API_TOKEN).values())
+                .singleElement()
+                .asString()
+                .contains("laptop");
         assertThat(fixture.records(Kind.API_TOKEN_NAME)).hasSize(1);
         assertThat(fixture.records(Kind.API_TOKEN_USE)).isEmpty();
     }

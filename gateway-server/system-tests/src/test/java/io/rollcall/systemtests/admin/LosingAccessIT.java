@@ -122,7 +122,11 @@ class LosingAccessIT {
                 joinToken(ci, namespace, "{}");
             }
 
-            assertThat(cli.run("api-token revoke ci").err()).contains("will be revoked too", "Identity node/7 (node of " + namespace + ") keeps working", "pass --yes");
+            assertThat(cli.run("api-token revoke ci").err())
+                    .contains(
+                            "will be revoked too",
+                            "Identity node/7 (node of " + namespace + ") keeps working",
+                            "pass --yes");
             cli.ok("api-token revoke ci --keep-credentials --yes");
             assertThat(usableJoinTokens(namespace)).isEqualTo(4);
             String reply = cli.ok("api-token revoke ci --yes").out();
@@ -137,15 +141,42 @@ class LosingAccessIT {
                             cli.ok(line.replaceFirst(" *rollcall ", "").replaceFirst(" --admin .*", "") + " --yes"));
             assertThat(cli.ok("api-token revoke ci --yes").out()).isEqualTo("API token ci revoked\n");
 
-            ApiClient central = at(
-                    only,
-                    admin.ok("POST /api-tokens", "{'name': 'own', 'role': 'administrator', 'all_namespaces': true}")
-                            .get("secret")
-                            .asText());
+            ApiClient central = centralToken(admin, "own");
             joinToken(central, namespace, "{}");
             assertThat(central.ok("POST /api-tokens/own/revoke").get("revoked")).hasSize(1);
             assertThat(usableJoinTokens(namespace)).isZero();
         }
+    }
+
+    @Test
+    void i2_aThief_cannotHideAToken_byErasingTheTokensAndAccountsInBetween() throws Exception {
+        try (InProcessGateway only = gateway("a").start()) {
+            use(only, only);
+            ApiClient stolen = centralToken(admin, "stolen");
+            ConsoleHttp session = new ConsoleHttp(only);
+            session.signIn(
+                    "x",
+                    centralToken(stolen, "link")
+                            .ok("POST /accounts", "{'user': 'x', 'role': 'administrator', 'all_namespaces': true}")
+                            .get("secret")
+                            .asText());
+            ApiClient hidden = at(only, session.addToken("hidden", "administrator"));
+            hidden.ok("DELETE /accounts/x");
+            hidden.ok("POST /api-tokens/link/revoke");
+            centralToken(hidden, "link");
+            hidden.ok("POST /api-tokens/link/revoke");
+            centralToken(admin, "innocent");
+
+            assertThat(admin.ok("POST /api-tokens/stolen/revoke")
+                            .get("remaining")
+                            .findValuesAsText("name"))
+                    .containsExactly("API token hidden");
+        }
+    }
+
+    private ApiClient centralToken(ApiClient creator, String name) throws Exception {
+        String body = "{'name': '" + name + "', 'role': 'administrator', 'all_namespaces': true}";
+        return at(home, creator.ok("POST /api-tokens", body).get("secret").asText());
     }
 
     private void use(InProcessGateway ofAdministrator, InProcessGateway ofThief) throws Exception {

@@ -158,6 +158,14 @@ class ProvisioningIT {
             assertReason(shop, command, 1, "forbidden");
         }
 
+        // Deleting the namespace takes the token's role away, and repeating the script must restore it.
+        admin.ok("namespace delete shop --yes");
+        admin.ok("namespace create shop");
+        assertThat(admin.ok("api-token create shop --namespace shop --output " + file)
+                        .out())
+                .contains("renewed");
+        shop.ok("join-token create shop");
+
         admin.ok("api-token revoke shop --yes");
         assertReason(admin, "api-token create shop --namespace shop --output " + file, 1, "token_revoked");
         admin.ok("api-token create shop --namespace shop --output " + dir.resolve("successor.json"));

@@ -1,6 +1,5 @@
 package io.rollcall.systemtests.console;
 
-import io.rollcall.server.tenant.change.Creator;
 import static io.rollcall.systemtests.console.SampleNodes.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +15,7 @@ import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.NodeIdRange;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.tenant.change.Creator;
 import io.rollcall.server.tenant.change.Revocation;
 import io.rollcall.server.tenant.identity.EnrolledIdentity;
 import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -208,11 +209,17 @@ class PageWalkIT extends ChromiumIT {
     private String addTokenWithCreations() throws IOException {
         String secret = fixture.createToken("deploy", "administrator");
         assertThat(fixture.newBrowser()
-                        .sendJson("POST", "/api/v1/namespaces/managed/join-tokens", "{}", "Authorization", "Bearer " + secret)
+                        .sendJson(
+                                "POST",
+                                "/api/v1/namespaces/managed/join-tokens",
+                                "{}",
+                                "Authorization",
+                                "Bearer " + secret)
                         .statusCode())
                 .isEqualTo(201);
         TestEnrollment enrollment = new TestEnrollment(fixture);
-        JoinTokenRecord token = enrollment.addToken("managed", "ofoidcuser00", 5, Duration.ZERO, new Creator("oidc/4711", null, "Anna"));
+        JoinTokenRecord token = enrollment.addToken(
+                "managed", "ofoidcuser00", 5, Duration.ZERO, Creator.ofUser("oidc/4711", "Anna", Stream.empty()));
         enrollment.enroll(token, "node/40", Duration.ZERO);
         return "deploy";
     }

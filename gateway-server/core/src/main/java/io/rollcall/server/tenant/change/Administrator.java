@@ -10,27 +10,25 @@ import org.jspecify.annotations.Nullable;
  *
  * @param conditions the conditions to add to each write, which make it fail if the user's account has changed since the
  *     request was authorized
- * @param tokenId see {@link Creator#tokenId}
  * @param tokenCreator the user who created the caller's personal or team token, or null for any other caller
  * @param displayName the readable name of an OIDC user, whose {@code name} is an opaque ID, or null for any other
  *     caller. Users may be able to choose their display name, so always show the ID beside it.
  */
 public record Administrator(
-        String name,
+        Creator creator,
         List<Change> conditions,
-        @Nullable String tokenId,
         @Nullable String tokenCreator,
         @Nullable String displayName) {
     public Administrator(String name, List<Change> conditions) {
-        this(name, conditions, null, null, null);
+        this(new Creator(name), conditions, null, null);
     }
 
-    public Creator asCreator() {
-        return new Creator(name, tokenId, displayName);
+    public String name() {
+        return creator.name();
     }
 
     public Administrator withConditions(List<Change> changed) {
-        return new Administrator(name, changed, tokenId, tokenCreator, displayName);
+        return new Administrator(creator, changed, tokenCreator, displayName);
     }
 
     public Administrator requiring(Change condition) {

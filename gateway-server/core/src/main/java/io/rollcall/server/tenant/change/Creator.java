@@ -1,18 +1,57 @@
 package io.rollcall.server.tenant.change;
 
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who created a credential. When that caller loses its access, this leads to what it has left behind (I2). This record
+ * Who created a credential. When that caller loses its access, this leads to what it has left behind (I2). The whole
+ * origin is copied into each credential, because a thief could delete the accounts and tokens in between. This record
  * is stored as JSON, so renaming a component changes the stored format.
  *
  * @param tokenId the ID of the caller's API token, or null if the caller used none. Unlike a token's name, its ID is
  *     never reused.
- * @param displayName see {@link Administrator#displayName}
+ * @param user the person who is the caller, or who created its API token, directly or with other tokens. Null if no
+ *     person did.
+ * @param userDisplayName the readable name of that person if it is an OIDC user, or else null
+ * @param via the names of the API tokens that have granted the caller's access, directly or through other tokens and
+ *     accounts; at most 16
  */
 public record Creator(
-        String name, @Nullable String tokenId, @Nullable String displayName) {
+        String name,
+        @Nullable String tokenId,
+        @Nullable String user,
+        @Nullable String userDisplayName,
+        List<String> via) {
+    private static final int MAX_VIA = 16;
+
+    public Creator {
+        via = via.stream().distinct().limit(MAX_VIA).toList();
+    }
+
+    /** Describes a caller that is neither a person nor a token, such as the gateway itself. */
     public Creator(String name) {
-        this(name, null, null);
+        this(name, null, null, null, List.of());
+    }
+
+    /** @param grantors those who gave the user's account its password and its roles */
+    public static Creator ofUser(String name, @Nullable String displayName, Stream<Creator> grantors) {
+        return new Creator(
+                name, null, name, displayName, grantors.flatMap(Creator::tokens).toList());
+    }
+
+    /** Returns an API token that this caller has created, as a caller of its own. */
+    public Creator token(String tokenName, String id) {
+        return new Creator(tokenName, id, user, userDisplayName, tokens().toList());
+    }
+
+    /** Returns whether this caller is the named API token, or may have its access from it. */
+    public boolean mayComeFrom(String token) {
+        // A full list may have lost the name.
+        return via.size() == MAX_VIA || tokens().anyMatch(token::equals);
+    }
+
+    private Stream<String> tokens() {
+        return tokenId == null ? via.stream() : Stream.concat(via.stream(), Stream.of(name));
     }
 }

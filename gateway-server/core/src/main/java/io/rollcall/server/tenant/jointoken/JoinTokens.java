@@ -98,7 +98,7 @@ public final class JoinTokens {
         JoinToken.Secret secret = new JoinToken.Secret(RandomIds.next(random), Secrets.generate(random));
         String secretHash = Secrets.fingerprint(secret.value());
         JoinTokenRecord token = new JoinTokenRecord(
-                namespace, secret.id(), secretHash, options, by.asCreator(), clock.instant(), 0, null, null);
+                namespace, secret.id(), secretHash, options, by.creator(), clock.instant(), 0, null, null);
         records.replace(key(token), null, token, by.conditions());
         return new Created(token, secret);
     }

@@ -93,8 +93,15 @@ public final class NamespaceEditor {
     /**
      * @param covers tests whether the caller's permission was decided for this record of the namespace. If it was not,
      *     the request fails with a {@link WriteConflictException}.
+     * @param audited the result that has been recorded in the audit log, or null. The request fails in the same way if
+     *     it would now make another change.
      */
-    public record Request(Administrator by, NamespaceDocument document, Mode mode, Predicate<NamespaceRecord> covers) {}
+    public record Request(
+            Administrator by,
+            NamespaceDocument document,
+            Mode mode,
+            Predicate<NamespaceRecord> covers,
+            @Nullable Result audited) {}
 
     /**
      * @param changes the sorted keys whose values differ from the stored ones; empty if nothing differs
@@ -162,6 +169,9 @@ public final class NamespaceEditor {
                     ? draftCreation(request, document, previous)
                     : draftUpdate(request.mode(), document, existing);
             Result result = compare(existing, draft.next());
+            if (request.audited() != null && !result.changes().isEmpty() && !result.equals(request.audited())) {
+                throw new WriteConflictException();
+            }
             if (last != Step.COMPARE) {
                 List<Change> conditions =
                         request.by().and(existing == null ? requireCanCreate(draft.next(), newName) : List.of());

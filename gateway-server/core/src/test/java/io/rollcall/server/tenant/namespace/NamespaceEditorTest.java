@@ -37,6 +37,7 @@ import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
 import io.rollcall.server.tenant.namespace.record.Authority;
 import io.rollcall.server.tenant.namespace.record.Issuance;
@@ -140,6 +141,30 @@ class NamespaceEditorTest {
     /** Returns a file that revokes the node, and that needs several chunks because of the text before the CRL. */
     private String largeCrl(int number) {
         return ("version " + number + "\n").repeat(30_000) + TestCrls.numbered(ca, number, node);
+    }
+
+    @Test
+    void aChangeThatDiffersFromTheAuditedOne_isRefused_unlessNothingIsLeftToChange() throws Exception {
+        TestNamespaces gateway = start();
+        apply(gateway, TestCrls.numbered(ca, 1, node));
+        NamespaceEditor.NameCheck anyName = (name, kind) -> List.of();
+        NamespaceEditor.Request seven = TestNamespaces.toApply(
+                new NamespaceDocument(ALPHA, NamespaceSettings.NONE.with(NamespaceKey.QUOTA_NODES, 7)));
+        NamespaceEditor.Request nine = TestNamespaces.toApply(
+                new NamespaceDocument(ALPHA, NamespaceSettings.NONE.with(NamespaceKey.QUOTA_NODES, 9)));
+        NamespaceEditor.Result planned = gateway.editor.apply(seven, NamespaceEditor.Step.COMPARE, anyName);
+        NamespaceEditor.Request audited =
+                new NamespaceEditor.Request(seven.by(), seven.document(), seven.mode(), seven.covers(), planned);
+
+        gateway.editor.apply(nine, NamespaceEditor.Step.STORE, anyName);
+        assertThatThrownBy(() -> gateway.editor.apply(audited, NamespaceEditor.Step.STORE, anyName))
+                .isInstanceOf(WriteConflictException.class);
+
+        gateway.editor.apply(seven, NamespaceEditor.Step.STORE, anyName);
+        assertThat(gateway.editor
+                        .apply(audited, NamespaceEditor.Step.STORE, anyName)
+                        .changes())
+                .isEmpty();
     }
 
     private void assertRevoked() {

@@ -13,6 +13,7 @@ import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.change.Administrator;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
+import io.rollcall.server.tenant.change.Creator;
 import io.rollcall.server.tenant.deletion.NamespaceDeletion;
 import io.rollcall.server.tenant.namespace.TestNamespaces;
 import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
@@ -220,11 +221,11 @@ class TeamsTest {
 
     @Test
     void theTokensOfOneUser_displaceNoOtherUsersDeletion_andNameTheirCreator() {
-        Administrator first = new Administrator("team/ml#ci", List.of(), "1", "bob", null);
+        Administrator first = new Administrator(new Creator("team/ml#ci"), List.of(), "bob", null);
         NamespaceDeletion record = NamespaceDeletion.started("ml-db", "ml", first, Instant.EPOCH, null);
         for (int i = 0; i < 20; i++) {
-            Administrator token =
-                    new Administrator((i % 2 == 0 ? "team/ml#t" : "anna#t") + i, List.of(), "id" + i, "anna", "Anna");
+            Administrator token = new Administrator(
+                    new Creator((i % 2 == 0 ? "team/ml#t" : "anna#t") + i), List.of(), "anna", "Anna");
             record = NamespaceDeletion.started("ml-db", "ml", token, Instant.EPOCH, record);
         }
 
