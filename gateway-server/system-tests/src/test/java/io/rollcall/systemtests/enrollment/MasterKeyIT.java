@@ -1,5 +1,6 @@
 package io.rollcall.systemtests.enrollment;
 
+import io.rollcall.server.base.config.NamespaceKey;
 import static io.rollcall.systemtests.harness.EnrollingGateway.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -101,8 +102,7 @@ class MasterKeyIT {
                             .record(namespace)
                             .orElseThrow()
                             .settings()
-                            .values()
-                            .get("bootstrap-policy"))
+                            .get(NamespaceKey.BOOTSTRAP_POLICY))
                     .isEqualTo("when-empty");
             assertThatThrownBy(() -> admin.token(namespace, 1)).hasMessageContaining("master key does not decrypt");
             assertThatThrownBy(admin::newNamespace).hasMessageContaining("master key does not decrypt");
