@@ -253,7 +253,21 @@ class ThrowawayIT {
             pass(120);
             assertThat(page()).contains("It stays at least until " + expiry);
 
-            pass(141);
+            pass(181);
+            assertThat(trial()).isEmpty();
+        }
+    }
+
+    @Test
+    void e7_t3_afterAJumpOfTheWallClock_aSilentNode_keepsItsNamespaceForOneCertificateLifetime() throws Exception {
+        try (MemberChannel node = startAndEnroll()) {
+            NodeCalls.register(node, 1, 1);
+            clock.stepWallClock(Duration.ofHours(1));
+            gateway.elapse(Duration.ofSeconds(40));
+
+            pass(259);
+            assertThat(trial()).isPresent();
+            pass(41);
             assertThat(trial()).isEmpty();
         }
     }

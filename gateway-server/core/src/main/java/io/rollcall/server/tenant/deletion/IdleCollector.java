@@ -10,6 +10,7 @@ import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.audit.AuditEvent;
+import io.rollcall.server.tenant.deletion.IdleRule.Elapsed;
 import io.rollcall.server.tenant.deletion.IdleRule.Observation;
 import io.rollcall.server.tenant.deletion.IdleRule.Verdict;
 import io.rollcall.server.tenant.identity.EnrollmentState;
@@ -94,11 +95,8 @@ final class IdleCollector {
     /** The idle timer of each throwaway namespace that this gateway owns, by the namespace's ID. */
     private final Map<String, Timer> timers = new HashMap<>();
 
-    /**
-     * The idle timer of one namespace. Both times are monotonic, so that a jump of the wall clock cannot shorten the
-     * idle time.
-     */
-    private record Timer(Observation last, long observedAt, long startedAt) {}
+    /** @param observedAt the monotonic time of the last observation, in nanoseconds */
+    private record Timer(Observation last, long observedAt, Elapsed elapsed) {}
 
     /**
      * @param isAcknowledged takes an ID from {@link #marks}, and returns whether all other gateways have seen that the
@@ -191,13 +189,11 @@ final class IdleCollector {
         Observation seen = Observation.of(ClusterHealth.of(registry, nodes), namespace, enrollment, clock.instant());
         long now = ticker.read();
         Timer before = timers.get(record.id());
-        long startedAt = before != null
-                        && IdleRule.hasStayedIdle(before.last(), seen, Duration.ofNanos(now - before.observedAt()))
-                ? before.startedAt()
-                : now;
-        timers.put(record.id(), new Timer(seen, now, startedAt));
-        return IdleRule.decide(
-                seen, Duration.ofNanos(now - startedAt), namespace.idleTime().orElseThrow());
+        Elapsed elapsed = before == null
+                ? Elapsed.ZERO
+                : before.elapsed().advance(before.last(), seen, Duration.ofNanos(now - before.observedAt()));
+        timers.put(record.id(), new Timer(seen, now, elapsed));
+        return IdleRule.decide(seen, elapsed, namespace.idleTime().orElseThrow());
     }
 
     /** Marks the namespace as closing since the given time, or removes the mark if the time is null. */

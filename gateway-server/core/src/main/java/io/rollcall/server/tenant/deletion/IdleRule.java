@@ -1,8 +1,11 @@
 package io.rollcall.server.tenant.deletion;
 
 import io.rollcall.server.base.identity.IdentityName;
+import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.EndedSessions;
 import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.SessionEnd;
 import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.Health;
@@ -18,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides whether a throwaway namespace has been idle for long enough to be deleted (E7). These functions perform no
@@ -30,6 +34,9 @@ import java.util.stream.Collectors;
  * <li>If the node deregistered, the namespace is deleted at 13:00.
  * <li>If the node's lease expired, the namespace is deleted at 18:00. The node may have merely lost its connection to
  *     the gateway, and can return while its certificate is valid.
+ * <li>If the node's lease expired, and certificates last for eight hours, the namespace also stays until 20:00. This
+ *     grace period is measured on the monotonic clock, because a jump of the wall clock can both silence the node and
+ *     make its certificate expire.
  * <li>If the node is a member with a disk, the namespace stays until an operator retires that member, and is deleted an
  *     hour later.
  * </ul>
@@ -58,7 +65,28 @@ public final class IdleRule {
     }
 
     /** The latest certificate of an identity that is not revoked. */
-    record Certificate(IdentityName identity, Instant issuedAt, Instant expiresAt) {}
+    record Certificate(IdentityName identity, Instant issuedAt, Instant expiresAt, Duration lifetime) {}
+
+    /**
+     * The times that the owner of a namespace has measured on the monotonic clock, so that a jump of the wall clock
+     * cannot hasten a deletion.
+     *
+     * @param idle how long the namespace has been idle
+     * @param sinceLeaseExpiry how long the owner has observed the namespace without seeing a lease expire
+     */
+    record Elapsed(Duration idle, Duration sinceLeaseExpiry) {
+        static final Elapsed ZERO = new Elapsed(Duration.ZERO, Duration.ZERO);
+
+        /** Returns the times at the second of two consecutive observations, which are {@code gap} apart. */
+        Elapsed advance(Observation before, Observation after, Duration gap) {
+            if (!isUninterrupted(before, after, gap)) {
+                return ZERO;
+            }
+            return new Elapsed(
+                    hasStayedIdle(before, after) ? idle.plus(gap) : Duration.ZERO,
+                    hasLeaseExpired(before, after) ? Duration.ZERO : sinceLeaseExpiry.plus(gap));
+        }
+    }
 
     /**
      * What the gateway knows about a namespace when it checks whether the namespace is idle.
@@ -79,13 +107,10 @@ public final class IdleRule {
                     .map(identity -> new Certificate(
                             identity.name(),
                             identity.renewedAt(),
-                            enrollment.renewals().lastExpiry(namespace, identity, identity.renewedAt())))
+                            enrollment.renewals().lastExpiry(namespace, identity, identity.renewedAt()),
+                            identity.lifetimeIn(namespace)))
                     .toList();
             return new Observation(cluster, certificates, time);
-        }
-
-        private boolean isVacant() {
-            return cluster.health() != Health.UNKNOWN && cluster.state().liveCount() == 0;
         }
 
         private Set<Map.Entry<IdentityName, Instant>> issuances() {
@@ -94,24 +119,53 @@ public final class IdleRule {
                     .collect(Collectors.toSet());
         }
 
-        /**
-         * Returns the latest expiry among the certificates of the nodes that may still be running, although they no
-         * longer hold a lease.
-         */
+        /** Returns the certificates of the nodes that may still be running, although they no longer hold a lease. */
+        private Stream<Certificate> silentCertificates() {
+            return certificates.stream().filter(certificate -> certificate.identity().nodeId().stream()
+                    .anyMatch(node -> silentSession(NodeId.of(node)).isPresent()));
+        }
+
         private Instant silentUntil() {
-            return certificates.stream()
-                    .filter(certificate ->
-                            certificate.identity().nodeId().stream().anyMatch(this::mayBeRunning))
+            return silentCertificates()
                     .map(Certificate::expiresAt)
                     .max(Comparator.naturalOrder())
                     .orElse(Instant.MIN);
         }
 
-        private boolean mayBeRunning(int node) {
-            return cluster.state().endedSessions().of(NodeId.of(node)).stream()
-                    .limit(1)
-                    .anyMatch(end -> !end.reason().isRemoval() || end.expiredMember() != null);
+        private Duration gracePeriod() {
+            return silentCertificates()
+                    .map(Certificate::lifetime)
+                    .max(Comparator.naturalOrder())
+                    .orElse(Duration.ZERO);
         }
+
+        /** Returns the node's last ended session, unless the node is known to have stopped. */
+        private Optional<Incarnation> silentSession(NodeId node) {
+            return cluster.state().endedSessions().of(node).stream()
+                    .findFirst()
+                    .filter(end -> !end.reason().isRemoval() || end.expiredMember() != null)
+                    .map(SessionEnd::incarnation);
+        }
+    }
+
+    /**
+     * Returns whether this gateway has served the namespace for the whole time between two observations. If another
+     * gateway has owned the namespace in the meantime, the history branch has changed.
+     */
+    private static boolean isUninterrupted(Observation before, Observation after, Duration gap) {
+        return before.cluster().health() != Health.UNKNOWN
+                && after.cluster().health() != Health.UNKNOWN
+                && gap.compareTo(MAX_GAP) <= 0
+                && before.cluster().state().branches().current()
+                        == after.cluster().state().branches().current();
+    }
+
+    private static boolean hasLeaseExpired(Observation before, Observation after) {
+        EndedSessions ended = after.cluster().state().endedSessions();
+        return !ended.equals(before.cluster().state().endedSessions())
+                && ended.byNode().keySet().stream()
+                        .anyMatch(node -> after.silentSession(node).isPresent()
+                                && !after.silentSession(node).equals(before.silentSession(node)));
     }
 
     /**
@@ -119,35 +173,33 @@ public final class IdleRule {
      * restarts.
      *
      * <p>Comparing the two observations also reveals what happened between them. If a node has registered and left
-     * again, the list of ended sessions has changed. If another gateway has owned the namespace in the meantime, the
-     * history branch has changed.
+     * again, the list of ended sessions has changed.
      *
      * <p>Resetting the namespace or retiring a member also counts as activity. Otherwise, an operator who did so by
      * mistake could cause an immediate deletion.
      */
-    static boolean hasStayedIdle(Observation before, Observation after, Duration gap) {
+    private static boolean hasStayedIdle(Observation before, Observation after) {
         NamespaceState earlier = before.cluster().state();
         NamespaceState later = after.cluster().state();
-        return before.isVacant()
-                && after.isVacant()
-                && gap.compareTo(MAX_GAP) <= 0
-                && earlier.branches().current() == later.branches().current()
+        return earlier.liveCount() == 0
+                && later.liveCount() == 0
                 && earlier.bootstrap().epoch() == later.bootstrap().epoch()
                 && earlier.endedSessions().equals(later.endedSessions())
                 && before.issuances().containsAll(after.issuances());
     }
 
-    static Verdict decide(Observation seen, Duration idleFor, Duration idleTime) {
+    static Verdict decide(Observation seen, Elapsed elapsed, Duration idleTime) {
         if (seen.cluster().health() == Health.UNKNOWN) {
             return Verdict.UNKNOWN;
         } else if (seen.cluster().state().liveCount() > 0) {
             return Verdict.IN_USE;
         } else if (!seen.cluster().membersWithDisks().isEmpty()) {
             return Verdict.EXPECTS_MEMBERS;
-        } else if (!seen.time().isAfter(seen.silentUntil())) {
+        } else if (!seen.time().isAfter(seen.silentUntil())
+                || elapsed.sinceLeaseExpiry().compareTo(seen.gracePeriod()) < 0) {
             return Verdict.SILENT;
         }
-        return idleFor.compareTo(idleTime) < 0 ? Verdict.WAITING : Verdict.DELETE;
+        return elapsed.idle().compareTo(idleTime) < 0 ? Verdict.WAITING : Verdict.DELETE;
     }
 
     /**
@@ -165,7 +217,7 @@ public final class IdleRule {
      */
     private static String explain(Observation seen, Duration idleTime) {
         String state =
-                switch (decide(seen, Duration.ZERO, idleTime)) {
+                switch (decide(seen, Elapsed.ZERO, idleTime)) {
                     case UNKNOWN -> "Its health is unknown at this gateway.";
                     case IN_USE -> "It is in use.";
                     case EXPECTS_MEMBERS ->
@@ -175,8 +227,9 @@ public final class IdleRule {
                                 + " node, or delete the namespace.";
                     case SILENT ->
                         "It stays at least until " + seen.silentUntil().truncatedTo(ChronoUnit.SECONDS)
-                                + ", when the certificates of its silent nodes expire. They may only have lost the"
-                                + " gateway.";
+                                + ", when the certificates of its silent nodes expire, and for "
+                                + Durations.format(seen.gracePeriod())
+                                + " after their leases have expired. They may only have lost the gateway.";
                     case WAITING, DELETE -> "It is idle now.";
                 };
         return "This namespace is deleted after " + Durations.format(idleTime)

@@ -14,6 +14,7 @@ import io.rollcall.server.registry.ResetBootstrap;
 import io.rollcall.server.registry.SynchronousNamespace;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.tenant.deletion.IdleRule.Certificate;
+import io.rollcall.server.tenant.deletion.IdleRule.Elapsed;
 import io.rollcall.server.tenant.deletion.IdleRule.Observation;
 import io.rollcall.server.tenant.deletion.IdleRule.Verdict;
 import java.time.Duration;
@@ -33,7 +34,7 @@ class IdleRuleTest {
     private final Map<Integer, Certificate> certificates = new HashMap<>();
     private final Map<Integer, Long> sessions = new HashMap<>();
     private Instant now = Instant.EPOCH;
-    private Duration idleFor = Duration.ZERO;
+    private Elapsed elapsed = Elapsed.ZERO;
     private boolean isCurrent = true;
     private Observation last = observation();
 
@@ -60,7 +61,18 @@ class IdleRuleTest {
             join 1, expire 1, forget 1, wait 180                     | SILENT
             join 1, expire 1, reset 1, wait 180                      | SILENT
             join 1, expire 1, wait 99, issue 1, wait 180             | SILENT
-            join 1, wait 170, expire 1, wait 59                      | WAITING
+            join 1, wait 170, expire 1, wait 179                     | SILENT
+            join 1, wait 170, expire 1, wait 180                     | DELETE
+            join 1, step 999, expire 1, wait 179                     | SILENT
+            join 1, step 999, expire 1, wait 180                     | DELETE
+            join 1, expire 1, wait 60, step 999, wait 119            | SILENT
+            service 1, step 999, expire 1, forget 1, wait 179        | SILENT
+            join 1, step 999, stop 1, wait 60                        | DELETE
+            join 1, join 2, expire 1, wait 99, expire 2, wait 179    | SILENT
+            join 1, join 2, expire 1, wait 200, stop 2, wait 60      | DELETE
+            join 1, expire 1, wait 99, join 1, expire 1, wait 179    | SILENT
+            join 1, expire 1, wait 99, takeover 7, wait 179          | SILENT
+            join 1, expire 1, pause 999, wait 179                    | SILENT
             join 1, join 2, expire 1, stop 2, wait 180               | SILENT
             join 1, expire 1, wait 99, join 2, stop 2, wait 82       | DELETE
             join 1, expire 1, join 1, stop 1, wait 60                | DELETE
@@ -90,7 +102,7 @@ class IdleRuleTest {
         }
         observeAfter(Duration.ZERO);
 
-        assertThat(IdleRule.decide(last, idleFor, Duration.ofHours(1))).isEqualTo(expected);
+        assertThat(IdleRule.decide(last, elapsed, Duration.ofHours(1))).isEqualTo(expected);
     }
 
     private void play(String action, int number) {
@@ -125,7 +137,8 @@ class IdleRuleTest {
     }
 
     private Certificate certificate(int node) {
-        return new Certificate(IdentityName.node(node), now, now.plus(Duration.ofHours(3)));
+        Duration lifetime = Duration.ofHours(3);
+        return new Certificate(IdentityName.node(node), now, now.plus(lifetime), lifetime);
     }
 
     private void register(int node, NodeRole role, boolean hasDisk) {
@@ -156,7 +169,7 @@ class IdleRuleTest {
     private void observeAfter(Duration gap) {
         now = now.plus(gap);
         Observation next = observation();
-        idleFor = IdleRule.hasStayedIdle(last, next, gap) ? idleFor.plus(gap) : Duration.ZERO;
+        elapsed = elapsed.advance(last, next, gap);
         last = next;
     }
 }
