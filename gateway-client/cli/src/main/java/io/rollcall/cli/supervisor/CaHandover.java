@@ -56,6 +56,9 @@ final class CaHandover {
     /** The gateway's limit for one metadata value. A longer reply is split across several metadata keys. */
     private static final int PART_LENGTH = 1024;
 
+    private static final JWEAlgorithm KEY_AGREEMENT = JWEAlgorithm.ECDH_ES;
+    private static final EncryptionMethod CIPHER = EncryptionMethod.A256GCM;
+
     private final ClusterCa ca;
     private final Consumer<String> log;
     private final Map<String, String> reply = new HashMap<>();
@@ -133,10 +136,16 @@ final class CaHandover {
             text.append(metadata.get(REPLY + part));
         }
         JWEObject message = text.isEmpty() ? null : JWEObject.parse(text.toString());
-        if (message == null
-                || !key.getKeyID().equals(message.getHeader().getKeyID())
-                || message.getHeader().getCompressionAlgorithm() != null) {
+        if (message == null || !key.getKeyID().equals(message.getHeader().getKeyID())) {
             return Optional.empty();
+        }
+        // The sender chooses the algorithms. Some that the library accepts, such as XC20P, need an optional dependency
+        // that is not shipped, and would throw a NoClassDefFoundError.
+        JWEHeader header = message.getHeader();
+        if (!KEY_AGREEMENT.equals(header.getAlgorithm())
+                || !CIPHER.equals(header.getEncryptionMethod())
+                || header.getCompressionAlgorithm() != null) {
+            throw new JOSEException("unexpected algorithm");
         }
         message.decrypt(new ECDHDecrypter(key));
         return Optional.of(message.getPayload().toBytes());
@@ -165,7 +174,7 @@ final class CaHandover {
         reply.clear();
         try {
             ECKey key = ECKey.parse(servedRequest);
-            JWEHeader header = new JWEHeader.Builder(JWEAlgorithm.ECDH_ES, EncryptionMethod.A256GCM)
+            JWEHeader header = new JWEHeader.Builder(KEY_AGREEMENT, CIPHER)
                     .keyID(key.getKeyID())
                     .build();
             JWEObject message = new JWEObject(header, new Payload(ca.content()));

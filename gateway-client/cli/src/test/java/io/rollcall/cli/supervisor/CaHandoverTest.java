@@ -3,6 +3,7 @@ package io.rollcall.cli.supervisor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import com.nimbusds.jose.util.Base64URL;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
@@ -17,6 +18,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -159,6 +162,24 @@ class CaHandoverTest {
         assertThat(log)
                 .filteredOn(line -> line.startsWith("ignoring an invalid"))
                 .hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"A256GCM, XC20P", "A256GCM, A128CBC-HS256", "A256GCM, unknown", "ECDH-ES, ECDH-ES+A256KW"})
+    void s5_aReplyWithAnotherAlgorithm_isIgnored(String usual, String other) throws IOException {
+        Map<String, String> request = request(Map.of());
+        Map<String, String> reply = member.answer(Map.of(2, request), Duration.ZERO);
+        String[] parts = reply.get(CaHandover.REPLY + 0).split("\\.", 2);
+        Base64URL header =
+                Base64URL.encode(new Base64URL(parts[0]).decodeToString().replace(usual, other));
+        Map<String, String> forged = new HashMap<>(reply);
+        forged.put(CaHandover.REPLY + 0, header + "." + parts[1]);
+
+        assertThat(request(forged)).isEqualTo(request);
+        assertThat(log).last().asString().contains("ignoring an invalid copy", "node 1");
+
+        request(reply);
+        assertThat(copy.content()).isEqualTo(original.content());
     }
 
     /** Supervisors of two releases exchange the CA through these metadata keys during an upgrade. */
