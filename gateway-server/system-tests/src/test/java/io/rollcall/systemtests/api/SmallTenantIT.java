@@ -252,6 +252,12 @@ class SmallTenantIT {
         assertThat(ofSameTeam).isEqualTo(3);
         if (hasTeams) {
             assertThat(ofOtherTeam).isEqualTo(20);
+            // A namespace without a team can take the rest of the common pool. The team then gets no further share.
+            openUntilRefused(
+                    gateway,
+                    enroll(gateway, "large", 1).get(0),
+                    isMemory ? HeldStreams.STREAMS_PER_CONNECTION : 1,
+                    reason);
             assertThat(AdminCli.at(gateway).run("namespace create ml-more").err())
                     .contains("its part of the reserve");
             AdminCli.at(gateway).ok("team create docs");
@@ -259,6 +265,23 @@ class SmallTenantIT {
         } else {
             assertThat(ofOtherTeam).isLessThanOrEqualTo(8);
         }
+    }
+
+    /** The cluster of twelve nodes is too large for the reserve, so it needs the common pool. */
+    @Test
+    void i4_aTeam_leavesHalfOfTheCommonPool_evenIfItAdoptsConnections() throws Exception {
+        RunningGateway gateway =
+                builder(1, 0).enrollment().options("--max-connections=120").start();
+        open.push(gateway);
+        AdminCli.at(gateway).ok("team create web");
+        List<Reply> shop = enroll(gateway, "web-shop", 12);
+        Reply greedy = enroll(gateway, "ml-ci", 1).get(0);
+        start(gateway, enroll(gateway, "ml-db", 12), 1);
+        AdminCli.at(gateway).ok("team create ml --adopt");
+
+        // The common pool has 64 connections. The team gets 32, of which ml-db holds 4, and each namespace has 8.
+        assertThat(openUntilRefused(gateway, greedy, 1, "TOO_MANY_CONNECTIONS")).isEqualTo(36);
+        assertThat(start(gateway, shop, 1)).hasSize(12);
     }
 
     private static List<Reply> enroll(RunningGateway gateway, String namespace, int nodes) throws Exception {

@@ -125,9 +125,17 @@ public final class GatewayBudget implements RegistryListener {
                     .orElse("");
             alarms.raise(
                     alarm,
-                    "the " + resource + " budget is exhausted" + largest,
+                    "the " + resource + " budget is exhausted for a team or for all tenants" + largest,
                     "large namespaces cannot grow, and small ones borrow from a limited reserve",
                     "raise " + limit + ", or lower the quotas of the largest namespaces on their Settings tab");
+        }
+    }
+
+    /** Charges what a namespace holds to its current tenant. Call this after a change of {@link #tenants}. */
+    public void updateTenant(String namespace) {
+        NamespaceBudget budget = namespaces.get(new NamespaceName(namespace));
+        if (budget != null) {
+            budget.updateTenant();
         }
     }
 

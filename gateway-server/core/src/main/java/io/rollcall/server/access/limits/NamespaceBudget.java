@@ -109,6 +109,12 @@ public final class NamespaceBudget {
         return memory.holdsOnly(0) && connections.holdsOnly(0) && records.holdsOnly(-INCLUDED_RECORD_BYTES);
     }
 
+    void updateTenant() {
+        memory.updateTenant();
+        connections.updateTenant();
+        records.updateTenant();
+    }
+
     long claimOn(SharedCapacity capacity) {
         return memory.claimOn(capacity) + records.claimOn(capacity) + connections.claimOn(capacity);
     }
@@ -229,7 +235,7 @@ public final class NamespaceBudget {
     public void openConnection() {
         if (!connections.tryAdd(0, 0, 1)) {
             throw Refusal.TOO_MANY_CONNECTIONS
-                    .because("the rest of the gateway's max-connections is reserved for other namespaces")
+                    .because("the rest of the gateway's max-connections is reserved for other tenants")
                     .retryAfter(RETRY_WHEN_FULL);
         }
         if (!tryOpen(CONNECTION_BYTES)) {
@@ -257,7 +263,8 @@ public final class NamespaceBudget {
 
     public static RefusedException exhausted() {
         return Refusal.MEMORY_BUDGET_EXHAUSTED
-                .because("this namespace has used its share of the gateway's memory, and none is left to borrow")
+                .because(
+                        "this namespace has used its share of the gateway's memory, and none is left to borrow for its tenant")
                 .retryAfter(RETRY_WHEN_FULL);
     }
 }

@@ -23,9 +23,13 @@ import java.util.function.Supplier;
  * a moment. Without the reserve, a large tenant could borrow all of that capacity, and the nodes could not register
  * again.
  *
- * <p>A team could drain the reserve with many small namespaces, so all of its accounts together may take no more from
- * the reserve than one small account may. What the team has borrowed outside the reserve does not count toward this
- * limit, so its small namespaces can still restart even if it also has large ones.
+ * <p>The first three quarters are called the common pool. A team chooses how many namespaces it has, so all of its
+ * accounts together may borrow at most half of that pool. A team that holds more, as after it has adopted namespaces,
+ * keeps what it holds.
+ *
+ * <p>When the common pool or a team's half of it is used up, the team's small accounts borrow from the reserve, so they
+ * can still restart even if the team also has large ones. A team could drain the reserve with many small namespaces, so
+ * all of its accounts together may take no more from the reserve than one small account may.
  */
 public final class SharedCapacity {
     /**
@@ -45,13 +49,18 @@ public final class SharedCapacity {
     private static final int QUIET_POLLS = 60;
 
     private final long capacity;
-    private final AtomicLong shares = new AtomicLong();
     private final AtomicLong pollsUntilQuiet = new AtomicLong();
-    private final AtomicLong claimed = new AtomicLong();
+
+    // The fields below are guarded by this.
+    private long shares;
+    private long claimed;
+
+    /** The amount that each team's accounts have borrowed beyond their shares, including loans from the reserve. */
+    private final Map<Tenant, Long> teamLoans = new HashMap<>();
 
     /**
      * The amount that each team has borrowed from the reserve, which is the part of the capacity that is lent only to
-     * small accounts. Empty while nobody uses the reserve. Guarded by {@code this}.
+     * small accounts. Empty while nobody uses the reserve.
      */
     private final Map<Borrower, Long> reserveLoans = new HashMap<>();
 
@@ -78,15 +87,15 @@ public final class SharedCapacity {
      * Returns the capacity that all accounts together occupy. It can exceed {@link #capacity()}, because data that is
      * already stored is charged even if there is no room for it.
      */
-    public long claimed() {
-        return claimed.get();
+    public synchronized long claimed() {
+        return claimed;
     }
 
     /**
      * Returns whether the resource is exhausted: either only the reserve for small accounts is left, or an account was
      * refused within the last {@link #QUIET_POLLS} calls of this method.
      */
-    boolean pollExhausted() {
+    synchronized boolean pollExhausted() {
         return pollsUntilQuiet.getAndDecrement() > 0 || claimed() > reserveStart();
     }
 
@@ -95,7 +104,7 @@ public final class SharedCapacity {
     }
 
     private long lendable() {
-        return Math.max(0, reserveEnd() - shares.get());
+        return Math.max(0, reserveEnd() - shares);
     }
 
     private long reserveStart() {
@@ -106,8 +115,8 @@ public final class SharedCapacity {
         return lendable() / SMALL_PART;
     }
 
-    private boolean tryClaim(long amount, long limit) {
-        return claimed.getAndUpdate(before -> before + amount <= limit ? before + amount : before) + amount <= limit;
+    private long maxTeamLoan() {
+        return (reserveStart() - shares) / 2;
     }
 
     /**
@@ -116,36 +125,44 @@ public final class SharedCapacity {
      * The result is false if the team would then have borrowed more from the reserve than one small account may.
      */
     synchronized boolean hasRoomForShare(Tenant team, long share) {
-        return reserveLoanAfter(new Borrower(team, Purpose.NODES), share, claimed() + share) <= maxSmallLoan();
+        long owed = reserveLoans.getOrDefault(new Borrower(team, Purpose.NODES), 0L);
+        long fromReserve = Math.min(share, claimed + share - reserveStart());
+        return fromReserve <= 0 || owed + fromReserve <= maxSmallLoan();
     }
 
-    private synchronized boolean tryBorrowFromReserve(Borrower borrower, long amount) {
-        if (reserveLoanAfter(borrower, amount, claimed() + amount) > maxSmallLoan()
-                || !tryClaim(amount, reserveEnd())) {
-            return false;
-        }
-        updateReserveLoan(borrower, amount);
-        return true;
+    /**
+     * Returns by how much the common pool, or a team's half of it, would be exceeded if the tenant borrowed
+     * {@code amount} more. The result is zero or negative if the amount fits.
+     */
+    private synchronized long shortfall(Tenant tenant, long amount) {
+        long ofPool = claimed + amount - reserveStart();
+        return tenant.isTeam() ? Math.max(ofPool, teamLoans.getOrDefault(tenant, 0L) + amount - maxTeamLoan()) : ofPool;
+    }
+
+    /** @param resultingLoan how much the borrowing account would then hold beyond its share */
+    private boolean mayBorrow(Borrower borrower, long amount, long resultingLoan) {
+        return shortfall(borrower.tenant(), amount) <= 0
+                || (resultingLoan <= maxSmallLoan()
+                        && reserveLoanAfter(borrower, amount) <= maxSmallLoan()
+                        && claimed + amount <= reserveEnd());
     }
 
     /**
      * Returns how much the borrower would owe to the reserve if its use of the resource changed by {@code growth}. When
      * a borrower releases capacity (a negative growth), it repays the reserve first, and its other loans afterward. A
-     * borrower never owes more than the amount of the reserve that is in use.
-     *
-     * @param claimedAfter the capacity that all accounts together would occupy after the change
+     * borrower never owes more than the common pool lacks.
      */
-    private long reserveLoanAfter(Borrower borrower, long growth, long claimedAfter) {
-        return Math.max(0, Math.min(reserveLoans.getOrDefault(borrower, 0L) + growth, claimedAfter - reserveStart()));
+    private long reserveLoanAfter(Borrower borrower, long growth) {
+        long owed = reserveLoans.getOrDefault(borrower, 0L) + growth;
+        return Math.max(0, Math.min(owed, shortfall(borrower.tenant(), growth)));
     }
 
-    private synchronized void updateReserveLoan(Borrower borrower, long growth) {
-        if (claimed() <= reserveStart()) {
-            reserveLoans.clear();
-        } else if (borrower.tenant().isTeam()) {
-            // Only a team's loans need to be added up, because a team has many accounts. Any other tenant has one
-            // account per purpose, and tryBorrow() already limits the loan of a single account.
-            reserveLoans.put(borrower, reserveLoanAfter(borrower, growth, claimed()));
+    private void addTeamLoan(Tenant tenant, long amount) {
+        // Only a team's loans need to be added up, because a team has many accounts. Any other tenant has one account
+        // per purpose.
+        if (tenant.isTeam()) {
+            teamLoans.merge(tenant, amount, Long::sum);
+            teamLoans.remove(tenant, 0L);
         }
     }
 
@@ -157,16 +174,37 @@ public final class SharedCapacity {
         private long prepaid;
         private long open;
 
+        /** The tenant in whose entry of {@link #teamLoans} this account's loan is included. */
+        private Tenant charged;
+
         Account(Supplier<Tenant> tenant, Purpose purpose) {
             this.tenant = tenant;
             this.purpose = purpose;
+            charged = tenant.get();
         }
 
         synchronized void setShare(long amount) {
-            long before = claim(0, 0, 0);
-            shares.addAndGet(amount - share);
-            share = amount;
-            charge(claim(0, 0, 0) - before);
+            synchronized (SharedCapacity.this) {
+                long before = claim(0, 0, 0);
+                long shareGrowth = amount - share;
+                updateTenant();
+                shares += shareGrowth;
+                share = amount;
+                long growth = claim(0, 0, 0) - before;
+                charge(growth, growth - shareGrowth);
+            }
+        }
+
+        /** Transfers the account's loan to its current tenant, which changes when a team adopts the namespace. */
+        synchronized void updateTenant() {
+            Tenant current = tenant.get();
+            if (!current.equals(charged)) {
+                synchronized (SharedCapacity.this) {
+                    addTeamLoan(charged, -loan());
+                    addTeamLoan(current, loan());
+                }
+                charged = current;
+            }
         }
 
         /**
@@ -174,13 +212,7 @@ public final class SharedCapacity {
          * have to borrow more than is available to it.
          */
         synchronized boolean tryAdd(long moreStored, long morePrepaid, long moreOpen) {
-            long growth = claim(moreStored, morePrepaid, moreOpen) - claim(0, 0, 0);
-            if (growth > 0 && !tryBorrow(growth, claim(0, 0, 0) + growth - share)) {
-                pollsUntilQuiet.set(QUIET_POLLS);
-                return false;
-            }
-            apply(moreStored, morePrepaid, moreOpen, Math.min(growth, 0));
-            return true;
+            return add(moreStored, morePrepaid, moreOpen, true);
         }
 
         synchronized boolean hasRoom(long moreStored) {
@@ -192,39 +224,50 @@ public final class SharedCapacity {
          */
         synchronized boolean hasRoomToOpen(long moreOpen) {
             long growth = claim(0, 0, moreOpen) - claim(0, 0, 0);
-            return growth == 0 || claimed() + growth <= reserveStart();
+            return growth == 0 || shortfall(tenant.get(), growth) <= 0;
         }
 
         /** Adds the amounts to the account without checking for room. Negative amounts release capacity. */
         synchronized void add(long moreStored, long morePrepaid, long moreOpen) {
-            apply(moreStored, morePrepaid, moreOpen, claim(moreStored, morePrepaid, moreOpen) - claim(0, 0, 0));
+            add(moreStored, morePrepaid, moreOpen, false);
         }
 
-        private void apply(long moreStored, long morePrepaid, long moreOpen, long growth) {
+        private boolean add(long moreStored, long morePrepaid, long moreOpen, boolean needsRoom) {
+            long growth = claim(moreStored, morePrepaid, moreOpen) - claim(0, 0, 0);
+            // Most gRPC calls fit within the account's share or its prepaid amount, so the growth is zero. They do not
+            // take the lock that all accounts share.
+            if (growth != 0) {
+                synchronized (SharedCapacity.this) {
+                    updateTenant();
+                    if (needsRoom
+                            && growth > 0
+                            && !mayBorrow(new Borrower(charged, purpose), growth, loan() + growth)) {
+                        pollsUntilQuiet.set(QUIET_POLLS);
+                        return false;
+                    }
+                    charge(growth, growth);
+                }
+            }
             stored += moreStored;
             prepaid += morePrepaid;
             open += moreOpen;
-            if (growth != 0) {
-                // Most gRPC calls fit within the account's share or its prepaid amount, so the growth is zero. Skipping
-                // charge() for them avoids contention on the counter that all accounts share.
-                charge(growth);
+            return true;
+        }
+
+        /** The caller must hold the lock of the {@link SharedCapacity}. */
+        private void charge(long claimGrowth, long loanGrowth) {
+            claimed += claimGrowth;
+            addTeamLoan(charged, loanGrowth);
+            if (charged.isTeam()) {
+                Borrower borrower = new Borrower(charged, purpose);
+                reserveLoans.merge(borrower, claimGrowth, Long::sum);
+                reserveLoans.put(borrower, reserveLoanAfter(borrower, 0));
             }
+            reserveLoans.keySet().removeIf(borrower -> reserveLoanAfter(borrower, 0) == 0);
         }
 
-        private boolean tryBorrow(long amount, long resultingLoan) {
-            return tryClaim(amount, reserveStart())
-                    || (resultingLoan <= maxSmallLoan() && tryBorrowFromReserve(borrower(), amount));
-        }
-
-        private void charge(long growth) {
-            long before = claimed.getAndAdd(growth);
-            if (Math.max(before, before + growth) > reserveStart()) {
-                updateReserveLoan(borrower(), growth);
-            }
-        }
-
-        private Borrower borrower() {
-            return new Borrower(tenant.get(), purpose);
+        private long loan() {
+            return claim(0, 0, 0) - share;
         }
 
         synchronized boolean holdsOnly(long storedAmount) {

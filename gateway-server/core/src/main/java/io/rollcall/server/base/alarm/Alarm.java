@@ -211,13 +211,13 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         OPEN_FILES,
         /**
-         * The gateway's memory budget is exhausted, so large namespaces cannot grow. Raise the memory limit or -Xmx, or
-         * lower the quotas of the largest namespaces.
+         * The gateway's memory budget, or the part of it that one team may use, is exhausted, so large namespaces
+         * cannot grow. Raise the memory limit or -Xmx, or lower the quotas of the largest namespaces.
          */
         MEMORY_BUDGET,
         /**
-         * The gateway's connections are nearly used up, so large namespaces cannot open more. Raise max-connections, or
-         * lower quota-connections.
+         * The gateway's connections, or those that one team may use, are nearly used up, so large namespaces cannot
+         * open more. Raise max-connections, or lower quota-connections.
          */
         CONNECTION_BUDGET,
         /**

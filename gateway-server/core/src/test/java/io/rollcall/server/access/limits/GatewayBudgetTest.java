@@ -2,6 +2,7 @@ package io.rollcall.server.access.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.rollcall.server.base.alarm.Alarm;
 import io.rollcall.server.base.alarm.Alarms;
@@ -306,5 +307,73 @@ class GatewayBudgetTest {
         borrowAll(large);
         borrowAll(budget.of("small"));
         assertThat(team.get(2).tryOpen(part)).isTrue();
+    }
+
+    /** Takes as much of a resource as the namespace can get. Returns a number of connections or of bytes. */
+    private static long take(String resource, NamespaceBudget namespace) {
+        int step = 256 << 10;
+        long taken = 0;
+        switch (resource) {
+            case "connections" -> {
+                while (catchThrowable(namespace::openConnection) == null) {
+                    taken++;
+                }
+            }
+            case "calls" -> taken = borrowAll(namespace);
+            case "records" -> {
+                while (namespace.tryAddRecords(step)) {
+                    taken += step;
+                }
+            }
+            case "identities" -> {
+                while (namespace.hasRoomForIdentity()) {
+                    namespace.addIdentities(1);
+                    taken += NamespaceBudget.RECORD_BYTES;
+                }
+            }
+            default -> throw new AssertionError(resource);
+        }
+        return taken;
+    }
+
+    /** The team's amount also includes its guaranteed shares, and its part of the reserve. */
+    @ParameterizedTest
+    @CsvSource({"connections, 1", "connections, 3", "calls, 1", "calls, 20", "records, 20", "identities, 3"})
+    void i4_aTeam_borrowsHalfOfTheCommonPool_andLeavesTheRestToAnother(String resource, int namespaces) {
+        budget = new GatewayBudget(HEAP, resource.equals("connections") ? 2_000 : 20_000);
+        NamespaceBudget other = serveTeam("web", 1).get(0);
+
+        long ofTeam = serveTeam("ci", namespaces).stream()
+                .mapToLong(namespace -> take(resource, namespace))
+                .sum();
+        long ofOther = take(resource, other);
+
+        long pool = (resource.equals("connections") ? 2_000 : budget.memory().capacity()) * 31 / 32 * 3 / 4;
+        assertThat(List.of(ofTeam, ofOther))
+                .allSatisfy(taken -> assertThat(taken).isBetween(pool * 45 / 100, pool * 55 / 100));
+    }
+
+    @Test
+    void i4_aTeamAboveItsHalf_keepsWhatItHolds_andBorrowsAgainBelowIt() {
+        NamespaceBudget sibling = serveTeam("ci", 1).get(0);
+        NamespaceBudget adopted = serve("ci-db", 4_000);
+        long small = 4 << 20;
+        budget.tenants().put("ci-db", "ci");
+        budget.updateTenant("ci-db");
+
+        assertThat(sibling.tryOpen(4 * small)).isFalse();
+        assertThat(sibling.hasRoomToOpen(small)).isFalse();
+        assertThat(sibling.tryOpen(small)).as("a loan from the reserve").isTrue();
+        assertThat(budget.hasRoomForNamespace(Tenant.team("ci"))).isTrue();
+        IntStream.range(0, 4_000).forEach(node -> connect(adopted));
+        assertThatThrownBy(() -> adopted.reserveRegistration(DETAILS, Optional.empty()))
+                .hasMessageContaining("none is left");
+
+        IntStream.range(0, 4_000).forEach(node -> {
+            adopted.closeConnection();
+            adopted.release(2 * STREAM_BYTES);
+        });
+        budget.end(new NamespaceName("ci-db"));
+        assertThat(borrowAll(sibling)).isBetween(170L << 20, 190L << 20);
     }
 }

@@ -85,6 +85,7 @@ public final class Namespaces {
         chunks.meter((chunk, count) -> budget.of(chunk.namespace()).addRecords(CHUNK_BYTES * count));
         records.meter((record, count) -> {
             updateTenant(record.name(), record.team());
+            budget.updateTenant(record.name());
             if (record.isThrowaway()) {
                 throwaways.setCount(record.name(), throwaways.count(record.name()) + count);
             }

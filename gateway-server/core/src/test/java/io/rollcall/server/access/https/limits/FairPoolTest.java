@@ -85,6 +85,18 @@ class FairPoolTest {
     }
 
     @Test
+    void i4_aTeam_getsAtMostHalfOfThePool_whateverTheLimitPerTenant() {
+        FairPool large = new FairPool("things", 100, 100, 100);
+
+        assertThat(IntStream.range(0, 200)
+                        .filter(number -> large.tryAcquire(inTeam("user" + number, "ml-" + number))
+                                .isPresent())
+                        .count())
+                .isEqualTo(50);
+        assertThat(large.tryAcquire(ANN)).isPresent();
+    }
+
+    @Test
     void i4_aTeamWithManyNamespaces_getsTheLimitOfOneTenant() {
         assertThat(IntStream.range(0, 20)
                         .map(number -> exhaust(inTeam("user" + number, "ml-" + number)))
