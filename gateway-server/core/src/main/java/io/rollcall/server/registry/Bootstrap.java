@@ -1,5 +1,6 @@
 package io.rollcall.server.registry;
 
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -33,13 +34,21 @@ import org.jspecify.annotations.Nullable;
  * @param confirmed whether the bootstrap is final, so that no other node can receive a grant in this epoch (B4)
  * @param hasDisks whether a member has kept the cluster's state on disk, so that only a reset ends the epoch (B4)
  * @param run the run that the epoch belongs to (B10). Null if that run is unnamed, or if the state is open
+ * @param listedMembers the node IDs that the cluster's supervisors have {@linkplain ListedMembers listed}, such as
+ *     {@code 1,2,3}, or null if the cluster has no list (S4)
  */
 public record Bootstrap(
         long epoch,
         @Nullable Session bootstrapNode,
         boolean confirmed,
         boolean hasDisks,
-        @Nullable String run) {
+        @Nullable String run,
+        @Nullable String listedMembers) {
+    /** Creates the state of a cluster that has no list of members. */
+    public Bootstrap(
+            long epoch, @Nullable Session bootstrapNode, boolean confirmed, boolean hasDisks, @Nullable String run) {
+        this(epoch, bootstrapNode, confirmed, hasDisks, run, null);
+    }
 
     static Bootstrap open(long epoch) {
         return new Bootstrap(epoch, null, false, false, null);
@@ -77,7 +86,7 @@ public record Bootstrap(
     }
 
     Bootstrap asConfirmed() {
-        return new Bootstrap(epoch, bootstrapNode, true, hasDisks, run);
+        return new Bootstrap(epoch, bootstrapNode, true, hasDisks, run, listedMembers);
     }
 
     /**
@@ -85,7 +94,16 @@ public record Bootstrap(
      * for this epoch.
      */
     Bootstrap withMember(boolean hasDisk) {
-        return new Bootstrap(epoch, bootstrapNode, confirmed, hasDisks || hasDisk, run);
+        return new Bootstrap(epoch, bootstrapNode, confirmed, hasDisks || hasDisk, run, listedMembers);
+    }
+
+    Bootstrap withListedMembers(String ids) {
+        return new Bootstrap(epoch, bootstrapNode, confirmed, hasDisks, run, ids);
+    }
+
+    /** Returns whether this node ID has received the epoch's grant, or has opened the epoch with a recovery. */
+    boolean wasStartedBy(NodeId node) {
+        return bootstrapNode != null && bootstrapNode.node().equals(node);
     }
 
     /** Returns the open state of the following epoch. */

@@ -1,5 +1,7 @@
 package io.rollcall.server.registry;
 
+import com.google.common.base.Strings;
+
 /**
  * One entry in a namespace's change history: a change, together with the bootstrap epoch in effect after it.
  *
@@ -15,9 +17,13 @@ public record LogEntry(Change change, long epoch) {
 
     /** Returns the approximate size in memory, in bytes. */
     public int estimatedBytes() {
-        return change instanceof Change.NodeChanged changed
-                ? FIXED_BYTES + changed.node().details().estimatedBytes()
-                : FIXED_BYTES;
+        if (change instanceof Change.NodeChanged changed) {
+            return FIXED_BYTES + changed.node().details().estimatedBytes();
+        } else if (change instanceof Change.BootstrapChanged changed) {
+            return FIXED_BYTES
+                    + Strings.nullToEmpty(changed.bootstrap().listedMembers()).length();
+        }
+        return FIXED_BYTES;
     }
 
     /**

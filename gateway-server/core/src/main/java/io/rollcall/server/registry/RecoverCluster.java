@@ -1,6 +1,7 @@
 package io.rollcall.server.registry;
 
 import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
@@ -15,9 +16,10 @@ import java.util.stream.Stream;
  * confirmed from the start, so that a node without data cannot receive a bootstrap grant in it.
  *
  * <p>If the current epoch has a confirmed cluster, a recovery stops all servers of that cluster. To protect the cluster
- * from outsiders, only a node ID that has been a member may request the recovery. If the epoch is unconfirmed, there is
- * no cluster to protect, and any ID is accepted. This lets an operator recover a stopped cluster that the gateway does
- * not know yet.
+ * from outsiders, only a node ID that has been a member may request the recovery. Any node can claim to be a member, so
+ * if the cluster has {@linkplain ListedMembers listed its members}, the ID must also be among them. If the epoch is
+ * unconfirmed, there is no cluster to protect, and any ID is accepted. This lets an operator recover a stopped cluster
+ * that the gateway does not know yet.
  *
  * @param attempt a random number that identifies the request, so that a retry does not start another epoch
  * @param memberOfEpoch the epoch of the cluster that the node's data comes from, or 0. It can exceed the current epoch
@@ -67,11 +69,10 @@ public record RecoverCluster(NodeId id, long attempt, long memberOfEpoch, long e
         // Keep this check last. Its error message advises the operator to recover on another volume, or to reset the
         // cluster. Following that advice would harm a cluster that is still running or has already been recovered, so
         // the checks above must refuse those two cases first.
-        if (current.confirmed() && !isKnownTo(before)) {
-            throw Refusal.NEVER_A_MEMBER.because("the gateway has no record that node " + id
-                    + " has been a member, so this node may not end the cluster of epoch " + current.epoch() + ". "
-                    + USE_A_MEMBERS_ID + ". " + RESET_FIRST);
+        if (current.confirmed()) {
+            requireMember(before);
         }
+
         long epoch = Math.max(current.epoch(), memberOfEpoch) + 1;
         draft.removeLegacyNodes(now);
         // Record the members, including the caller, as missing, so that the cluster expects them until they rejoin or
@@ -81,17 +82,33 @@ public record RecoverCluster(NodeId id, long attempt, long memberOfEpoch, long e
         // fail. If an early commit had already changed the epoch, a retry would conclude that the recovery was
         // complete, and the remaining members would never be recorded.
         endedMembers(draft.state()).forEach(member -> draft.expectIn(epoch, member, now));
-        draft.set(new Bootstrap(epoch, bootstrapNode, true, true, null), now);
+        // The list of an unconfirmed epoch comes from a node that has formed no cluster, so it is not carried over.
+        String listed = current.confirmed() ? current.listedMembers() : null;
+        draft.set(new Bootstrap(epoch, bootstrapNode, true, true, null, listed), now);
         return draft.state();
     }
 
     /**
-     * Returns whether the caller's ID has ever been a member, or is the one that started the current epoch. The second
-     * case lets a node repeat its own recovery, if the first attempt failed before the node could register.
+     * Refuses a caller that does not belong to the cluster. The ID that started the current epoch is always accepted,
+     * so that a node can repeat its own recovery if the first attempt failed before the node could register.
      */
-    private boolean isKnownTo(NamespaceState state) {
-        Session creator = state.bootstrap().bootstrapNode();
-        return state.hasEverBeenMember(id) || (creator != null && creator.node().equals(id));
+    private void requireMember(NamespaceState state) {
+        Bootstrap current = state.bootstrap();
+        if (current.wasStartedBy(id)) {
+            return;
+        }
+        if (!state.hasEverBeenMember(id)) {
+            throw notAMember("the gateway has no record that node " + id + " has been a member", current);
+        }
+        if (ListedMembers.omit(current, id)) {
+            throw notAMember(
+                    "the gateway has no record that a member has listed node " + id + " in --members", current);
+        }
+    }
+
+    private static RefusedException notAMember(String finding, Bootstrap current) {
+        return Refusal.NEVER_A_MEMBER.because(finding + ", so this node may not end the cluster of epoch "
+                + current.epoch() + ". " + USE_A_MEMBERS_ID + ". " + RESET_FIRST);
     }
 
     private List<NodeId> endedMembers(NamespaceState state) {

@@ -138,6 +138,7 @@ public record RegisterNode(
         }
         draft.register(node, now);
         draft.set(decision.after().withMember(hasDisk && memberOfEpoch != 0 && role.isLeaderEligible()), now);
+        recordListedMembers(draft, decision.outcome() == Outcome.ADOPT);
         if (decision.outcome() == Outcome.ADOPT) {
             // The registering node is a member of an existing cluster that the registry did not know. If another node
             // holds an unconfirmed grant, that grant is now void, but its holder may already have created a second
@@ -161,12 +162,17 @@ public record RegisterNode(
         Node updated = node.details().isRepeatedBy(details) ? active : active.with(details);
         if (!updated.equals(node)) {
             draft.put(updated);
+            recordListedMembers(draft, false);
         }
         // If this session holds the bootstrap grant, repeat the grant in this reply, because the reply to the session's
         // first registration may have been lost (B1). Do so even if the bootstrap has been confirmed since then.
         boolean isBootstrapNode = memberOfEpoch == 0
                 && node.session().equals(draft.state().bootstrap().bootstrapNode());
         return registered(draft, false, isBootstrapNode, false);
+    }
+
+    private void recordListedMembers(Draft draft, boolean isAdoption) {
+        draft.set(ListedMembers.afterRegistration(draft.state().bootstrap(), id, details, isAdoption), now);
     }
 
     private boolean isSameSession(Node node) {

@@ -55,6 +55,15 @@ abstract class HealthHistory {
                 register(node, NodeRole.JOINING);
                 metadata = usual;
             }
+            case "list" -> {
+                metadata = listing(node);
+                alpha.hasDisk = true;
+            }
+            case "update" -> alpha.register(node, session, 0, NodeRole.JOINING, details(node));
+            case "return" -> {
+                sessions.put(node, ++lastSession);
+                alpha.register(node, lastSession, epoch, NodeRole.JOINING, details(node));
+            }
             case "role" -> capabilities = List.of("role-" + node);
             case "run" -> {
                 run = "seed-" + node;
@@ -111,8 +120,18 @@ abstract class HealthHistory {
 
     private void register(int node, NodeRole role) {
         sessions.put(node, ++lastSession);
-        alpha.register(
-                node, lastSession, 0, role, new NodeDetails("10.0.0." + node, 5000, capabilities, metadata).inRun(run));
+        alpha.register(node, lastSession, 0, role, details(node));
+    }
+
+    private NodeDetails details(int node) {
+        return new NodeDetails("10.0.0." + node, 5000, capabilities, metadata).inRun(run);
+    }
+
+    /** Returns the metadata of a supervisor whose --members are the digits of the number, or that has none if it is 0. */
+    private static Map<String, String> listing(int digits) {
+        String members =
+                digits == 0 ? "" : String.join(",", Integer.toString(digits).split(""));
+        return new SupervisorStatus("", "", "", members, "", "", "", "").addTo(SUPERVISED);
     }
 
     private void end(int node, long session, RemoveNode.Kind kind, String failure) {

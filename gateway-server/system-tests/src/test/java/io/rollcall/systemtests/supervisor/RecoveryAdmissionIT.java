@@ -101,6 +101,21 @@ class RecoveryAdmissionIT {
     }
 
     @Test
+    @Tag("e2e")
+    void s4_aNodeOutsideTheMembersList_isRefused_evenIfItHasClaimedToBeAMember() throws Exception {
+        start(volumeFor(1), "1 of 1");
+        Member member = start(volumeFor(2), "2 of 2");
+        stopMembers();
+        joinAndLeave(9);
+        Path outsider = withData(volumeFor(9));
+        admin.close();
+        admin = EnrollingGateway.start(builder);
+
+        assertThat(refusal(outsider, "--epoch=1")).contains("no record that a member has listed node 9");
+        recover(member.volume);
+    }
+
+    @Test
     void s4_anEphemeralNode_isRefused_evenWithTheIdOfAFormerMember() throws Exception {
         formAndStopCluster();
         administer("node remove NAMESPACE 1 --yes");
@@ -181,13 +196,16 @@ class RecoveryAdmissionIT {
 
     /** Makes the nodes 1 and 2 members without the cost of supervisors. */
     private void formAndStopCluster() throws Exception {
-        for (int id = 1; id <= 2; id++) {
-            try (MemberChannel node = new EnrollmentClient(namespace)
-                    .enroll(admin.gateway(), admin.token(namespace, "node/" + id))
-                    .connect(admin.gateway())) {
-                NodeCalls.joinWithDisk(node, id);
-                NodeCalls.leave(node, id, request -> request);
-            }
+        joinAndLeave(1);
+        joinAndLeave(2);
+    }
+
+    private void joinAndLeave(int id) throws Exception {
+        try (MemberChannel node = new EnrollmentClient(namespace)
+                .enroll(admin.gateway(), admin.token(namespace, "node/" + id))
+                .connect(admin.gateway())) {
+            NodeCalls.joinWithDisk(node, id);
+            NodeCalls.leave(node, id, request -> request);
         }
     }
 

@@ -197,6 +197,10 @@ final class ChangeDescriber {
     private static Clause bootstrap(String method, Map<?, ?> fields) {
         String epoch =
                 "epoch " + fields.get("epoch") + (fields.containsKey("run") ? " (run " + fields.get("run") + ")" : "");
+        // A registration records a list of members in a separate change, after any other change of the bootstrap state.
+        if (fields.containsKey("listed_members") && (method.equals("RegisterNode") || method.equals(UPDATE))) {
+            return Clause.ofCluster("listed the members " + fields.get("listed_members") + " in " + epoch);
+        }
         boolean isConfirmed = Boolean.TRUE.equals(fields.get("confirmed"));
         if (!fields.containsKey("bootstrap_node")) {
             if (isConfirmed) {

@@ -1,6 +1,7 @@
 package io.rollcall.server.admin.backend.events;
 
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MethodInference {
     private @Nullable LeaderRegister leader;
+    private @Nullable Bootstrap bootstrap;
     private NodeMap beforeCommit = NodeMap.empty();
     private final Map<NodeId, Node> changedInCommit = new HashMap<>();
 
@@ -27,6 +29,7 @@ final class MethodInference {
      */
     void continueFrom(NamespaceState state) {
         leader = state.leader();
+        bootstrap = state.bootstrap();
         beforeCommit = state.nodes();
         changedInCommit.clear();
     }
@@ -47,6 +50,14 @@ final class MethodInference {
                     && Objects.equals(leader.leader(), changed.leader().leader());
             leader = changed.leader();
             return clearsConflict ? "ClearConflict" : "";
+        }
+        if (change instanceof Change.BootstrapChanged changed) {
+            boolean listsMembers = bootstrap != null
+                    && bootstrap.epoch() == changed.bootstrap().epoch()
+                    && !Objects.equals(
+                            bootstrap.listedMembers(), changed.bootstrap().listedMembers());
+            bootstrap = changed.bootstrap();
+            return listsMembers ? "RegisterNode" : "";
         }
         return "";
     }

@@ -2,10 +2,18 @@ package io.rollcall.server.admin.backend.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.base.identity.Incarnation;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
+import io.rollcall.server.registry.Bootstrap;
+import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.store.audit.ChangeFields;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ChangeDescriberTest {
@@ -36,6 +44,24 @@ class ChangeDescriberTest {
     void aNewEpochOfAnEmptyCluster_namesItsCause() {
         assertThat(summary("RequestEpoch", List.of(Map.of("epoch", 2, "confirmed", false))))
                 .isEqualTo("the cluster had no ready member left and began waiting for a bootstrap node in epoch 2");
+    }
+
+    @Test
+    void aNewListOfMembers_isNotDescribedAsABootstrap() {
+        MethodInference inference = new MethodInference();
+        List<String> summaries = Stream.of(null, "1,2", "1,2")
+                .map(listed -> new Change.BootstrapChanged(
+                        1,
+                        new Bootstrap(
+                                1, new Session(NodeId.of(1), new Incarnation(1, false)), true, true, null, listed)))
+                .map(change -> summary(inference.next(change), List.of(ChangeFields.of(new LogEntry(change, 1)))))
+                .toList();
+
+        assertThat(summaries)
+                .containsExactly(
+                        "the cluster was bootstrapped in epoch 1",
+                        "the cluster listed the members 1,2 in epoch 1",
+                        "the cluster was bootstrapped in epoch 1");
     }
 
     private static String summary(String method, List<?> changes) {

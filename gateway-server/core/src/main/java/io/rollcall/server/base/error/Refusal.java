@@ -62,8 +62,8 @@ public enum Refusal {
     EPOCH_MISMATCH(Code.FAILED_PRECONDITION),
     /**
      * A node tried to recover the cluster from the node's own data, but the gateway has no record that its ID was ever
-     * a member. Either run the recovery under a member's ID, or stop all nodes, reset the cluster, and then repeat the
-     * recovery.
+     * a member, or that a member has listed that ID in --members. Either run the recovery under a member's ID, or stop
+     * all nodes, reset the cluster, and then repeat the recovery.
      */
     NEVER_A_MEMBER(Code.FAILED_PRECONDITION),
     /**

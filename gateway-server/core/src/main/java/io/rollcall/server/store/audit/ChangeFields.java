@@ -79,6 +79,7 @@ public final class ChangeFields {
         put("confirmed", bootstrap.confirmed());
         put("has_disks", bootstrap.hasDisks() ? true : null);
         put("run", bootstrap.run());
+        put("listed_members", bootstrap.listedMembers());
     }
 
     private void ended(SessionEnd end) {
