@@ -131,7 +131,7 @@ class ConcurrentChangesTest extends GatewayConsoleTest {
                     .isEqualTo(409);
         }
         assertThat(post(admin, "/api-tokens/job/revoke", "version", token).statusCode())
-                .isEqualTo(404);
+                .isEqualTo(409);
     }
 
     @Test

@@ -253,7 +253,7 @@ class TokenOwnersTest extends GatewayConsoleTest {
                 .asString()
                 .contains("laptop");
         assertThat(fixture.records(Kind.API_TOKEN_NAME)).hasSize(1);
-        assertThat(fixture.records(Kind.API_TOKEN_USE)).isEmpty();
+        assertThat(fixture.records(Kind.API_TOKEN_USE)).hasSize(1);
     }
 
     @Test

@@ -1,12 +1,12 @@
 package io.rollcall.systemtests.enrollment;
 
-import io.rollcall.server.base.config.NamespaceKey;
 import static io.rollcall.systemtests.harness.EnrollingGateway.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.protocol.JoinToken;
+import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.store.backup.Backups;
 import io.rollcall.systemtests.harness.BackupCommands;
@@ -98,11 +98,7 @@ class MasterKeyIT {
             InProcessGateway gateway = admin.gateway();
             gateway.awaitLogged("the master key does not decrypt the CAs of these managed namespaces: " + namespace);
             assertThat(key.renew(gateway, "node/1").error()).isEqualTo("wrong_master_key");
-            assertThat(admin.admin()
-                            .record(namespace)
-                            .orElseThrow()
-                            .settings()
-                            .get(NamespaceKey.BOOTSTRAP_POLICY))
+            assertThat(admin.admin().record(namespace).orElseThrow().settings().get(NamespaceKey.BOOTSTRAP_POLICY))
                     .isEqualTo("when-empty");
             assertThatThrownBy(() -> admin.token(namespace, 1)).hasMessageContaining("master key does not decrypt");
             assertThatThrownBy(admin::newNamespace).hasMessageContaining("master key does not decrypt");

@@ -14,7 +14,9 @@ import io.rollcall.server.base.config.NodeIdRange;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.authority.MasterKey;
+import io.rollcall.server.tenant.change.Administrator;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
+import io.rollcall.server.tenant.change.Creator;
 import io.rollcall.server.tenant.identity.EnrolledIdentity;
 import io.rollcall.server.tenant.jointoken.JoinTokenOptions;
 import io.rollcall.server.tenant.namespace.NamespaceEditor.Mode;
@@ -30,13 +32,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /**
  * Administers an in-process gateway that was built with {@link GatewayBuilder#enrollment}, without the console's
  * sign-in, roles and rate limits. Join tokens lead to this gateway only, unless {@code --enroll-addresses} is set.
  */
 public record EnrollingGateway(InProcessGateway gateway) implements AutoCloseable {
-    public static final Actor ADMIN = new Actor("admin", "127.0.0.1", List.of());
+    public static final Actor ADMIN = new Actor(
+            new Administrator(Creator.ofUser("admin", null, Stream.empty()), List.of(), null, null), "127.0.0.1");
 
     private static final AtomicInteger NAMES = new AtomicInteger();
 
