@@ -169,7 +169,11 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                         access.connections()::count,
                         nodes.feed()::watchers,
                         api.nodePort.admission()::usage),
-                new AuditEvents(audit, listeners.events(), deletion::deletedUntil, diagnoser.names()),
+                new AuditEvents(
+                        audit,
+                        listeners.events(),
+                        name -> tenants.namespaces().find(name).map(NamespaceRecord::id),
+                        diagnoser.names()),
                 listeners.lastHour(),
                 Caffeine.newBuilder().weakKeys().build(),
                 new Object(),

@@ -66,6 +66,7 @@ class FacadeRolesTest {
     private static final NamespaceRecord NAMESPACE = new NamespaceRecord(
             "alpha",
             "1",
+            0,
             null,
             NamespaceRecord.Source.API,
             NamespaceSettings.NONE,

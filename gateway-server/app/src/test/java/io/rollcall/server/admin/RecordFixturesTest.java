@@ -148,6 +148,7 @@ class RecordFixturesTest {
         "COOKIE_KEY, admin.auth.CookieSigner, RECORD",
         "GATEWAY_CA, tenant.enroll.ServerChainGuard, KEY",
         "METRICS_TOKEN, api.metrics.ScrapeToken, KEY",
+        "REVISION_FLOOR, tenant.namespace.record.RevisionFloor, KEY",
         "UPTIME, tenant.identity.Uptime, KEY"
     })
     void aSingleRecord_keepsItsKey(Kind kind, String owner, String constant) throws ReflectiveOperationException {

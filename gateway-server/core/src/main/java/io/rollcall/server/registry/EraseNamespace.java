@@ -32,7 +32,9 @@ record EraseNamespace(long expectedRevision, boolean isDamaged, Instant now) imp
         }
         if (isDamaged) {
             draft.erase(revision(), Branches.none().startedAs(before.branches().current()), now);
-        } else if (!before.isEmpty()) {
+        } else if (!before.isEmpty() || (before.revision() > 0 && !before.isStored())) {
+            // A namespace that has never changed has its first revision only in memory. The other gateways wait for the
+            // revision in the reply, so it must be committed.
             draft.erase(revision(), before.branches(), now);
         }
         return draft.state().revision();

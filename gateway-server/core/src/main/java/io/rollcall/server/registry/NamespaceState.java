@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *   totals          no suspected node, one failed node
  * </pre>
  *
- * @param revision the number of changes so far, starting at 0
+ * @param revision increases by one with each change. It starts at 0, unless the gateway has forgotten a deleted
+ *     name (see {@link Registry#startAt})
  * @param branches the branch (a line of history, like a PostgreSQL timeline) on which each revision was created; see
  *     {@link Branches}
  */
@@ -64,6 +65,16 @@ public record NamespaceState(
     static NamespaceState empty(long revision, Branches branches, Instant now) {
         LeaderRegister leader = LeaderRegister.empty(now);
         return of(revision, Bootstrap.open(1), leader, NodeMap.empty(), EndedSessions.none(), branches);
+    }
+
+    /** Returns the empty state with which a namespace begins at a later revision (see {@link Registry#startAt}). */
+    NamespaceState restartedAt(long firstRevision, Instant now) {
+        return empty(firstRevision, Branches.none().startedAs(branches.current()), now);
+    }
+
+    /** Returns whether this state was committed, which is not so for a namespace that has never changed. */
+    boolean isStored() {
+        return !branches.oldestFirst().isEmpty();
     }
 
     /**

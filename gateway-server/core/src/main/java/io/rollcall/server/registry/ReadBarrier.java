@@ -51,7 +51,7 @@ public final class ReadBarrier {
      * The latest revision that has been passed to the registry listeners. A watch that starts now includes this
      * revision.
      */
-    private volatile long appliedRevision;
+    private final AtomicLong appliedRevision;
 
     /** Limits how long a call waits for this gateway to catch up. */
     @FunctionalInterface
@@ -79,7 +79,7 @@ public final class ReadBarrier {
 
     ReadBarrier(NamespaceRegistry namespace, long revision, Timeout timeout) {
         this.namespace = namespace;
-        this.appliedRevision = revision;
+        this.appliedRevision = new AtomicLong(revision);
         this.timeout = timeout;
     }
 
@@ -163,7 +163,7 @@ public final class ReadBarrier {
 
     /** Called after the registry listeners have been notified of a new state. */
     void applied(long revision) {
-        appliedRevision = revision;
+        appliedRevision.accumulateAndGet(revision, Math::max);
         completeWaiters();
     }
 
@@ -173,7 +173,8 @@ public final class ReadBarrier {
     }
 
     private boolean hasReached(long revision) {
-        return revision <= appliedRevision || (revision > namespace.state().revision() && namespace.hasLatestState());
+        return revision <= appliedRevision.get()
+                || (revision > namespace.state().revision() && namespace.hasLatestState());
     }
 
     private CompletableFuture<NamespaceState> await(
@@ -196,7 +197,7 @@ public final class ReadBarrier {
 
     private void completeWaiters() {
         for (Waiter waiter : waiters) {
-            if (waiter.revision() > appliedRevision) {
+            if (waiter.revision() > appliedRevision.get()) {
                 return;
             }
             waiter.state().complete(namespace.state());

@@ -6,6 +6,7 @@ import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.Tenants;
+import io.rollcall.server.base.threads.CatchAll;
 import io.rollcall.server.base.threads.ThreadHeartbeat;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -73,6 +75,9 @@ public final class Registry implements AutoCloseable {
     private final Map<Integer, Ownership> ownerships = new ConcurrentHashMap<>();
 
     private volatile BiFunction<NamespaceName, Integer, Machine> machines = (namespace, node) -> Machine.UNKNOWN;
+
+    /** See {@link #startAt}. Guarded by {@code this}. */
+    private ToLongFunction<NamespaceName> firstRevisions = name -> 0;
 
     /**
      * Loads the store, passes its contents to the listeners, and starts the writer thread. If the store is not shared,
@@ -149,7 +154,7 @@ public final class Registry implements AutoCloseable {
     private synchronized void serve(NamespaceName name, List<LogEntry> history) {
         requested.add(name);
         NamespaceRegistry namespace = getOrCreate(name);
-        if (served.containsKey(name) || namespace.isSuspended()) {
+        if (served.containsKey(name) || namespace.isSuspended() || !advanceToFirstRevision(namespace)) {
             return;
         }
         List<LogEntry> currentHistory = history.isEmpty()
@@ -164,6 +169,36 @@ public final class Registry implements AutoCloseable {
         if (ownership != null) {
             notifyPromoted(namespace, ownership);
         }
+    }
+
+    /**
+     * Sets the revision at which each namespace begins. Once the store has {@linkplain #forget forgotten} a name,
+     * it no longer has the name's last revision, but a new namespace of that name must still begin above it. Call this
+     * method before any command is submitted.
+     *
+     * @param lookup must return the same value for the life of a namespace, at every gateway, and must not block
+     */
+    public synchronized void startAt(ToLongFunction<NamespaceName> lookup) {
+        firstRevisions = lookup;
+        all().forEach(this::advanceToFirstRevision);
+    }
+
+    /**
+     * Gives a new namespace its first revision. Returns false if the namespace must not be served, because its data is
+     * older than that revision, and so belongs to an earlier namespace of the same name (I1). A gateway has such data
+     * if it missed the whole deletion, until it has reloaded the registry.
+     */
+    private boolean advanceToFirstRevision(NamespaceRegistry namespace) {
+        NamespaceState state = namespace.state();
+        long first = firstRevisions.applyAsLong(namespace.name());
+        if (state.revision() < first && !state.isEmpty()) {
+            markDamaged(namespace.name(), "its nodes belong to an earlier namespace of the same name");
+            return false;
+        }
+        if (state.revision() < first) {
+            publishIfNewer(namespace, state.restartedAt(first, clock.instant()), List.of());
+        }
+        return true;
     }
 
     /** Returns the registry of a namespace, creating an empty one if no node has ever registered in that namespace. */
@@ -215,6 +250,11 @@ public final class Registry implements AutoCloseable {
         }
 
         @Override
+        public void forgotten(NamespaceName name) {
+            writer.schedule(() -> discard(name));
+        }
+
+        @Override
         public void damaged(NamespaceName name, String problem) {
             writer.schedule(() -> markDamaged(name, problem));
         }
@@ -261,6 +301,10 @@ public final class Registry implements AutoCloseable {
         NamespaceRegistry namespace = getOrCreate(name);
         NamespaceState state = namespace.state().startedAs(branch);
         List<LogEntry> newEntries = unapplied(namespace, entries);
+        if (!newEntries.isEmpty() && newEntries.get(0).revision() > state.revision() + 1) {
+            // These are the first changes of a new namespace that this gateway does not serve yet.
+            state = state.restartedAt(newEntries.get(0).revision() - 1, clock.instant());
+        }
         for (LogEntry entry : newEntries) {
             state = entry.change().applyTo(state);
         }
@@ -281,20 +325,19 @@ public final class Registry implements AutoCloseable {
     }
 
     private void publishIfNewer(NamespaceRegistry namespace, NamespaceState state, List<LogEntry> entries) {
-        if (state.revision() > namespace.state().revision()) {
-            // Hold the lock, because another thread may be starting to serve this namespace. That thread could
-            // otherwise pass the previous state to the listeners as their initial state, and they would miss this
-            // update.
-            try {
-                synchronized (this) {
+        // Hold the lock, because another thread may be starting to serve this namespace. That thread could otherwise
+        // pass the previous state to the listeners as their initial state, and they would miss this update.
+        try {
+            synchronized (this) {
+                if (state.revision() > namespace.state().revision()) {
                     namespace.publish(state);
                     if (served.containsKey(namespace.name())) {
                         listeners.forEach(listener -> listener.committed(namespace.name(), state, entries));
                     }
                 }
-            } finally {
-                namespace.barrier().applied(state.revision());
             }
+        } finally {
+            namespace.barrier().applied(namespace.state().revision());
         }
     }
 
@@ -369,14 +412,70 @@ public final class Registry implements AutoCloseable {
     }
 
     /**
-     * Ends the deletion of a namespace at this gateway. Discards its in-memory data ({@link NamespaceRuntime}), and
-     * then allows a new namespace of the same name to be served.
+     * Ends the deletion of a namespace at this gateway, and allows a new namespace of the same name to be served. Call
+     * {@link #dropRuntime} first.
      */
     public synchronized void endDeletion(NamespaceName name) {
-        getOrCreate(name).dropRuntime();
         deleting.remove(name);
         withDamagedRecords.remove(name);
         updateSuspension(name);
+    }
+
+    /** Discards the {@link NamespaceRuntime} of a namespace that no longer exists. */
+    public void dropRuntime(NamespaceName name) {
+        getOrCreate(name).dropRuntime();
+    }
+
+    /** Returns the names that this gateway has a state for, whether or not they are served. */
+    public List<NamespaceName> names() {
+        return List.copyOf(known.keySet());
+    }
+
+    /**
+     * Returns whether this gateway may {@link #forget} a name. The name must have no data and a revision below
+     * {@code floor}, and must be neither served, damaged nor being deleted. If its revision is in the store, only the
+     * owner may remove it, and the other gateways follow.
+     */
+    public synchronized boolean canForget(NamespaceName name, long floor) {
+        NamespaceRegistry namespace = known.get(name);
+        if (namespace == null || namespace.isSuspended() || requested.contains(name)) {
+            return false;
+        }
+        NamespaceState state = namespace.state();
+        return state.isEmpty() && state.revision() < floor && (owns(name) || !state.isStored());
+    }
+
+    /**
+     * Removes a name from memory and from the store, if {@link #canForget} allows it. The caller must ensure that any
+     * later namespace of this name {@linkplain #startAt begins} at {@code floor} or above.
+     */
+    public CompletableFuture<Void> forget(NamespaceName name, long floor) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        writer.schedule(() -> CatchAll.failureOf(() -> forgetOnWriter(name, floor))
+                .ifPresentOrElse(done::completeExceptionally, () -> done.complete(null)));
+        return done;
+    }
+
+    private void forgetOnWriter(NamespaceName name, long floor) throws IOException {
+        if (canForget(name, floor)) {
+            if (owns(name)) {
+                store.forget(name);
+            }
+            discard(name);
+        }
+    }
+
+    /** Discards what this gateway has of a namespace that the store no longer has. */
+    private synchronized void discard(NamespaceName name) {
+        if (served.containsKey(name) && getOrCreate(name).state().isEmpty()) {
+            return; // A new namespace has just taken the name.
+        }
+        stopServing(name);
+        known.remove(name);
+        damaged.remove(name);
+        if (requested.contains(name) || deleting.contains(name) || withDamagedRecords.containsKey(name)) {
+            updateSuspension(name);
+        }
     }
 
     /**
@@ -487,7 +586,7 @@ public final class Registry implements AutoCloseable {
     }
 
     /**
-     * Returns the runtime state of a namespace, whether or not it is served. An unknown name gets a permanent entry, so
+     * Returns the runtime state of a namespace, whether or not it is served. An unknown name gets an entry, so
      * do not pass a name that an unauthenticated client has chosen.
      */
     public NamespaceRuntime runtime(NamespaceName name) {

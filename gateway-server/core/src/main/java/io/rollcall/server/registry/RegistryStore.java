@@ -92,6 +92,14 @@ public interface RegistryStore extends AutoCloseable {
     void commit(List<NamespaceChanges> batch) throws IOException;
 
     /**
+     * Removes a namespace whose stored state is empty, including its revision. Does nothing if the store does not have
+     * the namespace. This gateway must own the namespace.
+     *
+     * @throws IOException if the namespace may still be stored
+     */
+    void forget(NamespaceName namespace) throws IOException;
+
+    /**
      * Returns whether the commit that last threw {@link CommitInDoubtException} took effect. May block for several
      * seconds.
      *
@@ -145,7 +153,8 @@ public interface RegistryStore extends AutoCloseable {
          * Called when changes were committed, by this gateway or by another one.
          *
          * @param branch the number of the {@linkplain Branches history branch} on which the changes were committed
-         * @param entries the changes in revision order, with no gap after the previously reported ones
+         * @param entries the changes in revision order, with no gap after the previously reported ones. Only the first changes of a new namespace can
+         *     begin at a higher revision (see {@link Registry#startAt})
          */
         void committed(NamespaceName namespace, long branch, List<LogEntry> entries);
 
@@ -154,6 +163,12 @@ public interface RegistryStore extends AutoCloseable {
          * The argument is the current state of the affected namespaces.
          */
         void reloaded(Map<NamespaceName, StoredNamespace> namespaces);
+
+        /**
+         * Called when a gateway has {@linkplain RegistryStore#forget removed} a namespace from the store. If this
+         * gateway has missed some changes, it may never have received the namespace's erasure.
+         */
+        void forgotten(NamespaceName namespace);
 
         /**
          * Called when a namespace's stored data cannot be read. Commits to that namespace are not reported again until

@@ -103,6 +103,11 @@ public record TenantPart(
                                 threads.fetchers,
                                 base.ticker()),
                         config));
+        // The last events of a deleted namespace are written when its record is already gone. They get an ID that no
+        // namespace has, so that a later namespace of the same name does not inherit them.
+        audit.trail()
+                .identifyNamespaces(name ->
+                        updater.served().idOf(name).orElse(base.tenants().isDeleted(name.value()) ? "(deleted)" : ""));
         NamespaceEditor editor = new NamespaceEditor(managed, teams, updater, loader);
         Enrollment enrollment =
                 base.lifecycle().register(new Enrollment(base, state, updater, freshness, quotas, audit, reports));
@@ -163,12 +168,17 @@ public record TenantPart(
      */
     public DeletionService attach(BasePart base, Registry registry, Cluster cluster) throws IOException {
         registry.refuseCallers(policies::isRevoked);
+        registry.startAt(name -> namespaces()
+                .find(name.value())
+                .map(NamespaceRecord::firstRevision)
+                .orElse(0L));
         registry.describeMachines(state::machine);
         enrollment.collector().attach(registry);
         return new DeletionService(
                 base,
                 state,
                 teams,
+                quotas.budget(),
                 updater.served(),
                 registry,
                 cluster,

@@ -93,4 +93,35 @@ class ErasureTest {
                 .as("no branch to contradict")
                 .isZero();
     }
+
+    @Test
+    void aName_isForgotten_onlyWithoutData_andBelowTheFloor() throws Exception {
+        registry.unserve(ALPHA);
+        afterATurn(registry.forget(ALPHA, 100));
+        registry.beginDeletion(ALPHA);
+        long erased =
+                afterATurn(registry.erase(ALPHA, registry.revision(ALPHA))).join();
+        afterATurn(registry.forget(ALPHA, 100));
+        registry.endDeletion(ALPHA);
+        afterATurn(registry.forget(ALPHA, erased));
+        assertThat(store.forgotten).isEmpty();
+
+        afterATurn(registry.forget(ALPHA, erased + 1));
+        assertThat(store.forgotten).containsExactly(ALPHA);
+        assertThat(registry.names()).isEmpty();
+    }
+
+    @Test
+    void i1_dataFromBeforeTheFirstRevision_isNotServed_andIsDiscardedWhenTheStoreHasForgottenIt() throws Exception {
+        registry.unserve(ALPHA);
+        registry.startAt(name -> 100);
+        registry.serve(ALPHA);
+        assertThat(registry.find(ALPHA)).isEmpty();
+
+        store.follower().forgotten(ALPHA);
+        registry.turn();
+        assertThat(registry.of(ALPHA).state().isEmpty()).isTrue();
+        assertThat(registry.revision(ALPHA)).isEqualTo(100);
+        assertThat(registry.damaged()).isEmpty();
+    }
 }

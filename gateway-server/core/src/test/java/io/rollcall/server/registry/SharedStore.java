@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedStore implements RegistryStore {
     final List<List<NamespaceChanges>> batches = new CopyOnWriteArrayList<>();
+    final List<NamespaceName> forgotten = new CopyOnWriteArrayList<>();
     volatile Limits limits = Limits.NONE;
     /** The exception that the next commit throws, or null if it should succeed. */
     final AtomicReference<@Nullable IOException> nextFailure = new AtomicReference<>();
@@ -75,6 +76,11 @@ final class SharedStore implements RegistryStore {
             throw new CommitInDoubtException("still in doubt", new IOException("in a test"));
         }
         return known;
+    }
+
+    @Override
+    public void forget(NamespaceName namespace) {
+        forgotten.add(namespace);
     }
 
     @Override

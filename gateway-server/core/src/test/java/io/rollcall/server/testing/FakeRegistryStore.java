@@ -88,6 +88,11 @@ public final class FakeRegistryStore implements RegistryStore {
     }
 
     @Override
+    public void forget(NamespaceName namespace) throws IOException {
+        probe();
+    }
+
+    @Override
     public void probe() throws IOException {
         if (isFailing) {
             throw new IOException("disk full");

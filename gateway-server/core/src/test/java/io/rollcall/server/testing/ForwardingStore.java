@@ -66,6 +66,11 @@ public class ForwardingStore implements RegistryStore {
     }
 
     @Override
+    public void forget(NamespaceName namespace) throws IOException {
+        delegate.forget(namespace);
+    }
+
+    @Override
     public void probe() throws IOException {
         delegate.probe();
     }

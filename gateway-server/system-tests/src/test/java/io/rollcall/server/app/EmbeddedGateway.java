@@ -92,6 +92,10 @@ public final class EmbeddedGateway {
         gateway.deletion.sweepIdleNow().join();
     }
 
+    public void forgetDeletedNames() {
+        gateway.deletion.forgetNamesNow().join();
+    }
+
     public Duration sweepPeriod() {
         return LeaseSweeper.period(config.get(Setting.NODE_TIMEOUT));
     }

@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -88,6 +89,40 @@ class NamespaceDeletionIT {
                         .contains("term 7")
                         .doesNotContain("old secret", "erased");
                 assertThat(api.ok("GET /audit").toString()).contains("old secret", "delete-namespace", "erased");
+            }
+        }
+    }
+
+    @Test
+    @Tag("e2e")
+    void i1_theNextUserOfAForgottenName_inheritsNothing_andStartsAtAHigherRevision() throws Exception {
+        try (InProcessGateway gateway = GatewayBuilder.in(dir)
+                .enrollment()
+                .options("--audit-retention", "7d")
+                .start()) {
+            DeletionAdmin admin = DeletionAdmin.signIn(gateway);
+            new Tenant(gateway, "shop").close();
+            admin.api().ok("PATCH /namespaces/shop", "{'document': {'quota-nodes': '9'}, 'reason': 'old secret'}");
+            long last =
+                    admin.api().ok("GET /namespaces/shop").findValue("revision").asLong();
+            admin.delete("shop");
+
+            gateway.clock().stepWallClock(Duration.ofDays(8));
+            gateway.forgetDeletedNames();
+
+            try (Tenant second = new Tenant(gateway, "shop")) {
+                second.assertUndisturbed();
+                assertThat(admin.api()
+                                .ok("GET /namespaces/shop")
+                                .findValue("revision")
+                                .asLong())
+                        .isGreaterThan(2 * last + 1);
+                assertThat(admin.api()
+                                .withNewToken("new", "viewer", "shop")
+                                .ok("GET /audit")
+                                .toString())
+                        .contains("term 7")
+                        .doesNotContain("old secret", "erased");
             }
         }
     }

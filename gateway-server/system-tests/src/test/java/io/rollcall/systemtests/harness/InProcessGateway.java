@@ -96,6 +96,11 @@ public final class InProcessGateway extends RunningGateway {
         gateway.sweepIdleNamespaces();
     }
 
+    /** Forgets the deleted names that are due, which the gateway otherwise does every minute of real time. */
+    public void forgetDeletedNames() {
+        gateway.forgetDeletedNames();
+    }
+
     /** Blocks all writes to {@code audit.db}, as a hanging disk does, until the result is closed. */
     public AutoCloseable hangAuditLog() throws ReflectiveOperationException {
         return gateway.hangAuditLog();

@@ -8,7 +8,6 @@ import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.admin.view.RefusalCount;
 import io.rollcall.server.base.error.Refusal;
-import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.audit.AuditEvent.Category;
 import io.rollcall.server.store.audit.AuditReader.ListedRecord;
@@ -35,13 +34,11 @@ import org.slf4j.LoggerFactory;
  * that the index does not support, such as a text search, examine only a limited number of records. That limit applies
  * separately to each category, so a flood of refusals cannot keep a search from finding changes.
  *
- * @param deletedUntil returns when an earlier namespace of the same name was deleted, so that its events can be hidden
+ * @param namespaceIds returns the ID of the namespace that has a name now, so that the events of earlier namespaces of
+ *     that name can be hidden
  */
 public record AuditEvents(
-        Audit audit,
-        ReplicatedEvents replicated,
-        Function<NamespaceName, Optional<Instant>> deletedUntil,
-        MachineNames names) {
+        Audit audit, ReplicatedEvents replicated, Function<String, Optional<String>> namespaceIds, MachineNames names) {
     private static final Logger log = LoggerFactory.getLogger(AuditEvents.class);
 
     /** The number of records in each category that a search by node, reason or text examines. */
@@ -87,7 +84,7 @@ public record AuditEvents(
     }
 
     private EventPage search(EventQuery query) throws IOException {
-        Scopes scopes = Scopes.of(query, audit.reader(), deletedUntil);
+        Scopes scopes = Scopes.of(query, audit.reader(), namespaceIds);
         Set<Category> categories = EnumSet.allOf(Category.class);
         categories.removeIf(category -> !query.kinds().contains(EventDescriber.kind(category)));
         long since = Math.max(scopes.oldest(), query.period().firstNumber());

@@ -2,20 +2,18 @@ package io.rollcall.server.admin.backend.events;
 
 import io.rollcall.server.admin.view.EventId;
 import io.rollcall.server.admin.view.EventQuery;
-import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.audit.AuditEvent;
 import io.rollcall.server.store.audit.AuditEvent.Category;
 import io.rollcall.server.store.audit.AuditReader;
 import io.rollcall.server.store.audit.AuditReader.ListedRecord;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * The part of the audit log that one query may read. Each audit record has a <em>scope</em>, which is either a
@@ -25,7 +23,7 @@ import java.util.stream.Collectors;
  * nor be able to infer them from the duration or the paging of a query (I1).
  *
  * @param byStart the readable scopes, grouped by a record number. In each scope, the query may read only the records
- *     after that number. If a namespace's name has been reused, the number marks the deletion of the earlier namespace.
+ *     after that number. If a namespace's name has been reused, the number marks the end of the earlier namespace's records.
  *     Otherwise, and for a user who may see all namespaces, it is 0.
  */
 record Scopes(AuditReader reader, Map<Long, List<String>> byStart) {
@@ -33,9 +31,9 @@ record Scopes(AuditReader reader, Map<Long, List<String>> byStart) {
     /**
      * Returns the scopes that the query's user may read.
      *
-     * @param deletedUntil returns when an earlier namespace of the same name was deleted
+     * @param namespaceIds returns the ID of the namespace that has a name now
      */
-    static Scopes of(EventQuery query, AuditReader reader, Function<NamespaceName, Optional<Instant>> deletedUntil)
+    static Scopes of(EventQuery query, AuditReader reader, Function<String, Optional<String>> namespaceIds)
             throws IOException {
         if (query.visible().isEmpty()) {
             return new Scopes(
@@ -46,23 +44,16 @@ record Scopes(AuditReader reader, Map<Long, List<String>> byStart) {
                                     ? List.of(query.namespace().get())
                                     : reader.scopes()));
         }
-        return new Scopes(
-                reader,
-                query.visible().get().stream()
-                        .filter(name -> !name.equals(AuditEvent.GATEWAY_SCOPE))
-                        .filter(name -> query.namespace().orElse(name).equals(name))
-                        .collect(Collectors.groupingBy(name -> NamespaceName.parse(name)
-                                .flatMap(deletedUntil)
-                                .map(Scopes::lastNumberAt)
-                                .orElse(0L))));
-    }
-
-    /**
-     * Returns the highest number that an audit record from the millisecond of {@code time} can have. Record numbers are
-     * times in microseconds.
-     */
-    private static long lastNumberAt(Instant time) {
-        return time.toEpochMilli() * 1_000 + 999;
+        Map<Long, List<String>> byStart = new HashMap<>();
+        for (String name : query.visible().get()) {
+            if (!name.equals(AuditEvent.GATEWAY_SCOPE)
+                    && query.namespace().orElse(name).equals(name)) {
+                long start = reader.lastNumberOfEarlier(
+                        name, namespaceIds.apply(name).orElse(""));
+                byStart.computeIfAbsent(start, first -> new ArrayList<>()).add(name);
+            }
+        }
+        return new Scopes(reader, byStart);
     }
 
     /**

@@ -50,7 +50,7 @@ class AuditEventsTest extends AuditTrailFixture {
     private static final EventQuery CHANGES = EventQuery.newest(100).ofKind(EventKind.CHANGE);
 
     private final List<EventPage> shownAtCommit = new ArrayList<>();
-    private final Map<String, Instant> deletedUntil = new HashMap<>();
+    private final Map<String, String> namespaceIds = new HashMap<>();
     private boolean isDiskFull;
 
     private EventPage find(EventQuery query) {
@@ -61,8 +61,13 @@ class AuditEventsTest extends AuditTrailFixture {
         return new AuditEvents(
                 audit,
                 new ReplicatedEvents(audit, Optional::empty, namespace -> {}, clock),
-                name -> Optional.ofNullable(deletedUntil.get(name.value())),
+                name -> Optional.ofNullable(namespaceIds.get(name)),
                 new MachineNames((namespace, name) -> Optional.empty()));
+    }
+
+    private void createAlpha(String id) {
+        namespaceIds.put("alpha", id);
+        trail.identifyNamespaces(name -> namespaceIds.getOrDefault(name.value(), ""));
     }
 
     private void restart() throws IOException {
@@ -123,9 +128,11 @@ class AuditEventsTest extends AuditTrailFixture {
 
     @Test
     void i1_theEventsOfADeletedNamespace_areVisibleOnlyToUsersOfAllNamespaces() throws Exception {
+        createAlpha("first");
         trail.record(refusal("beta", 1));
         trail.record(refusal("alpha", 2));
-        deletedUntil.put("alpha", clock.instant());
+        restart();
+        createAlpha("second");
         EventQuery refusals = EventQuery.newest(9).ofKind(EventKind.REFUSAL);
         assertThat(find(refusals.within(Set.of("alpha")))).isEqualTo(new EventPage(List.of(), false, Optional.empty()));
 
@@ -137,6 +144,20 @@ class AuditEventsTest extends AuditTrailFixture {
         assertThat(find(refusals.inNamespace("alpha")).events())
                 .map(GatewayEvent::message)
                 .containsExactly("3", "2");
+    }
+
+    @Test
+    void i1_anEventThatWasQueuedForADeletedNamespace_isHidden_whateverItsTime() throws Exception {
+        createAlpha("first");
+        clock.advance(Duration.ofDays(400));
+        trail.enqueue(refusal("alpha", 1));
+        clock.advance(Duration.ofDays(-400));
+        createAlpha("second");
+        trail.record(refusal("alpha", 2));
+
+        assertThat(find(EventQuery.newest(9).within(Set.of("alpha"))).events())
+                .map(GatewayEvent::message)
+                .containsExactly("2");
     }
 
     @Test
@@ -233,8 +254,9 @@ class AuditEventsTest extends AuditTrailFixture {
 
     @Test
     void i1_aPeriod_revealsNoEventOfADeletedNamespace() throws Exception {
+        createAlpha("first");
         trail.record(refusal("alpha", 1));
-        deletedUntil.put("alpha", clock.instant());
+        createAlpha("second");
         EventQuery query = query("", new EventPeriod(Optional.of(Instant.EPOCH), Optional.of(clock.instant())));
         assertThat(find(query).events()).hasSize(1);
         assertThat(find(query.within(Set.of("alpha"))).events()).isEmpty();

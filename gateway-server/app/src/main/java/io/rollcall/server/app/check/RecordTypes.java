@@ -18,6 +18,7 @@ import io.rollcall.server.tenant.incident.ObservedTime;
 import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import io.rollcall.server.tenant.namespace.record.Namespaces;
+import io.rollcall.server.tenant.namespace.record.RevisionFloor;
 import io.rollcall.server.tenant.team.PrefixIndex;
 import io.rollcall.server.tenant.team.Team;
 import java.io.IOException;
@@ -46,6 +47,7 @@ public final class RecordTypes {
             case ENROLLED_IDENTITY -> Optional.of(EnrolledIdentity.class);
             case ENROLLED_KEY -> Optional.of(EnrolledKey.class);
             case NAMESPACE_DELETION -> Optional.of(NamespaceDeletion.class);
+            case REVISION_FLOOR -> Optional.of(RevisionFloor.Stored.class);
             case MUTE -> Optional.of(Mute.class);
             case INCIDENTS -> Optional.of(IncidentLog.class);
             case OBSERVED_TIME -> Optional.of(ObservedTime.Span.class);

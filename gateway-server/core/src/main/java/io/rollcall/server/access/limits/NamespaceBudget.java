@@ -115,6 +115,11 @@ public final class NamespaceBudget {
         records.updateTenant();
     }
 
+    /** Returns whether a namespace that is no longer served still has an open connection. */
+    public boolean hasConnections() {
+        return !connections.holdsOnly(0);
+    }
+
     long claimOn(SharedCapacity capacity) {
         return memory.claimOn(capacity) + records.claimOn(capacity) + connections.claimOn(capacity);
     }

@@ -2,6 +2,7 @@ package io.rollcall.server.base.identity;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Tenants {
     /**
-     * The tenants of namespaces, by name. Deleted namespaces stay in the map, because their connections and audit
+     * The tenants of namespaces, by name. Deleted namespaces stay in the map until {@link #forgetDeleted}, because their connections and audit
      * records remain for a while and must still be charged to a tenant.
      */
     private final Map<String, Membership> memberships = new ConcurrentHashMap<>();
@@ -47,5 +48,14 @@ public final class Tenants {
     public void putDeleted(String namespace, @Nullable String teamId) {
         Tenant tenant = teamId == null ? Tenant.single(namespace) : Tenant.team(teamId);
         memberships.put(namespace, new Membership(tenant, true));
+    }
+
+    /** Forgets the deleted namespaces whose names pass the test. */
+    public void forgetDeleted(Predicate<String> isGone) {
+        memberships.forEach((namespace, membership) -> {
+            if (membership.isDeleted() && isGone.test(namespace)) {
+                memberships.remove(namespace, membership);
+            }
+        });
     }
 }

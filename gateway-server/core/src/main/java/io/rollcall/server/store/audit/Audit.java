@@ -71,7 +71,7 @@ public final class Audit implements AutoCloseable {
     private final FlushMonitor flushes = new FlushMonitor(WRITE_TIMEOUT);
     private final SharedTimer writer = new SharedTimer("audit-writer");
     private final SharedTimer changeWriter = new SharedTimer("audit-changes");
-    private final SharedTimer maintenance = new SharedTimer("audit-maintenance");
+    final SharedTimer maintenance = new SharedTimer("audit-maintenance");
 
     /**
      * The separate audit database, which this class has opened and must close. Null if the audit log is in the database
@@ -97,7 +97,7 @@ public final class Audit implements AutoCloseable {
         this.limiter = new AuditRateLimiter(clock, ticker);
         this.trail = new AuditTrail(database, limiter, alarms, clock);
         this.reader = new AuditReader(database.path());
-        this.checkpoints = new Checkpoints(dataDir, name, trail, reader, alarms, clock);
+        this.checkpoints = new Checkpoints(dataDir, name, trail, reader, tenants, alarms, clock);
         this.retention = new AuditRetention(settings, tenants, trail, reader, checkpoints, alarms, clock);
         this.changes = new ChangeAudit(trail, limiter, clock, store != null);
         this.lastRefusals = new LastRefusals(clock);

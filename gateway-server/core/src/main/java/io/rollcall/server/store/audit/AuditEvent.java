@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,7 @@ public final class AuditEvent {
     private final Map<String, Object> fields = new LinkedHashMap<>();
     private String chain = Chain.GATEWAY;
     private @Nullable NamespaceName visibleTo;
+    private String namespaceId = "";
 
     private AuditEvent(Instant time, Kind kind) {
         this.time = time.truncatedTo(ChronoUnit.MILLIS);
@@ -69,6 +71,7 @@ public final class AuditEvent {
         CHAIN_BROKEN,
         /**
          * A checkpoint, which lists the number and hash of the last record of every other hash chain in the audit log.
+         * It also removes the chains of deleted namespaces that have no events left, and lists those separately.
          */
         CHECKPOINT,
         /**
@@ -220,6 +223,15 @@ public final class AuditEvent {
 
     Optional<NamespaceName> visibleTo() {
         return Optional.ofNullable(visibleTo);
+    }
+
+    /** Returns the ID of the namespace that had the name {@link #scope} at the time, or an empty string if none had. */
+    String namespaceId() {
+        return namespaceId;
+    }
+
+    void identifyNamespace(Function<NamespaceName, String> ids) {
+        namespaceId = visibleTo().map(ids).orElse("");
     }
 
     /** Returns the name of the namespace whose users may see the event, or {@link #GATEWAY_SCOPE}. */

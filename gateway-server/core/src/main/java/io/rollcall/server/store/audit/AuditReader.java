@@ -1,5 +1,7 @@
 package io.rollcall.server.store.audit;
 
+import com.google.common.collect.Sets;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.audit.AuditEvent.Category;
 import io.rollcall.server.store.sqlite.AuditDatabase;
 import io.rollcall.server.store.sqlite.Queries;
@@ -65,7 +67,7 @@ public final class AuditReader implements AutoCloseable {
     private static final String SELECT_DISK_BYTES = """
             SELECT (page_count - freelist_count) * page_size - (
               SELECT total((SELECT pgsize FROM dbstat WHERE name = other.name AND aggregate = TRUE))
-              FROM sqlite_schema AS other WHERE tbl_name NOT IN ('audit_record', 'audit_chain')
+              FROM sqlite_schema AS other WHERE tbl_name NOT IN ('audit_record', 'audit_chain', 'audit_scope')
             ) FROM pragma_page_count, pragma_freelist_count, pragma_page_size""";
 
     private static final String SELECT_OVERSTATED_BYTES = """
@@ -156,6 +158,15 @@ public final class AuditReader implements AutoCloseable {
                 .findFirst();
     }
 
+    /** Returns the log's newest checkpoint, or empty if there is none or it was modified. */
+    Optional<AuditRecord> newestCheckpoint() throws IOException {
+        String isCheckpoint = "chain = ? AND category IS NULL";
+        return batch("WHERE " + isCheckpoint + " ORDER BY seq DESC LIMIT 1", Chain.CHECKPOINTS).stream()
+                .flatMap(row -> AuditRecord.parse(row.text()).stream())
+                .filter(AuditRecord::isHashValid)
+                .findFirst();
+    }
+
     Map<String, Chain> chains() throws IOException {
         return read(Chain::readAll);
     }
@@ -185,6 +196,27 @@ public final class AuditReader implements AutoCloseable {
      */
     public List<String> scopes() throws IOException {
         return read(connection -> Queries.strings(connection, SELECT_SCOPES));
+    }
+
+    /** Returns the names of the hash chains that belong to namespaces, including deleted ones. */
+    public Set<String> namespaceChains() throws IOException {
+        return Set.copyOf(
+                Sets.filter(chains().keySet(), name -> NamespaceName.parse(name).isPresent()));
+    }
+
+    /**
+     * Returns the {@link ListedRecord#number} up to which the records under a name belong to earlier namespaces of that
+     * name, or 0 if none does. The users of the current namespace must not see those records (I1).
+     *
+     * @param namespaceId the ID of the current namespace, or an empty string if there is none
+     */
+    public long lastNumberOfEarlier(String scope, String namespaceId) throws IOException {
+        return read(connection -> Queries.number(
+                connection,
+                "SELECT max(iif(namespace_id = ?, after_number, ?)) FROM audit_scope WHERE name = ?",
+                namespaceId,
+                Long.MAX_VALUE,
+                scope));
     }
 
     /**

@@ -113,8 +113,17 @@ record AuditRecord(long seq, String chain, String time, String event, String pre
      * the number and hash of a hash chain's last record.
      */
     Map<String, ChainHead> checkpointHeads() throws IOException {
+        return headsIn("heads");
+    }
+
+    /** Like {@link #checkpointHeads}, but returns the last heads of the chains that this checkpoint has removed. */
+    Map<String, ChainHead> removedHeads() throws IOException {
+        return headsIn("removed");
+    }
+
+    private Map<String, ChainHead> headsIn(String field) throws IOException {
         Map<String, ChainHead> heads = new TreeMap<>();
-        for (Map.Entry<String, JsonNode> head : json().path("heads").properties()) {
+        for (Map.Entry<String, JsonNode> head : json().path(field).properties()) {
             ChainHead.parse(head.getValue().asText()).ifPresent(parsed -> heads.put(head.getKey(), parsed));
         }
         return heads;

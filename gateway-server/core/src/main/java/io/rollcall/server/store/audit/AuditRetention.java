@@ -62,6 +62,7 @@ final class AuditRetention {
     private static final double ALARM_THRESHOLD = 0.9;
 
     private final AuditSettings settings;
+    private final Tenants tenants;
     private final AuditShares shares;
     private final AuditTrail trail;
     private final AuditReader reader;
@@ -89,6 +90,7 @@ final class AuditRetention {
             Alarms alarms,
             Clock clock) {
         this.settings = settings;
+        this.tenants = tenants;
         this.shares = new AuditShares(tenants);
         this.trail = trail;
         this.reader = reader;
@@ -170,8 +172,9 @@ final class AuditRetention {
     private long deleteOldest(Chain chain, String reason, @Nullable Instant before, long wantedBytes)
             throws IOException {
         long freed = 0;
-        // The hash chain of a deleted namespace remains after all of its events have expired. There can be many of
-        // these empty chains, so skip them without querying the database.
+        // The hash chain of an unused namespace remains after all of its events have expired. There can be many of
+        // these
+        // empty chains, so skip them without querying the database.
         Optional<Chain> remaining = chain.isEmptied() ? Optional.empty() : Optional.of(chain);
         while (remaining.isPresent() && freed < wantedBytes) {
             remaining = deleteBatch(remaining.get(), reason, before, wantedBytes - freed);
@@ -195,22 +198,25 @@ final class AuditRetention {
         ThreadHeartbeat.reportProgress();
         List<AuditReader.Row> batch = new ArrayList<>();
         long freedBytes = 0;
+        // A checkpoint removes the chain of a deleted namespace once it has only one records-deleted record left.
+        // Merge the records of that kind in such a chain, whatever their age.
+        boolean mergesDeletions = tenants.isDeleted(chain.name());
         for (AuditReader.Row row : isStopped ? List.<AuditReader.Row>of() : reader.oldest(chain.name(), BATCH_SIZE)) {
             AuditRecord record = AuditRecord.parse(row.text()).orElse(null);
             boolean isLatestCheckpoint = chain.name().equals(Chain.CHECKPOINTS)
                     && row.seq() >= checkpoints.head().seq();
-            boolean isTooYoung = before != null && record != null && !record.isBefore(before);
+            boolean isDeletion = record != null && record.hasKind(Kind.RECORDS_DELETED);
+            boolean isTooYoung =
+                    before != null && record != null && !record.isBefore(before) && !(isDeletion && mergesDeletions);
             if (freedBytes >= wantedBytes || isLatestCheckpoint || isTooYoung) {
                 break;
             }
             batch.add(row);
             // Every deletion appends a records-deleted record to the chain. Do not count an old record of that kind as
             // freed space, because a new one is about to take its place.
-            freedBytes += record != null && record.hasKind(Kind.RECORDS_DELETED)
-                    ? 0
-                    : row.text().length();
+            freedBytes += isDeletion ? 0 : row.text().length();
         }
-        if (freedBytes == 0 && batch.size() < BATCH_SIZE) {
+        if (freedBytes == 0 && batch.size() < (mergesDeletions ? 2 : BATCH_SIZE)) {
             return Optional.empty();
         }
         ChainHead last = headOf(batch.get(batch.size() - 1));

@@ -13,9 +13,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
- * Writes to the two audit tables on one connection. All methods must be called in a transaction.
+ * Writes to the audit tables on one connection. All methods must be called in a transaction.
  *
  * <p>The table {@code audit_chain} has one row for each {@link Chain}. The table {@code audit_record} has one row for
  * each record, with these columns:
@@ -27,6 +28,10 @@ import java.util.TreeMap;
  *       A record without a category is not listed.
  *   <li>{@code text} is the {@link AuditRecord}. It is the only column that the hashes protect against tampering.
  * </ul>
+ *
+ * <p>A name can be reused after its namespace has been deleted, so one scope can hold the records of several
+ * namespaces. The table {@code audit_scope} has the ID of the latest one, and the {@code number} after which its records
+ * begin. That boundary depends neither on a clock nor on this gateway having learned of the deletion (I1).
  *
  * <p>An instance caches the state of the chains. After a failed transaction, the instance is discarded together with
  * its connection. Not thread-safe.
@@ -42,6 +47,9 @@ final class AuditTables {
      * database when the scope is first used.
      */
     private final Map<String, Long> lastNumbers = new HashMap<>();
+
+    /** The {@code namespace_id} that this instance last wrote to {@code audit_scope}, by scope. */
+    private final Map<String, String> namespaceIds = new HashMap<>();
 
     private long lastId;
 
@@ -91,8 +99,9 @@ final class AuditTables {
         Chain after = before.afterAppending(text);
         chains.put(after.name(), after);
         String category = event.category().map(Category::name).orElse(null);
-        Queries.update(
-                insertRecord, ++lastId, after.name(), after.head().seq(), event.scope(), category, number(event), text);
+        long number = number(event);
+        markNewNamespace(event, number);
+        Queries.update(insertRecord, ++lastId, after.name(), after.head().seq(), event.scope(), category, number, text);
         return after;
     }
 
@@ -120,6 +129,45 @@ final class AuditTables {
         long number = Math.max(last + 1, event.time().toEpochMilli() * 1_000);
         lastNumbers.put(event.scope(), number);
         return number;
+    }
+
+    /** If the event is the first of another namespace under its name, records that the namespace begins here. */
+    private void markNewNamespace(AuditEvent event, long number) throws SQLException {
+        String id = event.namespaceId();
+        if (!id.isEmpty() && !id.equals(namespaceIds.put(event.scope(), id))) {
+            Queries.execute(
+                    connection,
+                    "INSERT INTO audit_scope (name, namespace_id, after_number) VALUES (?1, ?2, 0) ON CONFLICT (name)"
+                            + " DO UPDATE SET namespace_id = ?2, after_number = ?3 WHERE namespace_id != ?2",
+                    event.scope(),
+                    id,
+                    number - 1);
+        }
+    }
+
+    /**
+     * Removes the chains of deleted namespaces that have no events left, and the scopes without records. The caller
+     * must append {@code checkpoint} in the same transaction, because it accounts for the removed chains.
+     */
+    void removeEmptied(Predicate<String> isDeleted, AuditEvent checkpoint) throws SQLException {
+        Map<String, String> removed = new TreeMap<>();
+        for (Chain chain : List.copyOf(chains.values())) {
+            if (chain.isEmptied() && isDeleted.test(chain.name())) {
+                Queries.execute(connection, "DELETE FROM audit_record WHERE chain = ?", chain.name());
+                Queries.execute(connection, "DELETE FROM audit_chain WHERE name = ?", chain.name());
+                chains.remove(chain.name());
+                removed.put(chain.name(), chain.head().toString());
+            }
+        }
+        if (!removed.isEmpty()) {
+            checkpoint.with("removed", removed);
+        }
+        Queries.execute(
+                connection,
+                "DELETE FROM audit_scope WHERE NOT EXISTS"
+                        + " (SELECT 1 FROM audit_record WHERE scope = name AND category IS NOT NULL)");
+        namespaceIds.clear();
+        lastNumbers.keySet().retainAll(chains.keySet());
     }
 
     /**

@@ -26,6 +26,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,6 +79,7 @@ public final class AuditTrail {
 
     private @Nullable AuditTables tables;
     private volatile Consumer<Optional<NamespaceName>> listener = namespace -> {};
+    private volatile Function<NamespaceName, String> namespaceIds = namespace -> "";
     private volatile @Nullable Instant failingSince;
     private volatile Instant failedAt = Instant.EPOCH;
 
@@ -118,6 +121,7 @@ public final class AuditTrail {
      * number of dropped events.
      */
     public void enqueue(AuditEvent event) {
+        event.identifyNamespace(namespaceIds);
         if (!queue.offer(event)) {
             lost.increment();
         }
@@ -125,6 +129,7 @@ public final class AuditTrail {
 
     /** Like {@link #enqueue}, but the events are never dropped and are written before all later events. */
     void enqueueGuaranteed(List<AuditEvent> events) {
+        events.forEach(event -> event.identifyNamespace(namespaceIds));
         guaranteed.addAll(events);
     }
 
@@ -201,10 +206,14 @@ public final class AuditTrail {
     /**
      * Writes a checkpoint, which is a record with the number and hash of every other hash chain's last record. Returns
      * when the checkpoint is durable.
+     *
+     * @param isDeleted tests whether a chain belongs to a deleted namespace, and may be removed once it has no events
      */
-    Position checkpoint() throws IOException {
+    Position checkpoint(Predicate<String> isDeleted) throws IOException {
         AuditEvent checkpoint = AuditEvent.of(clock.instant(), Kind.CHECKPOINT).inChain(Chain.CHECKPOINTS);
-        return write(List.of(checkpoint), database::commit).get(0);
+        Work removal = connection -> tables(connection).removeEmptied(isDeleted, checkpoint);
+        return write(List.of(checkpoint), records -> database.commit(both(removal, records)))
+                .get(0);
     }
 
     /**
@@ -274,6 +283,7 @@ public final class AuditTrail {
 
     /** Writes the pending events and then the given events, and returns the positions of the given events. */
     private List<Position> write(List<AuditEvent> events, Database.Committer committer) throws IOException {
+        events.forEach(event -> event.identifyNamespace(namespaceIds));
         lock.lock();
         try {
             guaranteed.drainTo(pending);
@@ -358,6 +368,17 @@ public final class AuditTrail {
                         .ifPresent(failure -> log.error("a listener for audit events failed", failure));
             }
         }
+    }
+
+    /**
+     * Sets the function that tells apart the namespaces that have had the same name (see
+     * {@link AuditReader#lastNumberOfEarlier}).
+     *
+     * @param ids returns the ID of the namespace to which an event under a name belongs now, or an empty string if the
+     *     name is unused; must not block
+     */
+    public void identifyNamespaces(Function<NamespaceName, String> ids) {
+        namespaceIds = ids;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.rollcall.server.store.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.audit.AuditEvent.Kind;
 import io.rollcall.text.Printable;
 import java.io.IOException;
@@ -20,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  * after the gap, so gaps are checked only once all records have been read. A gap may also appear in the middle of a
  * chain, if a running gateway deletes records while they are being read.
  *
+ * <p>A checkpoint can also remove the whole chain of a deleted namespace. It accounts for that chain for as long as an
+ * earlier checkpoint lists the chain, because checkpoints are deleted oldest first. A later namespace of the same name
+ * starts a new chain.
+ *
  * <p>The hash chains by themselves cannot reveal that the latest records were removed, or that all records after some
  * point were rewritten with recomputed hashes. To detect these attacks, save a checkpoint's own number and hash outside
  * the log, and pass them to the constructor.
@@ -30,6 +35,7 @@ final class ChainVerifier {
     private final @Nullable ChainHead savedHead;
     private final boolean isTail;
     private final Map<String, ChainState> chains = new TreeMap<>();
+    private final List<String> removals = new ArrayList<>();
     private @Nullable String fault;
     private ChainHead lastCheckpoint = ChainHead.NONE;
     private String lastRecord = "the start of the log";
@@ -113,6 +119,7 @@ final class ChainVerifier {
             chain.warning = "Warning: " + record + " reports earlier damage: "
                     + Printable.line(record.json().path("message").asText());
         } else if (record.hasKind(Kind.CHECKPOINT) && record.chain().equals(Chain.CHECKPOINTS)) {
+            record.removedHeads().forEach((name, head) -> acceptRemoval(name, head, record));
             record.checkpointHeads().forEach((name, head) -> advance(name, head, record));
             lastCheckpoint = record.head();
         }
@@ -150,6 +157,19 @@ final class ChainVerifier {
         }
         chain.head = expected;
         return chain;
+    }
+
+    private void acceptRemoval(String name, ChainHead last, AuditRecord checkpoint) {
+        if (NamespaceName.parse(name).isEmpty()) {
+            fail(checkpoint + " removes the chain " + Printable.line(name) + ", which belongs to no namespace");
+        }
+        String warning = advance(name, last, checkpoint).warning;
+        chains.remove(name);
+        removals.add("Chain " + name + " of a deleted namespace was removed after its record " + last.seq() + " ("
+                + checkpoint.time() + "), as recorded in the log");
+        if (warning != null) {
+            removals.add(warning);
+        }
     }
 
     private void acceptDeletion(AuditRecord record, ChainState chain) throws IOException {
@@ -212,7 +232,7 @@ final class ChainVerifier {
      * may since have been deleted.
      */
     List<String> summaries() {
-        List<String> summaries = new ArrayList<>();
+        List<String> summaries = new ArrayList<>(removals);
         chains.forEach((name, chain) -> {
             if (chain.first != null) {
                 String deleted = chain.deletedTo.seq() == 0

@@ -3,6 +3,7 @@ package io.rollcall.server.store.audit;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarm.Subject;
 import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.base.threads.ThreadHeartbeat;
 import io.rollcall.server.store.audit.AuditEvent.Kind;
 import io.rollcall.server.store.audit.AuditTables.Position;
@@ -35,13 +36,22 @@ final class Checkpoints {
     private final String database;
     private final AuditTrail trail;
     private final AuditReader reader;
+    private final Tenants tenants;
     private final Alarms alarms;
     private final Clock clock;
     private volatile ChainHead head = ChainHead.NONE;
     private long lastId = -1;
 
     /** @param database the name of the log's database in the data directory */
-    Checkpoints(Path dataDir, String database, AuditTrail trail, AuditReader reader, Alarms alarms, Clock clock) {
+    Checkpoints(
+            Path dataDir,
+            String database,
+            AuditTrail trail,
+            AuditReader reader,
+            Tenants tenants,
+            Alarms alarms,
+            Clock clock) {
+        this.tenants = tenants;
         this.dataDir = dataDir;
         this.database = database;
         this.trail = trail;
@@ -89,7 +99,7 @@ final class Checkpoints {
     }
 
     private void write() throws IOException {
-        Position checkpoint = trail.checkpoint();
+        Position checkpoint = trail.checkpoint(tenants::isDeleted);
         lastId = checkpoint.id();
         head = checkpoint.head();
         // Log the checkpoint's hash, so that an operator can verify the audit log against it later. Skip the first
@@ -111,7 +121,9 @@ final class Checkpoints {
         // Use a set to avoid checking a record twice. If a hash chain has not grown since the checkpoint, its last
         // record is also the one that the checkpoint lists.
         Set<Map.Entry<String, ChainHead>> expected = new LinkedHashSet<>(List.of(Map.entry(Chain.CHECKPOINTS, head)));
-        Optional<AuditRecord> checkpoint = reader.find(Chain.CHECKPOINTS, head);
+        // Use the newest checkpoint, and not the one that "head" names. If the gateway crashed before it could save the
+        // new head, the newest checkpoint may have removed chains that the earlier one lists.
+        Optional<AuditRecord> checkpoint = reader.newestCheckpoint();
         if (checkpoint.isPresent()) {
             expected.addAll(checkpoint.get().checkpointHeads().entrySet());
         }

@@ -88,6 +88,11 @@ record Commit(
         return NamespaceState.of(revision, bootstrap, leader, nodeMap, endedSessions, Branches.of(branches));
     }
 
+    /** Returns whether this is the first commit of a namespace, which may begin at any revision. */
+    boolean beginsHistory() {
+        return !branches.isEmpty() && branches.get(0).first() == firstRevision();
+    }
+
     long firstRevision() {
         return revision - entries.size() + 1;
     }

@@ -1,10 +1,12 @@
 package io.rollcall.server.store.etcd;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import java.io.IOException;
 import java.util.HexFormat;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -17,6 +19,7 @@ import java.util.Optional;
  *   w/gateway/ID      a running gateway; attached to its lease
  *   w/last/ID         a copy of a gateway's latest w/gateway/ID, which outlasts the lease
  *   w/ns/alpha        the latest commit of namespace "alpha": revision, leader, bootstrap state and log entries
+ *   w/forgotten       the highest revision at which one of the removed w/ns/ keys had last been written
  *   w/compacted       the revision up to which etcd was compacted
  *   w/console/ID      rewritten whenever the gateway with this ID changes a record, to detect rollbacks
  *   w/rolled-back     the id of a registry that was rolled back; stops all gateways until adopt-restore is run
@@ -110,6 +113,19 @@ public record EtcdKeys(String prefix) {
 
     ByteString compacted() {
         return key("w/compacted");
+    }
+
+    /**
+     * Returns the key that is written whenever the commit key of a deleted namespace is removed. Its value lets a gateway
+     * that has missed the removal tell it from a loss of data.
+     */
+    ByteString forgotten() {
+        return key("w/forgotten");
+    }
+
+    /** Parses the value of the {@link #forgotten} key, which is 0 if the key is missing. */
+    static long forgottenUpTo(ByteString value) {
+        return Objects.requireNonNullElse(Longs.tryParse(value.toStringUtf8()), 0L);
     }
 
     ByteString commits() {

@@ -2,6 +2,7 @@ package io.rollcall.server.store.etcd;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.protobuf.ByteString;
+import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.RangeResponse;
 import io.rollcall.etcd.RequestOp;
 import io.rollcall.etcd.TxnRequest;
@@ -14,6 +15,7 @@ import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.OwnershipLostException;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.store.RegistryIds;
+import io.rollcall.server.store.records.WriteConflictException;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -270,6 +272,29 @@ public final class EtcdStore implements RegistryStore {
         return held.token() != 0
                 && slots.token(slot) == held.token()
                 && changes.after().branch() == held.branch();
+    }
+
+    @Override
+    public void forget(NamespaceName namespace) throws IOException {
+        long lastCommit = replica.lastCommit(namespace);
+        if (lastCommit == 0) {
+            return;
+        }
+        int slot = slots.slotOf(namespace);
+        KeyValue forgotten = etcd.get(keys.forgotten());
+        long upTo = Math.max(lastCommit, EtcdKeys.forgottenUpTo(forgotten.getValue()));
+        // The put comes first, so that the watches receive it before the deletion that it explains.
+        TxnResponse response = etcd.txn(TxnRequest.newBuilder()
+                .addCompare(Requests.hasModRevision(keys.slot(slot), claim(slot).token()))
+                .addCompare(Requests.hasModRevision(keys.commit(namespace), lastCommit))
+                .addCompare(Requests.hasModRevision(keys.forgotten(), forgotten.getModRevision()))
+                .addSuccess(Requests.put(keys.forgotten(), ByteString.copyFromUtf8(Long.toString(upTo)), 0))
+                .addSuccess(Requests.delete(keys.commit(namespace)))
+                .build());
+        if (!response.getSucceeded()) {
+            throw new WriteConflictException();
+        }
+        replica.forgotten(namespace, response.getHeader().getRevision());
     }
 
     @Override

@@ -47,6 +47,10 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     private volatile @Nullable Follower follower;
     private volatile long appliedRevision;
     private volatile long cursorRevision;
+
+    /** The etcd revision of the latest transaction in which the watch has seen a gateway forget a namespace. */
+    private volatile long lastForgetting;
+
     private volatile Etcd.WatchHandle watchHandle = () -> {};
     private volatile boolean isClosed;
     private volatile @Nullable IOException stopCause;
@@ -139,6 +143,15 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     }
 
     /**
+     * Records that a namespace's commit key was removed at an etcd revision. Returns false if this gateway already knew
+     * that, or has since committed to a new namespace of the same name.
+     */
+    synchronized boolean forgotten(NamespaceName namespace, long etcdRevision) {
+        LatestCommit last = commits.get(namespace);
+        return last != null && last.etcdRevision() <= etcdRevision && commits.remove(namespace, last);
+    }
+
+    /**
      * Checks whether etcd was restored from an older snapshot, each time the watch connects. After a restore with
      * {@code --bump-revision}, etcd's revision is higher than before, and the watch resumes without an error. The check
      * therefore compares the keys in etcd with the versions that this gateway has already seen.
@@ -204,6 +217,11 @@ final class Replica implements Etcd.Listener, AutoCloseable {
         appliedRevision = Math.max(appliedRevision, value.getModRevision());
         if (namespace != null && event.getType() == Event.EventType.PUT) {
             applyCommit(namespace, value);
+        } else if (key.equals(keys.forgotten())) {
+            lastForgetting = value.getModRevision();
+        } else if (namespace != null && value.getModRevision() == lastForgetting) {
+            rollbacks.changed(event);
+            followForgetting(namespace, lastForgetting);
         } else if (key.equals(keys.meta())) {
             throw rollbacks.detected("another gateway has detected the rollback, or the registry id has changed");
         } else if (key.equals(keys.format())) {
@@ -212,6 +230,14 @@ final class Replica implements Etcd.Listener, AutoCloseable {
         } else {
             rollbacks.changed(event);
             listeners.forEach(listener -> listener.changed(event));
+        }
+    }
+
+    /** Holds the lock, so that the writer cannot commit to a new namespace before the follower has been notified. */
+    private synchronized void followForgetting(NamespaceName namespace, long etcdRevision) {
+        if (forgotten(namespace, etcdRevision)) {
+            damaged.remove(namespace);
+            Objects.requireNonNull(follower).forgotten(namespace);
         }
     }
 
@@ -239,7 +265,7 @@ final class Replica implements Etcd.Listener, AutoCloseable {
             committed(namespace, value.getModRevision(), commit.revision());
             return;
         }
-        if (commit.firstRevision() > known.revision() + 1) {
+        if (commit.firstRevision() > known.revision() + 1 && !commit.beginsHistory()) {
             throw new IOException("the history of namespace " + namespace + " has a gap: received revision "
                     + commit.firstRevision() + " after revision " + known.revision());
         }
@@ -261,6 +287,13 @@ final class Replica implements Etcd.Listener, AutoCloseable {
             try {
                 Snapshot snapshot = Snapshot.read(etcd, keys);
                 rollbacks.check();
+                // The check has passed, so any commit key that etcd lacks was removed on purpose.
+                for (NamespaceName namespace : List.copyOf(commits.keySet())) {
+                    if (!snapshot.namespaces().containsKey(namespace)
+                            && !snapshot.damaged().containsKey(namespace)) {
+                        followForgetting(namespace, snapshot.revision());
+                    }
+                }
                 applySnapshot(snapshot);
                 Objects.requireNonNull(follower).reloaded(snapshot.namespaces());
                 snapshot.damaged().forEach(follower::damaged);

@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  * <li>The key of each namespace's latest commit. After a restore, new commits may bring the namespace back to the
- *     remembered revision. The rollback is still detected, because those commits are on a different history branch.
+ *     remembered revision. The rollback is still detected, because those commits are on a different history branch. The
+ *     key of a deleted namespace may be missing, if the {@linkplain EtcdKeys#forgotten key for that purpose} covers it.
  * <li>The {@linkplain EtcdKeys#recordWrite key that each gateway rewrites} whenever it changes a record, such as an
  *     account. Comparing the records themselves would not work, because a record that etcd has lost looks like one that
  *     an administrator has deleted.
@@ -140,10 +141,16 @@ public final class RollbackDetector {
         // record tells the operator more than a lost change of a slot's owner, so report a slot only if the loop finds
         // no other loss.
         Optional<String> slotLoss = Optional.empty();
+        long forgottenUpTo = EtcdKeys.forgottenUpTo(stored.getOrDefault(keys.forgotten(), KeyValue.getDefaultInstance())
+                .getValue());
         for (Map.Entry<String, Version> entry : expected.entrySet()) {
             ByteString key = keys.key(entry.getKey());
             KeyValue value = stored.get(key);
-            if (!key.startsWith(keys.slots())) {
+            if (value == null
+                    && key.startsWith(keys.commits())
+                    && entry.getValue().modRevision() <= forgottenUpTo) {
+                seen.remove(entry.getKey(), entry.getValue());
+            } else if (!key.startsWith(keys.slots())) {
                 if (value == null || !includes(value, entry.getValue())) {
                     return Optional.of(describeLoss(key, entry.getValue()));
                 }

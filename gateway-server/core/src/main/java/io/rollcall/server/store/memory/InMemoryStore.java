@@ -39,6 +39,11 @@ public final class InMemoryStore implements RegistryStore {
     }
 
     @Override
+    public void forget(NamespaceName namespace) {
+        // Nothing is stored.
+    }
+
+    @Override
     public void probe() {
         // Memory is always writable.
     }

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *   ENROLLED_IDENTITY   alpha/k3…/node/3     ─▶ {"key": FINGERPRINT, …}
  *   ENROLLED_KEY        alpha/k3…/FINGERPRINT ─▶ {"identity": …, "join_token": TOKEN-ID}
  *   NAMESPACE_DELETION  alpha                ─▶ {"by": "anna", "completion": …}
+ *   REVISION_FLOOR      latest               ─▶ {"revision": above the last revision of every forgotten name}
  *   MUTE                alpha                ─▶ {"by": "anna", "reason": "upgrade", "until": …}
  *   METRICS_TOKEN       generated            ─▶ the token for /metrics
  *   GATEWAY_CA          accepted             ─▶ the id of the CA of the server certificate
@@ -70,6 +71,7 @@ public interface RecordStore {
         ENROLLED_IDENTITY(Scope.NAMESPACE),
         ENROLLED_KEY(Scope.NAMESPACE),
         NAMESPACE_DELETION(Scope.NAMESPACE),
+        REVISION_FLOOR(Scope.GATEWAY),
         MUTE(Scope.NAMESPACE),
         METRICS_TOKEN(Scope.GATEWAY),
         UPTIME(Scope.GATEWAY),

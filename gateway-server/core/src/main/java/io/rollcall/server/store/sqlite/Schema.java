@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  *   record       kind, key                   a record of the RecordStore, such as an account or a tenant's CA
  *   audit_record id                          a record of the audit log (see the audit package)
  *   audit_chain  name                        the state of one of the audit log's hash chains
+ *   audit_scope  name                        where the audit records of the latest namespace with this name begin
  * </pre>
  *
  * A {@code body} column contains JSON (see {@link Row}). A {@code checksum} column covers the row's key and body.
@@ -68,6 +69,10 @@ record Schema(List<List<String>> steps) {
             CREATE TABLE audit_chain (
               name TEXT PRIMARY KEY, seq INTEGER NOT NULL, hash TEXT NOT NULL,
               deleted_seq INTEGER NOT NULL, bytes INTEGER NOT NULL
+            ) STRICT, WITHOUT ROWID""",
+            """
+            CREATE TABLE audit_scope (
+              name TEXT PRIMARY KEY, namespace_id TEXT NOT NULL, after_number INTEGER NOT NULL
             ) STRICT, WITHOUT ROWID""");
 
     static final List<List<String>> STEPS =

@@ -80,7 +80,26 @@ final class SqliteSession {
         }
     }
 
+    /** Removes all rows of a namespace. Must be called in a transaction. */
+    void forget(NamespaceName namespace) throws SQLException {
+        deleteContent(namespace);
+        Queries.execute(connection, "DELETE FROM namespace WHERE name = ?", namespace.value());
+        numbers.remove(namespace);
+    }
+
+    private int numberOf(NamespaceName namespace) throws SQLException {
+        if (!numbers.containsKey(namespace)) {
+            numbers.put(namespace, (int) Queries.number(connection, "SELECT max(number) FROM namespace") + 1);
+        }
+        return numbers.get(namespace);
+    }
+
     private void erase(NamespaceName namespace, NamespaceState empty) throws SQLException, IOException {
+        deleteContent(namespace);
+        fill(namespace, new StoredNamespace(empty, List.of()));
+    }
+
+    private void deleteContent(NamespaceName namespace) throws SQLException {
         for (Row<?> rows : List.of(Row.NODE, Row.ENDED, Row.LOG_ENTRY, Row.BRANCH)) {
             Queries.execute(
                     connection,
@@ -88,7 +107,6 @@ final class SqliteSession {
                     namespace.value());
         }
         retained.remove(namespace);
-        fill(namespace, new StoredNamespace(empty, List.of()));
     }
 
     /** Writes whole namespaces into empty tables. Must be called in a transaction. */
@@ -101,7 +119,7 @@ final class SqliteSession {
     private void fill(NamespaceName namespace, StoredNamespace stored) throws SQLException, IOException {
         NamespaceState state = stored.state();
         String name = namespace.value();
-        int number = numbers.computeIfAbsent(namespace, unused -> numbers.size() + 1);
+        int number = numberOf(namespace);
         for (Node node : state.nodes().values()) {
             put(putNode, Row.NODE, number, name, node.id().value(), node);
         }
@@ -124,7 +142,7 @@ final class SqliteSession {
     private void write(NamespaceChanges changes) throws SQLException, IOException {
         NamespaceState after = changes.after();
         String name = changes.namespace().value();
-        int number = numbers.computeIfAbsent(changes.namespace(), unused -> numbers.size() + 1);
+        int number = numberOf(changes.namespace());
         List<LogEntry> entries = changes.entries();
         for (Map.Entry<NodeId, Boolean> touched : changes.changedNodes().entrySet()) {
             NodeId id = touched.getKey();

@@ -221,6 +221,12 @@ public final class SqliteStore implements RegistryStore {
     }
 
     @Override
+    public void forget(NamespaceName namespace) throws IOException {
+        preloaded = null;
+        database.commit(connection -> session(connection).forget(namespace));
+    }
+
+    @Override
     public void probe() throws IOException {
         // Files.getFileStore needs the file's mount point, and fails in a chroot whose root is not one (JDK 25).
         // File.getUsableSpace needs none, but returns 0 for a missing file. The commit below reports that case.

@@ -1,7 +1,9 @@
 package io.rollcall.server.tenant.deletion;
 
+import com.google.common.base.Throwables;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Sets;
+import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarm.Subject;
@@ -16,6 +18,7 @@ import io.rollcall.server.cluster.ClusterStatus;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.records.RecordStore.Change;
+import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.blocklist.CertificateBlocklist;
 import io.rollcall.server.tenant.deletion.NamespaceDeletion.Completion;
 import io.rollcall.server.tenant.identity.EnrollmentState;
@@ -25,11 +28,9 @@ import io.rollcall.server.tenant.team.Teams;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -38,15 +39,17 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Carries out the pending deletions of the namespaces that this gateway owns, on a dedicated thread. Also starts the
- * deletion of throwaway namespaces that have become idle, and raises the alarm for damaged namespaces. Thread-safe.
+ * deletion of throwaway namespaces that have become idle, forgets deleted names, and raises the alarm for damaged namespaces. Thread-safe.
  */
 public final class DeletionService implements Reloadable, AutoCloseable {
     private static final Duration DAMAGE_CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(DeletionService.class);
     private static final Duration IDLE_CHECK_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration FORGET_INTERVAL = Duration.ofMinutes(1);
     private static final long POLL_MILLIS = 100;
     private static final int POLLS_PER_RETRY = 10;
     private static final long ERASE_TIMEOUT_SECONDS = 10;
@@ -54,6 +57,7 @@ public final class DeletionService implements Reloadable, AutoCloseable {
     private final Deletions deletions;
     private final NamespaceDeleter deleter;
     private final IdleCollector idle;
+    private final DeletedNameCollector deletedNames;
     private final Registry registry;
     private final Alarms alarms;
     private final List<NamespaceRecords> kinds;
@@ -84,6 +88,7 @@ public final class DeletionService implements Reloadable, AutoCloseable {
             BasePart base,
             EnrollmentState state,
             Teams teams,
+            GatewayBudget budget,
             ServedNamespaces served,
             Registry registry,
             Cluster cluster,
@@ -91,7 +96,7 @@ public final class DeletionService implements Reloadable, AutoCloseable {
             List<NamespaceRecords> otherKinds)
             throws IOException {
         DamagedRecords records = state.damaged();
-        deletions = new Deletions(base, records, registry, cluster.audit());
+        deletions = new Deletions(base, records, registry, cluster.audit(), budget);
         namespaces = state.namespaces().records();
         deletions.all().forEach(deletion -> namespaces.updateTenant(deletion.namespace(), deletion.team()));
         deleter = new NamespaceDeleter(deletions, namespaces, teams, registry, blocklist, records, base.clock());
@@ -108,6 +113,9 @@ public final class DeletionService implements Reloadable, AutoCloseable {
                 .build();
 
         idle = new IdleCollector(base, state, registry, deleter, cluster.audit(), this::havePeersPublished);
+        deletedNames = new DeletedNameCollector(
+                base, deletions, namespaces, records, registry, cluster.audit().reader());
+        served.onDeleted(deletions::discardLocalState);
         records.onQuarantine(registry::markRecordsDamaged);
         served.deferNewWhile(deleter::mayHaveMissedADeletion);
     }
@@ -124,6 +132,8 @@ public final class DeletionService implements Reloadable, AutoCloseable {
                 Stream.concat(Stream.of(roles), kinds.stream()).toList();
         thread.execute(() -> pollWhilePending(records));
         thread.repeat(this::sweepIdle, IDLE_CHECK_INTERVAL);
+        thread.execute(this::forgetNames);
+        thread.repeat(this::forgetNames, FORGET_INTERVAL);
         reportDamage();
         threads.repeat(this::reportDamage, DAMAGE_CHECK_INTERVAL);
     }
@@ -142,21 +152,32 @@ public final class DeletionService implements Reloadable, AutoCloseable {
         }
     }
 
+    /** Forgets the deleted names that are due, without waiting for the periodic check that runs once per minute. */
+    public CompletableFuture<Void> forgetNamesNow() {
+        return CompletableFuture.runAsync(this::forgetNames, thread);
+    }
+
+    private void forgetNames() {
+        try {
+            if (deletedNames.sweep() && !thread.isShutdown()) {
+                thread.execute(this::forgetNames);
+            }
+        } catch (IOException | ExecutionException | TimeoutException e) {
+            // Two gateways can conflict when they forget names at the same time, which is no fault.
+            boolean isConflict = Throwables.getRootCause(e) instanceof WriteConflictException;
+            log.atLevel(isConflict ? Level.DEBUG : Level.WARN)
+                    .log("cannot forget the names of deleted namespaces; will retry: {}", e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     private void acknowledge() {
         cluster.acknowledgeDeletions(Set.copyOf(Sets.union(deletions.pendingIds(), idle.marks())));
     }
 
     public NamespaceDeleter deleter() {
         return deleter;
-    }
-
-    /**
-     * Returns the time up to which audit events under this name may belong to an earlier, deleted namespace, or empty
-     * if there was none. A name can be reused after its namespace has been deleted, but the audit log keeps the old
-     * namespace's events under that name. Users of the current namespace must not see those events (I1).
-     */
-    public Optional<Instant> deletedUntil(NamespaceName name) {
-        return deletions.deletedUntil(name);
     }
 
     @Override
@@ -206,7 +227,7 @@ public final class DeletionService implements Reloadable, AutoCloseable {
                         && deletions.find(name).filter(this::isAcknowledged).isPresent()) {
                     complete(name, records);
                 }
-                if (deletions.find(name).filter(NamespaceDeletion::isComplete).isPresent()) {
+                if (deletions.find(name).map(NamespaceDeletion::isComplete).orElse(true)) {
                     // Reload the namespace's record before the name can be served again, so that the gateway no longer
                     // accepts the credentials of the deleted namespace.
                     namespaces.findLatest(name.value());

@@ -1,12 +1,12 @@
 package io.rollcall.server.tenant.deletion;
 
-import com.google.common.collect.Comparators;
+import io.rollcall.server.access.limits.DeletedNameBudget;
+import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.DamagedRecords;
-import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
@@ -14,8 +14,6 @@ import io.rollcall.server.store.records.StoredRecords;
 import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.deletion.NamespaceDeletion.Completion;
 import java.io.IOException;
-import java.time.Clock;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +37,7 @@ final class Deletions {
     private final Audit audit;
     private final Alarms alarms;
     private final Consumer<NamespaceName> onChange;
-    private final Clock clock;
+    private final DeletedNameBudget budget;
     private final StoredRecords<NamespaceDeletion> records;
 
     /**
@@ -49,42 +46,29 @@ final class Deletions {
      */
     private final Map<NamespaceName, CompletableFuture<Boolean>> pending = new ConcurrentHashMap<>();
 
-    /** The deletions that have ended at this gateway. Updates are guarded by {@code this}. */
-    private final Map<NamespaceName, Ended> ended = new ConcurrentHashMap<>();
-
-    /**
-     * The time at which the store was last restored from a backup, if ever. A namespace's users are not shown audit
-     * events from before this time, because those events may belong to another tenant (I1).
-     *
-     * <p>With etcd, a restore does not replace the gateways' audit logs. They still contain the events between the
-     * backup and the restore. In that period, a namespace may have been deleted and its name reused by another tenant,
-     * and the restored store has no record of that.
-     */
-    private final Optional<Instant> restoredAt;
+    /** The stored deletions that have ended at this gateway. Updates are guarded by {@code this}. */
+    private final Map<NamespaceName, NamespaceDeletion> ended = new ConcurrentHashMap<>();
 
     private CompletableFuture<?> begun = new CompletableFuture<>();
 
-    /**
-     * A deletion that has ended at this gateway.
-     *
-     * @param at the latest time at which this gateway may have written an audit event for the deleted namespace
-     */
-    private record Ended(NamespaceDeletion deletion, Instant at) {}
-
     /** @throws IOException if the store is unreadable or corrupt */
-    Deletions(BasePart base, DamagedRecords store, Registry registry, Audit audit) throws IOException {
+    Deletions(BasePart base, DamagedRecords store, Registry registry, Audit audit, GatewayBudget budget)
+            throws IOException {
         this.store = store;
         this.registry = registry;
         this.audit = audit;
         this.alarms = base.alarms();
         this.onChange = base::changed;
-        this.clock = base.clock();
-        restoredAt = RestoreRecord.find(store).map(RestoreRecord::time);
+        this.budget = new DeletedNameBudget(budget);
         records = new StoredRecords<>(
-                store,
-                RecordStore.Kind.NAMESPACE_DELETION,
-                NamespaceDeletion.class,
-                (deletion, before, after) -> apply(deletion));
+                store, RecordStore.Kind.NAMESPACE_DELETION, NamespaceDeletion.class, (deletion, before, after) -> {
+                    if (after == null) {
+                        ended.remove(new NamespaceName(deletion.namespace()));
+                    } else {
+                        apply(deletion);
+                    }
+                });
+        records.meter((deletion, count) -> this.budget.add(deletion.team(), count));
         records.all().forEach(this::applyAtStartup);
     }
 
@@ -92,7 +76,7 @@ final class Deletions {
         NamespaceName name = new NamespaceName(deletion.namespace());
         Completion completion = deletion.completion();
         if (completion != null && hasReached(name, completion)) {
-            ended.putIfAbsent(name, new Ended(deletion, completion.at()));
+            ended.putIfAbsent(name, deletion);
         } else {
             apply(deletion);
         }
@@ -108,8 +92,7 @@ final class Deletions {
      */
     private synchronized void apply(NamespaceDeletion deletion) {
         NamespaceName name = new NamespaceName(deletion.namespace());
-        Ended last = ended.get(name);
-        if ((last == null || !last.deletion().equals(deletion)) && !pending.containsKey(name)) {
+        if (!deletion.equals(ended.get(name)) && !pending.containsKey(name)) {
             pending.put(name, new CompletableFuture<>());
             registry.beginDeletion(name);
             begun.complete(null);
@@ -121,22 +104,31 @@ final class Deletions {
     /**
      * Ends a pending deletion at this gateway, so that the name can be used again. Does nothing until the namespace's
      * owner has marked the deletion as complete, and this gateway's copy of the registry no longer has the namespace's
-     * data.
+     * data. A deletion also ends if another gateway has already forgotten it. The registry then refuses to serve the old
+     * data to a new namespace (see {@link Registry#startAt}).
      */
     synchronized void tryEnd(NamespaceName name) {
         NamespaceDeletion deletion = find(name).orElse(null);
         Completion completion = deletion == null ? null : deletion.completion();
         CompletableFuture<Boolean> end = pending.get(name);
-        if (end != null && deletion != null && completion != null && hasReached(name, completion)) {
-            audit.flushSummaries();
-            alarms.forNamespace(Optional.of(name)).forEach(alarm -> alarms.clear(alarm.subject()));
-            ended.put(name, new Ended(deletion, Comparators.max(completion.at(), clock.instant())));
+        if (end != null && (deletion == null || (completion != null && hasReached(name, completion)))) {
+            discardLocalState(name);
+            if (deletion != null) {
+                ended.put(name, deletion);
+            }
             store.forget(name);
             registry.endDeletion(name);
             pending.remove(name);
             onChange.accept(name);
             end.complete(true);
         }
+    }
+
+    /** Discards what only this gateway knows about a deleted namespace, so that no later one inherits it (I1). */
+    void discardLocalState(NamespaceName name) {
+        audit.flushSummaries();
+        alarms.forNamespace(Optional.of(name)).forEach(alarm -> alarms.clear(alarm.subject()));
+        registry.dropRuntime(name);
     }
 
     /**
@@ -150,13 +142,9 @@ final class Deletions {
                 || !registry.isReadable(name);
     }
 
-    /** See {@link DeletionService#deletedUntil}. */
-    Optional<Instant> deletedUntil(NamespaceName name) {
-        if (pending.containsKey(name)) {
-            return Optional.of(clock.instant());
-        }
-        return Stream.concat(Stream.ofNullable(ended.get(name)).map(Ended::at), restoredAt.stream())
-                .max(Instant::compareTo);
+    /** See {@link DeletedNameBudget#hasRoom}. */
+    boolean hasRoomForName(@Nullable String teamId) {
+        return budget.hasRoom(teamId);
     }
 
     /** Returns the names whose deletion has not ended at this gateway. */
@@ -225,5 +213,10 @@ final class Deletions {
     void replace(@Nullable NamespaceDeletion expected, NamespaceDeletion next, List<Change> conditions)
             throws IOException {
         records.replace(next.namespace(), expected, next, conditions);
+    }
+
+    /** Removes a deletion's record, provided that it is unchanged. */
+    void remove(NamespaceDeletion expected) throws IOException {
+        records.replace(expected.namespace(), expected, null, List.of());
     }
 }

@@ -24,6 +24,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -190,7 +191,8 @@ public final class NamespaceDeleter {
 
     /**
      * Checks that a new namespace may take this name. The name is refused if the configuration file defines it, or if
-     * an earlier namespace of that name is still being deleted. Implements {@link NamespaceEditor.NameCheck}.
+     * an earlier namespace of that name is still being deleted. A new name is also refused if the tenant has too many
+     * deleted ones. Implements {@link NamespaceEditor.NameCheck}.
      *
      * <p>A managed namespace also cannot take a name that still has data. A namespace with an external CA can, so that
      * an operator can move it from the configuration file to the API without losing its registered nodes.
@@ -204,6 +206,14 @@ public final class NamespaceDeleter {
         if (!hasEnded || (last != null && !last.isComplete())) {
             throw new ChangeRefusedException(
                     "an earlier namespace named " + name + " is still being deleted; try again later");
+        }
+        String team =
+                Team.prefixOf(name.value()).flatMap(teams::find).map(Team::id).orElse(null);
+        if ((last == null || !Objects.equals(last.team(), team)) && !deletions.hasRoomForName(team)) {
+            throw new ChangeRefusedException("the names of "
+                    + (team == null ? "deleted namespaces without a team" : "the team's deleted namespaces")
+                    + " have used their part of the gateway's memory; reuse one of those names, wait until their audit"
+                    + " records have expired, or ask the gateway's administrator to raise its memory limit");
         }
         List<Change> conditions = List.of(deletions.change(name, last, last));
         if (kind == NamespaceKind.MANAGED && withData().containsKey(name)) {

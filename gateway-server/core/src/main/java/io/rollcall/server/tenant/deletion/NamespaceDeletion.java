@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the most recent deletion of a namespace with a given name. The record is kept permanently, so that a gateway
- * that missed the deletion still learns of it. This record is stored as JSON, so renaming a component changes the
+ * Records the most recent deletion of a namespace with a given name. The record is kept until the
+ * {@link DeletedNameCollector} forgets the name. This record is stored as JSON, so renaming a component changes the
  * stored format.
  *
  * @param team the ID of the team that owned the namespace, or null

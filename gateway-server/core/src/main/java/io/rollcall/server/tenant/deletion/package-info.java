@@ -9,6 +9,7 @@
  *   <li>At the namespace's owner, {@link io.rollcall.server.tenant.deletion.DeletionService} waits until no gateway
  *       serves the name, erases the data, and marks the record as complete.
  *   <li>Every gateway discards what it has in memory, and allows the name to be served again.
+ *   <li>After the audit retention, {@link io.rollcall.server.tenant.deletion.DeletedNameCollector} forgets the name.
  * </ol>
  */
 @NullMarked

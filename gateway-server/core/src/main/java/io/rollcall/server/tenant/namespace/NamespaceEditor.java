@@ -389,9 +389,12 @@ public final class NamespaceEditor {
         Map<String, String> chunks = new HashMap<>();
         StoredTrust stored = StoredTrust.of(trust, chunks::put);
         String id = previous == null ? RandomIds.next(managed.random()) : previous.id();
+        long first = previous == null ? 0 : previous.firstRevision();
         String team = previous == null ? null : previous.team();
         return new Draft(
-                previous, new NamespaceRecord(trust.name().value(), id, team, source, settings, null, stored), chunks);
+                previous,
+                new NamespaceRecord(trust.name().value(), id, first, team, source, settings, null, stored),
+                chunks);
     }
 
     /**

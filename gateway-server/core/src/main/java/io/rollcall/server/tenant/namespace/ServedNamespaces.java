@@ -42,6 +42,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -79,10 +80,17 @@ public final class ServedNamespaces {
      */
     private final Set<NamespaceName> unsettled = new HashSet<>();
 
+    /**
+     * The ID of each deleted namespace whose name already had a new namespace when this gateway learned of the deletion.
+     * The new one waits until the old connections have closed, because it would otherwise inherit their last events.
+     */
+    private final Map<NamespaceName, String> closing = new ConcurrentHashMap<>();
+
     /** The managed namespaces whose CA this gateway's master key does not decrypt. */
     private final Set<String> undecryptable = new TreeSet<>();
 
     private volatile Predicate<NamespaceName> isDeferred = name -> false;
+    private volatile Consumer<NamespaceName> onDeleted = name -> {};
 
     /**
      * The inputs from which a namespace's trust policy and quotas were last built. They include more than the stored
@@ -129,6 +137,26 @@ public final class ServedNamespaces {
     }
 
     /**
+     * Sets a task to run when the gateway has stopped serving a namespace that was deleted, before it serves a later one
+     * of the same name. The task also runs if this gateway has missed the deletion. It must not block.
+     */
+    public void onDeleted(Consumer<NamespaceName> task) {
+        onDeleted = task;
+    }
+
+    /**
+     * Returns the ID of the namespace that the gateway serves under a name, which may already have been deleted. If it
+     * serves none, returns the ID in the name's record. Never blocks.
+     */
+    public Optional<String> idOf(NamespaceName name) {
+        return Optional.ofNullable(applied.get(name.value()))
+                .map(Applied::namespace)
+                .map(NamespaceRecord::id)
+                .or(() -> Optional.ofNullable(closing.get(name)))
+                .or(() -> records.find(name.value()).map(NamespaceRecord::id));
+    }
+
+    /**
      * Brings the trust policies and quotas of all namespaces up to date with their stored records. May block while it
      * reads or parses a large CRL.
      */
@@ -172,15 +200,27 @@ public final class ServedNamespaces {
         Applied before = applied.get(name.value());
         if (before != null
                 && (record == null || !record.id().equals(before.namespace().id()))) {
-            applied.remove(name.value());
             loader.drop(name);
+            if (records.find(name.value())
+                    .filter(stored -> stored.id().equals(before.namespace().id()))
+                    .isEmpty()) {
+                closing.put(name, before.namespace().id());
+                onDeleted.accept(name);
+            }
+            applied.remove(name.value());
             clearRefusal(name);
             undecryptable.remove(name.value());
             log.atInfo().addKeyValue("namespace", name).log("{} is no longer served", name);
         }
+        if (closing.containsKey(name)
+                && (record == null || !quotas.budget().of(name).hasConnections())) {
+            closing.remove(name);
+        }
         unsettled.add(name);
         try {
-            if (record != null && (applied.containsKey(name.value()) || !isDeferred.test(name))) {
+            if (record != null
+                    && !closing.containsKey(name)
+                    && (applied.containsKey(name.value()) || !isDeferred.test(name))) {
                 apply(name, record);
             }
             Applied after = applied.get(name.value());

@@ -73,6 +73,49 @@ class AuditRetentionTest {
     }
 
     @Test
+    void theChainOfADeletedNamespace_isRemovedOnceItsEventsHaveExpired_andTheLogStillVerifies() throws Exception {
+        log.write("idle", "a");
+        log.write("job", "b");
+        enforceAfter(Duration.ofDays(20));
+        log.write("job", "c");
+        enforceAfter(Duration.ofDays(11));
+        log.tenants.putDeleted("job", null);
+        ChainHead listing = log.checkpoint();
+        assertThat(log.words()).containsExactly("c");
+
+        enforceAfter(Duration.ofDays(20));
+        log.checkpoint();
+        assertThat(log.audit.reader().namespaceChains()).containsExactly("idle");
+        assertThat(log.with("chain", "job")).isEmpty();
+        assertThat(log.verify(listing)).isEqualTo("ok");
+        List<String> texts = log.texts();
+        assertThat(TestLog.verify(texts.subList(0, texts.size() - 1), null))
+                .as("without the checkpoint that accounts for the removal")
+                .contains("chain job lacks");
+
+        log.tenants.put("job", null);
+        log.write("job", "d");
+        assertThat(log.verify(log.checkpoint())).isEqualTo("ok");
+        assertThat(log.with("chain", "job"))
+                .map(record -> record.get("seq").asInt())
+                .containsExactly(1);
+        assertThat(log.raisedAlarms()).isEmpty();
+    }
+
+    @Test
+    void aCrashRightAfterAChainWasRemoved_isNotReportedAsDamage() throws Exception {
+        log.write("job", "a");
+        enforceAfter(Duration.ofDays(31));
+        ChainHead saved = log.checkpoint();
+        log.audit.trail().checkpoint("job"::equals);
+        assertThat(log.audit.checkpoints.head()).isEqualTo(saved);
+
+        log.checkpoint();
+        assertThat(log.raisedAlarms()).isEmpty();
+        assertThat(log.verify(saved)).isEqualTo("ok");
+    }
+
+    @Test
     void anIdleLog_keepsItsLatestCheckpoint_andDoesNotGrow() throws Exception {
         log.write("alpha", "a");
         ChainHead head = log.checkpoint();

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +61,18 @@ public final class TestLog implements AutoCloseable {
         TestLog log = new TestLog(dataDir, null, settings, clock, () -> 0);
         log.audit.recordStartup("1.2.3");
         return log;
+    }
+
+    /** Makes a running gateway's log delete its expired records and write a checkpoint now. */
+    public static void maintain(Audit audit) throws InterruptedException, ExecutionException {
+        audit.maintenance
+                .submit(() -> {
+                    audit.trail().flush();
+                    audit.retention.enforce();
+                    audit.checkpoints.writeIfChanged();
+                    return null;
+                })
+                .get();
     }
 
     static AuditEvent event(String word) {

@@ -245,6 +245,28 @@ class EtcdSharingTest {
         assertThat(second.reloads).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void i1_aFollower_learnsThatANamespaceWasForgotten_evenBehindACompaction(boolean isCompacted) throws Exception {
+        EtcdStoreFixture first = store(etcd(), "a").awaitOwnership();
+        startOn(first);
+        commitAtRandom(first, 3);
+        LossyEtcd etcd = etcd();
+        EtcdStoreFixture second = store(
+                etcd.beforeWatch(() -> {
+                    first.store.commit(List.of(alpha.erase()));
+                    first.store.forget(alpha.name());
+                    if (isCompacted) {
+                        etcd.compact(etcd.revision(new EtcdKeys(prefix).meta()));
+                    }
+                }),
+                "b");
+
+        await().until(() -> !second.forgotten.isEmpty());
+        assertThat(second.forgotten).containsExactly(alpha.name());
+        assertThat(second.store.isRolledBack()).isFalse();
+    }
+
     @Test
     void w1_aFollowerBehindACompaction_reloads_andResumes() throws Exception {
         EtcdStoreFixture first = store(etcd(), "a").awaitOwnership();

@@ -40,6 +40,8 @@ final class EtcdStoreFixture implements Follower, AutoCloseable {
 
     final List<Map<NamespaceName, StoredNamespace>> reloads = new CopyOnWriteArrayList<>();
 
+    final List<NamespaceName> forgotten = new CopyOnWriteArrayList<>();
+
     /** The damage that was found when the registry was reloaded. */
     final Map<NamespaceName, String> damaged = new ConcurrentHashMap<>();
     /** This gateway's ownership of the namespace alpha, or null if this gateway is not the owner. */
@@ -132,6 +134,11 @@ final class EtcdStoreFixture implements Follower, AutoCloseable {
     @Override
     public void reloaded(Map<NamespaceName, StoredNamespace> namespaces) {
         reloads.add(namespaces);
+    }
+
+    @Override
+    public void forgotten(NamespaceName namespace) {
+        forgotten.add(namespace);
     }
 
     @Override

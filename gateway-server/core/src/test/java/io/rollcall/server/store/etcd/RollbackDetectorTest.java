@@ -154,6 +154,21 @@ class RollbackDetectorTest {
     }
 
     @Test
+    void d3_aForgottenNamespace_isNoLoss_butANewerOneIs() throws IOException {
+        createRegistry();
+        long erased = commit(alpha.register(1, 1));
+        start("a");
+        write(Requests.put(keys.forgotten(), ByteString.copyFromUtf8(Long.toString(erased)), 0));
+        long snapshot = write(Requests.delete(keys.commit(alpha.name())));
+        start("a");
+
+        commit(alpha.register(2, 1));
+        start("a");
+        restore(snapshot);
+        assertRefused("a", "revision 2 of namespace alpha");
+    }
+
+    @Test
     void d3_aCommitOfAnotherBranch_isRefusedWhenTheWatchDeliversIt() throws IOException {
         createRegistry();
         commit(alpha.register(1, 1));

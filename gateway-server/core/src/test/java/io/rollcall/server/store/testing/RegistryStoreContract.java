@@ -152,6 +152,20 @@ public abstract class RegistryStoreContract {
     }
 
     @Test
+    void aForgottenNamespace_leavesNothing_andCanBeStoredAgain() throws IOException {
+        commit(List.of(alpha.register(1, 11).take(), beta.register(1, 13).take()));
+        store.commit(List.of(alpha.erase()));
+        store.forget(alpha.name());
+        assertThat(store.load()).containsOnlyKeys(beta.name());
+
+        ScriptedNamespace successor = new ScriptedNamespace("alpha").startAs(branchOf(alpha));
+        store.commit(List.of(successor.register(2, 21).take()));
+        reopen();
+        assertThat(stateOf(successor).nodes()).isEqualTo(successor.state().nodes());
+        assertThat(stateOf(beta)).isEqualTo(beta.state());
+    }
+
+    @Test
     void w1_theHistory_leadsToTheState_withoutAGap() throws IOException {
         List<LogEntry> committed = new ArrayList<>();
         Random random = new Random(4);

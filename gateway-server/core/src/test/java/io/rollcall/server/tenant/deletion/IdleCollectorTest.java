@@ -138,7 +138,7 @@ class IdleCollectorTest extends AuditTrailFixture {
         // A deletion needs neither the configuration nor the gateway's threads.
         Alarms alarms = new Alarms(clock, name -> {});
         base = new BasePart(null, null, alarms, name -> {}, null, null, budget.tenants(), clock, ticker);
-        Deletions deletions = new Deletions(base, store, registry, log.audit);
+        Deletions deletions = new Deletions(base, store, registry, log.audit, budget);
         deleter = new NamespaceDeleter(
                 deletions,
                 records,

@@ -534,7 +534,7 @@ class NamespaceEditorTest {
         Instant now = clock.instant();
         Issuance issued = new Issuance("ana", now, List.of(Authority.of(1, "", "", "", now)), now, null);
         NamespaceRecord beta = new NamespaceRecord(
-                "beta", "id", null, NamespaceRecord.Source.API, NamespaceSettings.NONE, issued, null);
+                "beta", "id", 0, null, NamespaceRecord.Source.API, NamespaceSettings.NONE, issued, null);
         gateway.records.put(null, beta, Map.of(), List.of());
         exhaust(gateway);
         KubernetesRule rule =

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * format.
  *
  * @param id a random value that distinguishes this namespace from deleted ones of the same name
+ * @param firstRevision the {@link RevisionFloor} at the time of the creation. Registry data with a lower revision
+ *     belongs to an earlier namespace of the same name.
  * @param team the ID of the team that owns the namespace, or null. Once it is set, it never changes.
  * @param issued the CAs of a managed namespace, or null if the namespace has its own CA
  * @param external the CAs, CRL and token signing keys of a namespace with its own CA and token issuer, or null for a
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public record NamespaceRecord(
         String name,
         String id,
+        long firstRevision,
         @Nullable String team,
         Source source,
         NamespaceSettings settings,
@@ -65,15 +68,20 @@ public record NamespaceRecord(
     }
 
     public NamespaceRecord with(NamespaceSettings changed) {
-        return new NamespaceRecord(name, id, team, source, changed, issued, external);
+        return new NamespaceRecord(name, id, firstRevision, team, source, changed, issued, external);
     }
 
     public NamespaceRecord with(ManagedNamespace changed) {
-        return new NamespaceRecord(name, id, team, source, changed.settings(), changed.issuance(), external);
+        return new NamespaceRecord(
+                name, id, firstRevision, team, source, changed.settings(), changed.issuance(), external);
+    }
+
+    NamespaceRecord startingAt(long revision) {
+        return new NamespaceRecord(name, id, revision, team, source, settings, issued, external);
     }
 
     public NamespaceRecord withTeam(@Nullable String owner) {
-        return new NamespaceRecord(name, id, owner, source, settings, issued, external);
+        return new NamespaceRecord(name, id, firstRevision, owner, source, settings, issued, external);
     }
 
     /**
@@ -98,7 +106,7 @@ public record NamespaceRecord(
     }
 
     public NamespaceRecord retired() {
-        return new NamespaceRecord(name, id, team, Source.RETIRED, settings, issued, external);
+        return new NamespaceRecord(name, id, firstRevision, team, Source.RETIRED, settings, issued, external);
     }
 
     /**

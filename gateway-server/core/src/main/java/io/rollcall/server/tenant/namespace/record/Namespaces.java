@@ -53,6 +53,7 @@ public final class Namespaces {
      */
     private static final Duration UPLOAD_TIME = Duration.ofMinutes(1);
 
+    private final RecordStore store;
     private final StoredRecords<NamespaceRecord> records;
     private final StoredRecords<Chunk> chunks;
 
@@ -78,6 +79,7 @@ public final class Namespaces {
         });
         this.chunks = new StoredRecords<>(store, Kind.TRUST_CHUNK, Chunk.class);
 
+        this.store = store;
         this.budget = budget;
         this.clock = clock;
         // The pieces (chunks) of large trust files count against the memory budget on their own, and not as part of the
@@ -203,7 +205,8 @@ public final class Namespaces {
     }
 
     /**
-     * Replaces a record; see {@link StoredRecords#replace}.
+     * Replaces a record; see {@link StoredRecords#replace}. A new record gets its first revision from the
+     * {@link RevisionFloor}.
      *
      * @param contents the pieces of large trust files that {@link StoredTrust#of} has produced, by key; empty if the
      *     trust files are unchanged
@@ -243,7 +246,13 @@ public final class Namespaces {
             Chunk chunk = chunks.get(key).orElseThrow(WriteConflictException::new);
             conditions.add(chunks.change(key, chunk, chunk));
         }
-        write(next.source(), records, next.name(), previous, next, conditions);
+        if (previous == null) {
+            RevisionFloor floor = RevisionFloor.read(store);
+            conditions.add(floor.unchanged());
+            write(next.source(), records, next.name(), null, next.startingAt(floor.revision()), conditions);
+        } else {
+            write(next.source(), records, next.name(), previous, next, conditions);
+        }
         try {
             // Delete the chunks of the replaced trust files now, instead of in the next periodic cleanup. Replacing a
             // CRL with one of the same size always passes the memory check, so frequent uploads could otherwise
