@@ -98,7 +98,9 @@ final class ApiTokenCommand {
                     "API token " + name + (isWritten ? result : " unchanged"));
         }
 
-        /** Refuses to overwrite a working token that this gateway does not list, because it may be another gateway's. */
+        /**
+         * Refuses to overwrite a working token that this gateway does not list, because it may be another gateway's.
+         */
         private void requireOfThisGateway(AdminClient api, AdminFile old) {
             if (api.get("/api-tokens").path("api_tokens").valueStream().anyMatch(token -> text(token, "name")
                     .equalsIgnoreCase(name))) {

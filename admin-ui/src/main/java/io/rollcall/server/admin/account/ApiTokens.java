@@ -381,7 +381,8 @@ public final class ApiTokens {
      * hash belongs to a stored token that was created in another way, that token keeps its roles and lifetime.
      *
      * <p>A newly configured token must replace the previous one. All configured tokens have the same
-     * {@link ApiToken#createdBy}, so this method ends every other token with that creator in the same transaction. Their records stay, so that an administrator can still revoke what they have created.
+     * {@link ApiToken#createdBy}, so this method ends every other token with that creator in the same transaction.
+     * Their records stay, so that an administrator can still revoke what they have created.
      *
      * @throws WriteConflictException if the token was imported before
      */

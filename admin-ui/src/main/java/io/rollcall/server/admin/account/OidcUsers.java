@@ -29,7 +29,9 @@ public record OidcUsers(SignIns signIns, Creations creations, AuditedActions act
      */
     public record Entry(String user, String displayName, boolean signedIn, int apiTokens) {}
 
-    /** Returns the users with a session or a personal token, or from whom a usable credential comes, ordered by name. */
+    /**
+     * Returns the users with a session or a personal token, or from whom a usable credential comes, ordered by name.
+     */
     public List<Entry> list(Viewer viewer) {
         SortedMap<String, String> names = new TreeMap<>();
         creations

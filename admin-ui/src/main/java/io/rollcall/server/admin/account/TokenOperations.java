@@ -119,7 +119,9 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
         return issue(ctx, token, viewer.facade().granted(), null);
     }
 
-    /** Returns {@code lifetime} if a token can last that long, and throws {@link IllegalArgumentException} otherwise. */
+    /**
+     * Returns {@code lifetime} if a token can last that long, and throws {@link IllegalArgumentException} otherwise.
+     */
     public static Duration requireValidLifetime(Duration lifetime) {
         checkArgument(
                 lifetime.compareTo(MIN_LIFETIME) >= 0 && lifetime.compareTo(MAX_LIFETIME) <= 0,

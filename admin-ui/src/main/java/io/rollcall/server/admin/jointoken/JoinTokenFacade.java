@@ -21,8 +21,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The part of {@link AdminFacade} for join tokens. Queries never block. A change is durable when its method returns, and
- * throws {@link ChangeRefusedException} if the namespace is not managed.
+ * The part of {@link AdminFacade} for join tokens. Queries never block. A change is durable when its method returns,
+ * and throws {@link ChangeRefusedException} if the namespace is not managed.
  */
 public final class JoinTokenFacade {
 

@@ -314,7 +314,8 @@ class DeletedNamesTest {
             gateway.tenants
                     .editor()
                     .apply(
-                            new NamespaceEditor.Request(ADMIN, document, NamespaceEditor.Mode.CREATE, record -> true),
+                            new NamespaceEditor.Request(
+                                    ADMIN, document, NamespaceEditor.Mode.CREATE, record -> true, null),
                             NamespaceEditor.Step.STORE,
                             gateway.deletion.deleter()::requireUnused);
             return registry.of(name);
@@ -463,7 +464,9 @@ class DeletedNamesTest {
         }
     }
 
-    /** Returns the size of the reachable objects, and prints the largest classes, which show what a leak consists of. */
+    /**
+     * Returns the size of the reachable objects, and prints the largest classes, which show what a leak consists of.
+     */
     private static long liveHeap(String stage) throws JMException {
         // A full collection may leave dead space in place, which the histogram counts as int arrays. Every fourth one
         // compacts the heap completely (-XX:MarkSweepAlwaysCompactCount).

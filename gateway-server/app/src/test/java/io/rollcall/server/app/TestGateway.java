@@ -117,7 +117,10 @@ public final class TestGateway implements AutoCloseable {
         return (stoppedAt == null ? Instant.now() : stoppedAt).plus(offset);
     }
 
-    /** Runs {@code hook} whenever the console summarizes a namespace, for which it reads the clock once outside the refusals. */
+    /**
+     * Runs {@code hook} whenever the console summarizes a namespace, for which it reads the clock once outside the
+     * refusals.
+     */
     public void onSummary(Runnable hook) {
         onSummary = hook;
     }

@@ -83,8 +83,7 @@ public record Departure(
             since = previous.orElseThrow().since;
         }
         // A node that keeps crashing while it joins makes its cluster degraded anyway. Counting those crashes would
-        // only
-        // keep the cluster degraded after the node had been repaired.
+        // only keep the cluster degraded after the node had been repaired.
         Lapses lapses = node.role().isJoining() ? node.lapses() : node.lapsesAfterOneAt(now);
         return new Departure(
                 kind,

@@ -153,8 +153,8 @@ public interface RegistryStore extends AutoCloseable {
          * Called when changes were committed, by this gateway or by another one.
          *
          * @param branch the number of the {@linkplain Branches history branch} on which the changes were committed
-         * @param entries the changes in revision order, with no gap after the previously reported ones. Only the first changes of a new namespace can
-         *     begin at a higher revision (see {@link Registry#startAt})
+         * @param entries the changes in revision order, with no gap after the previously reported ones. Only the first
+         *     changes of a new namespace can begin at a higher revision (see {@link Registry#startAt})
          */
         void committed(NamespaceName namespace, long branch, List<LogEntry> entries);
 

@@ -127,7 +127,9 @@ abstract class HealthHistory {
         return new NodeDetails("10.0.0." + node, 5000, capabilities, metadata).inRun(run);
     }
 
-    /** Returns the metadata of a supervisor whose --members are the digits of the number, or that has none if it is 0. */
+    /**
+     * Returns the metadata of a supervisor whose --members are the digits of the number, or that has none if it is 0.
+     */
     private static Map<String, String> listing(int digits) {
         String members =
                 digits == 0 ? "" : String.join(",", Integer.toString(digits).split(""));

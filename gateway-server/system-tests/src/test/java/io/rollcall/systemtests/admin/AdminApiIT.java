@@ -226,7 +226,10 @@ class AdminApiIT {
         return route.contains("/certificates/") ? fileBased : managed;
     }
 
-    /** Ensures that node 1 is enrolled and registered, that node 2 is only enrolled, and that the newest join token is unused. */
+    /**
+     * Ensures that node 1 is enrolled and registered, that node 2 is only enrolled, and that the newest join token is
+     * unused.
+     */
     private void populate(String namespace) throws Exception {
         IdentityName node = IdentityName.node(1);
         if (backend.admin().identities().find(namespace, node).isPresent()) {

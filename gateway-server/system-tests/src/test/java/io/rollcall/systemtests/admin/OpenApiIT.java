@@ -128,7 +128,9 @@ class OpenApiIT {
         assertThat(api.ok("GET /namespaces/large/nodes").get("nodes").size()).isEqualTo(10_000);
     }
 
-    /** Generates a Java client with OpenAPI Generator, and runs the resource {@code GeneratedClientCalls.java} with it. */
+    /**
+     * Generates a Java client with OpenAPI Generator, and runs the resource {@code GeneratedClientCalls.java} with it.
+     */
     @Test
     @Tag("long")
     void aGeneratedClient_readsAndChangesTheGateway(@TempDir Path dir) throws Exception {

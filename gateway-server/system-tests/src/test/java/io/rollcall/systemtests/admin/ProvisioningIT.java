@@ -30,7 +30,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the provisioning script of docs/reference/admin-api.md, and then the other commands that need only admin.json. */
+/**
+ * Runs the provisioning script of docs/reference/admin-api.md, and then the other commands that need only admin.json.
+ */
 class ProvisioningIT {
     @TempDir
     private static Path dir;

@@ -22,7 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the settings form, the sample for {@code rollcall run} and a phone's header, in a gateway cluster's console. */
+/**
+ * Checks the settings form, the sample for {@code rollcall run} and a phone's header, in a gateway cluster's console.
+ */
 @Tag("browser")
 @Tag("long")
 class SetupPagesIT {

@@ -293,7 +293,9 @@ class UpgradeIT {
         return options.toArray(String[]::new);
     }
 
-    /** Runs a member with the build's own recipe until it is ready. New members must start in the order of their IDs. */
+    /**
+     * Runs a member with the build's own recipe until it is ready. New members must start in the order of their IDs.
+     */
     private ChildProcess supervise(String build, int id) throws IOException {
         Path volume = Files.createDirectories(dir.resolve("volume-" + id));
         ChildProcess supervisor = start(

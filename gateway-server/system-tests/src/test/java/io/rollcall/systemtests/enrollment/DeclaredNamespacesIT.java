@@ -245,7 +245,9 @@ class DeclaredNamespacesIT {
         assertDocument(user, name, settings);
     }
 
-    /** Asserts that {@code show --document} prints exactly these settings, and that applying its output changes nothing. */
+    /**
+     * Asserts that {@code show --document} prints exactly these settings, and that applying its output changes nothing.
+     */
     private static void assertDocument(AdminCli user, String name, Map<String, Object> settings) throws IOException {
         ObjectNode expected = JSON.<ObjectNode>valueToTree(settings).put("managed", true);
         if (expected.get("kubernetes") instanceof ObjectNode rule) {

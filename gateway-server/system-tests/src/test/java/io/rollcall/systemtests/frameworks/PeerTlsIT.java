@@ -71,7 +71,9 @@ class PeerTlsIT {
     @TempDir
     private Path dir;
 
-    /** All connections of a test use one port, because a client offers its previous session only at the same address. */
+    /**
+     * All connections of a test use one port, because a client offers its previous session only at the same address.
+     */
     private ServerSocket listener;
 
     @BeforeEach

@@ -50,7 +50,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the supervisor in this JVM, with a shell script as the server, so that a test controls each check and position. */
+/**
+ * Runs the supervisor in this JVM, with a shell script as the server, so that a test controls each check and position.
+ */
 class RunCommandIT {
     private final List<Run> runs = new ArrayList<>();
     private InProcessGateway gateway;

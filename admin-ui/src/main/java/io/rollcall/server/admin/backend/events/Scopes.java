@@ -23,8 +23,8 @@ import java.util.function.Function;
  * nor be able to infer them from the duration or the paging of a query (I1).
  *
  * @param byStart the readable scopes, grouped by a record number. In each scope, the query may read only the records
- *     after that number. If a namespace's name has been reused, the number marks the end of the earlier namespace's records.
- *     Otherwise, and for a user who may see all namespaces, it is 0.
+ *     after that number. If a namespace's name has been reused, the number marks the end of the earlier namespace's
+ *     records. Otherwise, and for a user who may see all namespaces, it is 0.
  */
 record Scopes(AuditReader reader, Map<Long, List<String>> byStart) {
 

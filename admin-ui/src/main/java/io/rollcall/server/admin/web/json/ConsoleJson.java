@@ -15,8 +15,8 @@ import java.io.IOException;
 import java.time.Duration;
 
 /**
- * The JSON format of the console's HTTP API. Field names use snake_case as in the protobuf messages, instants follow RFC
- * 3339, durations are written as in the configuration file, and null fields are included.
+ * The JSON format of the console's HTTP API. Field names use snake_case as in the protobuf messages, instants follow
+ * RFC 3339, durations are written as in the configuration file, and null fields are included.
  */
 public final class ConsoleJson {
 

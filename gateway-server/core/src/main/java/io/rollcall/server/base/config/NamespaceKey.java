@@ -91,7 +91,9 @@ public final class NamespaceKey<T> {
             .setBy(Setter.TEAM)
             .watched();
 
-    /** Makes the namespace a throwaway (E7). It is fixed, so that no later request can schedule a cluster's deletion. */
+    /**
+     * Makes the namespace a throwaway (E7). It is fixed, so that no later request can schedule a cluster's deletion.
+     */
     public static final NamespaceKey<Duration> DELETE_WHEN_IDLE = text(
                     "delete-when-idle",
                     null,

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Tenants {
     /**
-     * The tenants of namespaces, by name. Deleted namespaces stay in the map until {@link #forgetDeleted}, because their connections and audit
-     * records remain for a while and must still be charged to a tenant.
+     * The tenants of namespaces, by name. Deleted namespaces stay in the map until {@link #forgetDeleted}, because
+     * their connections and audit records remain for a while and must still be charged to a tenant.
      */
     private final Map<String, Membership> memberships = new ConcurrentHashMap<>();
 

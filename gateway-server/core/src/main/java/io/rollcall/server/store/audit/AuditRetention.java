@@ -173,8 +173,7 @@ final class AuditRetention {
             throws IOException {
         long freed = 0;
         // The hash chain of an unused namespace remains after all of its events have expired. There can be many of
-        // these
-        // empty chains, so skip them without querying the database.
+        // these empty chains, so skip them without querying the database.
         Optional<Chain> remaining = chain.isEmptied() ? Optional.empty() : Optional.of(chain);
         while (remaining.isPresent() && freed < wantedBytes) {
             remaining = deleteBatch(remaining.get(), reason, before, wantedBytes - freed);

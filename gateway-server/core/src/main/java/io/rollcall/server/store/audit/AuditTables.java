@@ -30,8 +30,8 @@ import java.util.function.Predicate;
  * </ul>
  *
  * <p>A name can be reused after its namespace has been deleted, so one scope can hold the records of several
- * namespaces. The table {@code audit_scope} has the ID of the latest one, and the {@code number} after which its records
- * begin. That boundary depends neither on a clock nor on this gateway having learned of the deletion (I1).
+ * namespaces. The table {@code audit_scope} has the ID of the latest one, and the {@code number} after which its
+ * records begin. That boundary depends neither on a clock nor on this gateway having learned of the deletion (I1).
  *
  * <p>An instance caches the state of the chains. After a failed transaction, the instance is discarded together with
  * its connection. Not thread-safe.

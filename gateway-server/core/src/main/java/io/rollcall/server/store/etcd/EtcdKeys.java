@@ -116,8 +116,8 @@ public record EtcdKeys(String prefix) {
     }
 
     /**
-     * Returns the key that is written whenever the commit key of a deleted namespace is removed. Its value lets a gateway
-     * that has missed the removal tell it from a loss of data.
+     * Returns the key that is written whenever the commit key of a deleted namespace is removed. Its value lets a
+     * gateway that has missed the removal tell it from a loss of data.
      */
     ByteString forgotten() {
         return key("w/forgotten");

@@ -43,7 +43,8 @@ import org.slf4j.event.Level;
 
 /**
  * Carries out the pending deletions of the namespaces that this gateway owns, on a dedicated thread. Also starts the
- * deletion of throwaway namespaces that have become idle, forgets deleted names, and raises the alarm for damaged namespaces. Thread-safe.
+ * deletion of throwaway namespaces that have become idle, forgets deleted names, and raises the alarm for damaged
+ * namespaces. Thread-safe.
  */
 public final class DeletionService implements Reloadable, AutoCloseable {
     private static final Duration DAMAGE_CHECK_INTERVAL = Duration.ofSeconds(1);

@@ -104,8 +104,8 @@ final class Deletions {
     /**
      * Ends a pending deletion at this gateway, so that the name can be used again. Does nothing until the namespace's
      * owner has marked the deletion as complete, and this gateway's copy of the registry no longer has the namespace's
-     * data. A deletion also ends if another gateway has already forgotten it. The registry then refuses to serve the old
-     * data to a new namespace (see {@link Registry#startAt}).
+     * data. A deletion also ends if another gateway has already forgotten it. The registry then refuses to serve the
+     * old data to a new namespace (see {@link Registry#startAt}).
      */
     synchronized void tryEnd(NamespaceName name) {
         NamespaceDeletion deletion = find(name).orElse(null);

@@ -81,8 +81,9 @@ public final class ServedNamespaces {
     private final Set<NamespaceName> unsettled = new HashSet<>();
 
     /**
-     * The ID of each deleted namespace whose name already had a new namespace when this gateway learned of the deletion.
-     * The new one waits until the old connections have closed, because it would otherwise inherit their last events.
+     * The ID of each deleted namespace whose name already had a new namespace when this gateway learned of the
+     * deletion. The new one waits until the old connections have closed, because it would otherwise inherit their last
+     * events.
      */
     private final Map<NamespaceName, String> closing = new ConcurrentHashMap<>();
 
@@ -137,8 +138,8 @@ public final class ServedNamespaces {
     }
 
     /**
-     * Sets a task to run when the gateway has stopped serving a namespace that was deleted, before it serves a later one
-     * of the same name. The task also runs if this gateway has missed the deletion. It must not block.
+     * Sets a task to run when the gateway has stopped serving a namespace that was deleted, before it serves a later
+     * one of the same name. The task also runs if this gateway has missed the deletion. It must not block.
      */
     public void onDeleted(Consumer<NamespaceName> task) {
         onDeleted = task;

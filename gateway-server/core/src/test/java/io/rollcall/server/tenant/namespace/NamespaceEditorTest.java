@@ -214,7 +214,9 @@ class NamespaceEditorTest {
                 .hasToString("APPLIED");
     }
 
-    /** A root with two intermediate CAs of the same name, an unrelated root, and a root that allows no intermediates. */
+    /**
+     * A root with two intermediate CAs of the same name, an unrelated root, and a root that allows no intermediates.
+     */
     private Map<String, CertificateAuthority> hierarchy() {
         CertificateAuthority root = root("root", 1);
         return Map.of(

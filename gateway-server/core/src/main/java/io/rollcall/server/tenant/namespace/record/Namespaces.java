@@ -184,8 +184,8 @@ public final class Namespaces {
     }
 
     /**
-     * Like {@link #put}, but first {@linkplain #reserve reserves} the memory. A new namespace must be stored through the
-     * teams, which decide who owns it.
+     * Like {@link #put}, but first {@linkplain #reserve reserves} the memory. A new namespace must be stored through
+     * the teams, which decide who owns it.
      *
      * @param withRecord changes to add only to the transaction that writes the namespace's record
      */
