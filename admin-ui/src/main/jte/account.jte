@@ -1,7 +1,7 @@
 @import io.rollcall.server.admin.auth.AccountForm
 @param AccountForm model
 <div class="page">
-<h1>Account</h1>
+<h1>My account</h1>
 <section class="card narrow">
     <h2>Signed in as</h2>
     <p class="wrap"><strong>${model.user()}</strong>, <span data-testid="access">${model.access()}</span></p>

@@ -8,15 +8,15 @@
 @endif
 <div class="split">
     <section class="card" aria-labelledby="h-accounts">
-        <h2 id="h-accounts">Users</h2>
+        <h2 id="h-accounts">All accounts</h2>
         <table class="table stack">
-            <thead><tr><th scope="col">User</th><th scope="col">Access</th><th scope="col">Password</th></tr></thead>
+            <thead><tr><th scope="col">Account</th><th scope="col">Access</th><th scope="col">Password</th></tr></thead>
             <tbody>
             @for(var account : model.accounts())
                 <tr data-user="${account.name()}">
                     <th scope="row" class="wrap"><a href="/accounts/${account.name()}">${account.name()}</a>@if(account.name().equals(model.user())) <span class="tag">you</span>@endif</th>
                     <td data-label="Access" class="wrap">${account.access().describe()}</td>
-                    <td data-label="Password">@if(account.hasOneTimePassword())one-time password@if(account.isPasswordExpired(model.now())) <span class="tag">expired</span>@endif@else<span class="muted">set by user</span>@endif</td>
+                    <td data-label="Password">@if(account.hasOneTimePassword())one-time password@if(account.isPasswordExpired(model.now())) <span class="tag">expired</span>@endif@else<span class="muted">set by its owner</span>@endif</td>
                 </tr>
             @endfor
             @for(var user : model.oidcUsers())
@@ -36,12 +36,12 @@
         @endif
         <form class="form" method="post" action="/accounts">
             <input type="hidden" name="csrf" value="${model.csrf()}">
-            <label for="user">User name</label>
+            <label for="user">Account name</label>
             <input id="user" name="user" value="${model.name()}" autocomplete="off" autocapitalize="none" spellcheck="false" maxlength="64" required>
             @template.part.access(access = model.access())
             <button class="button primary" type="submit">Add account</button>
         </form>
-        <p class="small">A one-time password is generated for the new user.</p>
+        <p class="small">A one-time password is generated for the new account.</p>
     </section>
 </div>
 <section class="card" aria-labelledby="h-roles" data-testid="roles">

@@ -40,18 +40,21 @@
     @else
     <table class="table stack events">
         <thead><tr><th scope="col">Time (${zone})</th><th scope="col">Event</th>@if(!model.isTab())<th scope="col">Namespace</th>@endif<th scope="col">Caller</th><th scope="col">Address</th></tr></thead>
+        @for(var group : model.groups())
         <tbody>
-        @for(var row : rows)
+        @if(model.isTab() && rows.get(0).epoch().isPresent())<tr class="epoch"><th scope="rowgroup" colspan="4">@template.part.epoch(row = group.get(0))</th></tr>@endif
+        @for(var row : group)
             !{var event = row.newest();}
-            <tr data-event="${event.id().toString()}" data-kind="${Parameters.enumValue(event.kind())}">
+            <tr data-event="${event.id().toString()}" data-kind="${Parameters.enumValue(event.kind())}" data-severity="${event.severity().map(Parameters::enumValue).orElse(null)}">
 <td data-label="Time (${zone})" class="num nowrap"><a id="event-${event.id().toString()}" href="${event.path()}"><time datetime="${event.time().toString()}" title="${Formats.timestamp(event.time())}">${Formats.dayAndTime(event.time())}</time></a></td>
-<th scope="row">@if(!event.reason().isEmpty())<span class="sign warning" aria-hidden="true">△</span> @endif${event.summary()}@if(event.origin() == EventOrigin.LOCAL) <span class="tag" title="Other gateways do not list this event">local</span>@endif@if(!event.reason().isEmpty())<span class="detail"><code>${event.reason()}</code> ${event.message()}</span>@if(!event.remedy().isEmpty())<span class="detail remedy">@template.part.advice(text = event.remedy())</span>@endif@endif@template.part.repeats(row = row)</th>
+<th scope="row">@if(event.severity().isPresent())@template.part.severity(severity = event.severity().get()) @endif${event.summary()}@if(event.origin() == EventOrigin.LOCAL) <span class="tag" title="Other gateways do not list this event">local</span>@endif@if(!event.reason().isEmpty())<span class="detail"><code>${event.reason()}</code> ${event.message()}</span>@if(!event.remedy().isEmpty())<span class="detail remedy">@template.part.advice(text = event.remedy())</span>@endif@endif@template.part.repeats(row = row)</th>
 @if(!model.isTab())<td data-label="Namespace">@if(event.namespace().isEmpty())<span class="muted">none</span>@else<a href="/namespaces/${event.namespace()}">${event.namespace()}</a>@endif</td>@endif
-<td data-label="Caller" class="wrap">@if(event.origin() == EventOrigin.REPLICATED && event.kind() == EventKind.CHANGE)<span class="muted">not recorded here</span>@elseif(event.caller().isEmpty())<span class="muted">${event.address().isEmpty() ? "gateway" : "unknown"}</span>@else@if(event.isCallerUnverified())<span class="muted">claims to be</span> @endif<span class="mono">${EventsModel.caller(event)}</span>@endif@if(!event.certificate().isEmpty()) <span class="muted clip serial" title="Certificate serial number ${event.certificate()}">${event.certificate()}</span>@endif</td>
-<td data-label="Address" class="mono wrap">${event.address()}</td>
+<td data-label="Caller" class="wrap">@if(event.origin() == EventOrigin.REPLICATED && event.kind() == EventKind.CHANGE)<span class="muted">not recorded here</span>@elseif(event.caller().isEmpty())<span class="muted">${event.address().isEmpty() ? "gateway" : "unknown"}</span>@else@if(event.isCallerUnverified())<span class="muted">claims to be</span> @endif<span class="mono">${EventsModel.caller(event)}</span>@endif</td>
+<td data-label="Address" class="mono wrap">${event.host()}</td>
             </tr>
         @endfor
         </tbody>
+        @endfor
     </table>
     @if(!model.isNewest() || model.page().next().isPresent())
     <nav class="pager" aria-label="Pagination">

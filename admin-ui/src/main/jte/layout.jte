@@ -39,20 +39,20 @@
             <kbd aria-hidden="true">/</kbd>
         </form>
         @if(layout.live())
-            <div class="pill" id="live" role="region" aria-label="Live updates" data-testid="live"><span class="dot" aria-hidden="true"></span><span><span id="live-state" role="status">Connecting</span><span class="revision">, revision ${revision}</span></span></div>
+            <div class="pill" id="live" role="region" aria-label="Live updates" data-testid="live"><span class="dot" aria-hidden="true"></span><span id="live-state" role="status">Connecting</span></div>
             <button class="button" id="pause" type="button" aria-pressed="false" aria-keyshortcuts="p" hidden>Pause</button>
         @endif
         <div class="menus" role="region" aria-label="API and account">
         @if(api != null)
         <details class="menu" id="api" name="menu">
             <summary class="button">API</summary>
-            <div class="card">${api}</div>
+            <div class="card">${api}@if(revision != null)<div class="small revision">This page shows revision ${revision}.</div>@endif</div>
         </details>
         @endif
         <details class="menu" id="menu" name="menu">
             <summary class="button" data-testid="user">${layout.user()}</summary>
             <div class="card">
-                <a class="button" href="/account">Account</a>
+                <a class="button" href="/account">My account</a>
                 <button class="button" id="theme" type="button" hidden>Theme: system</button>
                 <button class="button" id="show-help" type="button" hidden>Shortcuts <kbd>?</kbd></button>
                 <form method="post" action="/signout">
@@ -69,5 +69,6 @@
     </main>
 </div>
 @template.part.help()
+@template.part.glossary()
 </body>
 </html>

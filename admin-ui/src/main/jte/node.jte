@@ -48,7 +48,7 @@
             <dt>Source address</dt><dd data-testid="source">@if(node.details().sourceAddress() == null)<span class="muted">unknown</span>@else<code>${node.details().sourceAddress()}</code>@endif@if(model.changedSource().isPresent())<span class="muted">, now connected from</span> <code>${model.changedSource().get()}</code>@endif</dd>
             <dt>Registered</dt><dd><time datetime="${node.entry().joinedAt().toString()}">${Formats.timestamp(node.entry().joinedAt())}</time>, <span class="nowrap">${Formats.ago(node.entry().joinedAt(), model.now())}</span></dd>
             <dt>Heartbeat interval</dt><dd>${Formats.duration(details.heartbeatInterval())}</dd>
-            <dt>Epoch</dt><dd class="num">${Formats.number(node.entry().epoch())}</dd>
+            <dt>@template.part.word(word = "epoch", id = "epoch", content = @`Epoch`)</dt><dd class="num">${Formats.number(node.entry().epoch())}</dd>
             @if(node.details().run() != null)<dt>Run</dt><dd><code>${node.details().run()}</code></dd>@endif
             <dt>Incarnation</dt><dd>@if(details.incarnation() == 0)<span class="muted">not sent by the client</span>@else<code>${details.incarnationText()}</code>@endif</dd>
             <dt>Client version</dt><dd>@if(node.details().clientVersion() == null)<span class="muted">unknown</span>@else${node.details().clientVersion()}@endif</dd>

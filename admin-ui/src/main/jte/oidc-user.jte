@@ -4,7 +4,7 @@
 !{var user = model.user();}
 <div class="page">
 <h1 class="wrap">${user.displayName()} <span class="muted">${user.user()}</span></h1>
-<p><a href="/accounts">All users</a></p>
+<p><a href="/accounts">All accounts</a></p>
 <section class="card narrow">
     <h2>Sign out</h2>
     @if(user.signedIn() || user.apiTokens() > 0)

@@ -9,7 +9,7 @@
     <form class="form" method="post" action="/password">
         <input type="hidden" name="csrf" value="${model.csrf()}">
         <input type="hidden" name="next" value="${model.next()}">
-        <label for="user">User name</label>
+        <label for="user">Account name</label>
         <input id="user" name="username" value="${model.user()}" autocomplete="username" readonly>
         @template.part.newpassword()
         <button class="button primary" type="submit">Set password</button>

@@ -2,26 +2,31 @@
 @import io.rollcall.server.admin.web.CertificateLinks
 @import io.rollcall.server.admin.web.Formats
 @import io.rollcall.server.admin.security.SecurityModel
+@import java.time.Duration
 @param SecurityModel model
 <div class="page">
 <h1>Security</h1>
 <section class="card" aria-labelledby="h-certificates" data-testid="certificates">
-    <h2 id="h-certificates">Gateway and CA certificates</h2>
-    <table class="table certificates">
-        <thead><tr><th scope="col">Used by</th><th scope="col">Subject</th><th scope="col" class="line"><span class="sr">Validity</span><span class="axis" aria-hidden="true"><span>today</span><span>${Formats.duration(model.validity().ahead())}</span></span></th><th scope="col" class="right">Expires in</th></tr></thead>
+    <h2 id="h-certificates">Expiring certificates</h2>
+    !{var expiring = model.expiring();}
+    @if(expiring.isEmpty())
+    <p class="muted">No certificate of the gateway or of a CA expires soon.@if(!model.credentials().isEmpty()) The first one expires in ${Formats.duration(Duration.between(model.now(), model.credentials().get(0).expiresAt()))}.@endif</p>
+    @else
+    <table class="table stack">
+        <thead><tr><th scope="col">Used by</th><th scope="col">Subject</th><th scope="col">Expires</th></tr></thead>
         <tbody>
-        @for(var bar : model.validity().bars())
-        !{var certificate = bar.certificate();}
-        <tr data-state="${bar.state()}">
+        @for(var certificate : expiring.stream().limit(SecurityModel.MAX_EXPIRING).toList())
+        !{var remaining = Duration.between(model.now(), certificate.expiresAt());}
+        <tr>
 <th scope="row" class="wrap">@if(certificate.namespace().isEmpty())gateway@else<a href="/namespaces/${certificate.namespace()}">${certificate.namespace()}</a>@endif</th>
-<td class="wrap">${certificate.subject()} <span class="muted mono">${certificate.serial()}</span></td>
-<td class="line"><svg viewBox="0 0 1000 14" preserveAspectRatio="none" aria-hidden="true"><rect class="validity" x="${bar.from()}" y="3" width="${Math.max(3, bar.until() - bar.from())}" height="8"/><path class="today" d="M${model.validity().today()} 0v14"/></svg></td>
-<td class="right num nowrap"><time datetime="${certificate.expiresAt().toString()}" title="${Formats.timestamp(certificate.expiresAt())}">@if(bar.state().equals("expired"))<span class="sign problem">expired ${Formats.duration(bar.remaining().negated())} ago</span>@elseif(bar.state().equals("expiring"))<span class="sign warning"><span aria-hidden="true">△</span> ${Formats.duration(bar.remaining())}</span>@else${Formats.duration(bar.remaining())}@endif</time></td>
+<td data-label="Subject" class="wrap" title="Serial number ${certificate.serial()}">${certificate.subject()}</td>
+<td data-label="Expires" class="num"><time datetime="${certificate.expiresAt().toString()}" title="${Formats.timestamp(certificate.expiresAt())}">@if(remaining.isNegative())<span class="sign problem">expired ${Formats.duration(remaining.negated())} ago</span>@else<span class="sign warning"><span aria-hidden="true">△</span> in ${Formats.duration(remaining)}</span>@endif</time></td>
         </tr>
         @endfor
         </tbody>
     </table>
-    @if(model.credentials() > model.validity().bars().size())<p class="small">Showing ${Formats.number(model.validity().bars().size())} of ${Formats.number(model.credentials())} certificates, earliest expiry first.</p>@endif
+    @if(expiring.size() > SecurityModel.MAX_EXPIRING)<p class="small">${Formats.number(expiring.size() - SecurityModel.MAX_EXPIRING)} more expire soon after these.</p>@endif
+    @endif
 </section>
 <section class="card" aria-labelledby="h-blocked" data-testid="blocked">
     <h2 id="h-blocked">Blocked certificates</h2>
@@ -46,7 +51,7 @@
 <th scope="row"><a id="reason-${row.reason().reason()}" href="/events?reason=${row.reason().reason()}"><code>${row.reason().reason()}</code></a></th>
 <td data-label="Count" class="right num">${Formats.number(row.reason().count())}</td>
 <td data-label="Suggested fix" class="wrap">@for(var remedy : row.remedies())<p>@template.part.advice(text = remedy)</p>@endfor</td>
-<td data-label="Recent callers" class="wrap">@if(row.latest().isEmpty())<span class="muted">no recent events</span>@endif<ul class="callers">@for(var event : row.latest())<li>@if(event.isCallerUnverified())<span class="muted">claims to be</span> @endif<a href="${event.path()}">@if(event.caller().isEmpty())unknown@else${EventsModel.caller(event)}@endif</a> @if(!event.certificate().isEmpty())<span class="muted" title="Certificate serial number">${event.certificate()}</span> @endif<span class="mono">${event.address()}</span> <span class="muted">${Formats.ago(event.time(), model.now())}</span>@if(model.mayBlock(event)) <a href="${CertificateLinks.block(EventsModel.caller(event), event.certificate())}">Block certificate…</a>@endif</li>@endfor</ul></td>
+<td data-label="Recent callers" class="wrap">@if(row.latest().isEmpty())<span class="muted">no recent events</span>@endif<ul class="callers">@for(var event : row.latest())<li>@if(event.isCallerUnverified())<span class="muted">claims to be</span> @endif<a href="${event.path()}">@if(event.caller().isEmpty())unknown@else${EventsModel.caller(event)}@endif</a> <span class="mono">${event.host()}</span> <span class="muted">${Formats.ago(event.time(), model.now())}</span>@if(model.mayBlock(event)) <a href="${CertificateLinks.block(EventsModel.caller(event), event.certificate())}">Block certificate…</a>@endif</li>@endfor</ul></td>
         </tr>
         @endfor
         </tbody>

@@ -7,7 +7,7 @@
     @endif
     <form class="form" method="post" action="/signin">
         <input type="hidden" name="next" value="${model.next()}">
-        <label for="user">User name</label>
+        <label for="user">Account name</label>
         <input id="user" name="user" value="${model.user()}" autocomplete="username" autocapitalize="none" spellcheck="false" maxlength="64" required>
         <label for="password">Password</label>
         <input id="password" name="password" type="password" autocomplete="current-password" maxlength="200" required>

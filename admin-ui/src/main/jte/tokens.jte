@@ -92,7 +92,7 @@
 @endif
 @if(!model.ofOtherUsers().isEmpty())
 <section class="card" aria-labelledby="h-others">
-    <h2 id="h-others">Personal tokens of other users</h2>
+    <h2 id="h-others">Personal tokens of other accounts</h2>
     @template.part.tokenlist(model = model, tokens = model.ofOtherUsers())
 </section>
 @endif

@@ -6,7 +6,7 @@
     @if(model.enrollment().isPresent())@template.enrollment.namespace(model = model.enrollment().get())@endif
     <section class="card" aria-labelledby="h-recovery">
         <h2 id="h-recovery">Recovery</h2>
-        <p class="small">The cluster is in epoch ${Formats.number(summary.epoch())}. Reset it to start a new one. Clear the leader if a wrong term blocks the real leader's reports.</p>
+        <p class="small">The cluster is in @template.part.word(word = "epoch", id = "epoch", content = @`epoch ${Formats.number(summary.epoch())}`). Reset it to start a new one. Clear the leader if a wrong @template.part.word(word = "term", id = "term", content = @`term`) blocks the real leader's reports.</p>
         <div class="actions">
             @template.part.action(href = "/namespaces/" + summary.name() + "/reset", name = "Reset cluster…", isAllowed = model.mayReset(), namespace = summary.name())
             @if(model.mayReset() && (summary.term() > 0 || summary.leader().isPresent()))<a class="button" id="clear-leader" href="/namespaces/${summary.name()}/clear-leader">Clear leader…</a>@endif

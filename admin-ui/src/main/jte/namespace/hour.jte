@@ -7,8 +7,6 @@
 @elseif(summary.nodes() > 0 || model.hour().get().hasNodes())
 !{var hour = model.hour().get();}
 !{var axis = hour.axis();}
-!{var heartbeats = hour.heartbeats();}
-!{var heartbeatAge = hour.heartbeatAge();}
 !{var changes = hour.changes();}
 !{var terms = hour.terms();}
 <section class="card" aria-labelledby="h-hour" data-testid="hour">
@@ -19,8 +17,6 @@
         <a class="button copy" href="/api/v1/namespaces/${summary.name()}/history">JSON</a>
     </div>
     <div class="charts">
-        @template.namespace.chart(id = "heartbeats", title = "Heartbeats", value = hour.rate().orElse("–"), unit = "/s", note = "Every " + Formats.duration(model.detail().heartbeatInterval()) + "; peak: " + hour.highestRate() + " /s", unrecorded = hour.unrecorded(), drawing = @`<path class="area" d="${heartbeats.area()}"/><path d="${heartbeats.line()}"/>`)
-        @template.namespace.chart(id = "heartbeat-age", title = "Heartbeat age, p99", value = hour.currentHeartbeatAge().orElse("–"), note = "Node timeout: " + Formats.duration(hour.nodeTimeout()), unrecorded = hour.unrecorded(), drawing = @`<path class="area" d="${heartbeatAge.area()}"/><path d="${heartbeatAge.line()}"/><path class="limit" d="M0 ${hour.timeoutLine()}H120"/>`)
         @template.namespace.chart(id = "changes", title = "Joins and leaves", value = hour.joined(), unit = "joined, " + hour.left() + " left", note = "Joins above, leaves below", unrecorded = hour.unrecorded(), drawing = @`<path class="middle" d="M0 12H120"/><path class="joined" d="${changes.up()}"/><path class="left" d="${changes.down()}"/>`)
         @template.namespace.chart(id = "terms", title = "Term", value = summary.term() == 0 ? "–" : Formats.number(summary.term()), note = summary.term() == 0 ? "No term reported" : hour.elections() == 0 ? "No changes" : Formats.count(hour.elections(), "change", "changes") + "; dashed: no leader", drawing = @`@if(summary.term() > 0)<path d="${terms.withLeader()}"/><path class="leaderless" d="${terms.leaderless()}"/>@endif`)
     </div>

@@ -1,7 +1,5 @@
 @import io.rollcall.protocol.NodeState
 @import io.rollcall.server.admin.namespace.NamespaceModel
-@import java.util.List
-@import java.util.Map
 @param NamespaceModel model
 !{var summary = model.summary();}
 !{var ring = model.ring();}
@@ -13,9 +11,7 @@
     <p class="legend">
         @if(ring.get().leader().isPresent())<span><span class="leader" aria-hidden="true">★</span>leader</span>@endif
         @for(var state : NodeState.values())@if(summary.cluster().count(state) > 0)@template.part.state(state = state.label())@endif@endfor
-        @for(var line : List.of(Map.entry("agrees", "report agrees"), Map.entry("differs", "report differs"), Map.entry("refused", "report refused"), Map.entry("unreported", "follower")))
-        @if(ring.get().hasLine(line.getKey()))<span><svg class="line" viewBox="0 0 18 12" aria-hidden="true"><path class="spoke ${line.getKey()}" d="M0 6h18"/></svg>${line.getValue()}</span>@endif
-        @endfor
+        @if(ring.get().marks().stream().anyMatch(mark -> mark.reportDiffers()))<span><svg viewBox="-6 -6 12 12" aria-hidden="true"><circle class="differs" r="5"/></svg>leader report differs</span>@endif
     </p>
 </section>
 @elseif(model.total() > 0)

@@ -14,10 +14,10 @@
         @if(summary.leader().isPresent())
             !{var leader = summary.leader().get();}
             <a class="leader" id="leader" href="/namespaces/${summary.name()}/nodes/${leader.nodeId()}" title="${leader.address()}"><span aria-hidden="true">★</span> ${model.leaderLabel()}</a>
-            <span class="small">@if(summary.term() == 0)No term reported@else Term ${Formats.number(summary.term())}@endif, leader for ${Formats.duration(Duration.between(leader.since(), model.now()).withNanos(0))}</span>
+            <span class="small">@template.part.word(word = "term", id = "term", content = @`@if(summary.term() == 0)No term reported@else Term ${Formats.number(summary.term())}@endif`), leader for ${Formats.duration(Duration.between(leader.since(), model.now()).withNanos(0))}</span>
         @else
             <span>No leader reported</span>
-            @if(summary.term() > 0)<span class="small">Last term: ${Formats.number(summary.term())}</span>@endif
+            @if(summary.term() > 0)<span class="small">@template.part.word(word = "term", id = "term", content = @`Last term: ${Formats.number(summary.term())}`)</span>@endif
         @endif
     </p>
     !{long unregistered = model.nodes().count(State.OFFLINE) - summary.cluster().count(NodeState.OFFLINE);}
@@ -31,7 +31,7 @@
     </p>
     @endif
     @if(summary.run().isPresent())<p data-testid="run">Run <code>${summary.run().get()}</code></p>@endif
-    <p class="small" data-testid="epoch">Epoch ${Formats.number(summary.epoch())}, ${model.bootstrapLabel()}. Bootstrap policy: <span class="nowrap">${summary.bootstrapPolicy()}</span></p>
+    <p class="small" data-testid="epoch">@template.part.word(word = "epoch", id = "epoch", content = @`Epoch ${Formats.number(summary.epoch())}`), ${model.bootstrapLabel()}. @template.part.word(word = "policy", id = "policy", content = @`Bootstrap policy`): <span class="nowrap">${summary.bootstrapPolicy()}</span></p>
     @if(model.mayMute() && summary.mute().isEmpty())<a class="button" id="mute" href="/namespaces/${summary.name()}/mute">Mute…</a>@endif
 </section>
 @if(summary.mute().isPresent())

@@ -14,7 +14,7 @@
             <th scope="col" aria-sort="${model.ariaSort(NamespaceOrder.SEVERITY)}"><a href="/namespaces${query.with(NamespaceOrder.SEVERITY).queryString()}" id="sort-severity">Health</a></th>
             <th scope="col">Issues</th>
             <th scope="col">Leader</th>
-            <th scope="col" class="right minor">Term</th>
+            <th scope="col" class="right minor">@template.part.word(word = "term", id = "term", content = @`Term`)</th>
             <th scope="col" aria-sort="${model.ariaSort(NamespaceOrder.NODES)}"><a href="/namespaces${query.with(NamespaceOrder.NODES).queryString()}" id="sort-nodes">Nodes</a></th>
         </tr></thead>
         <tbody>

@@ -1,7 +1,6 @@
 @import io.rollcall.server.admin.overview.Alerts
 @import io.rollcall.server.admin.web.Formats
 @param Alerts model
-<h1 class="sr">Overview</h1>
 <section class="card attention" aria-labelledby="h-attention" data-testid="attention">
     <h2 id="h-attention" class="${model.total() == 0 ? "sr" : null}">Needs attention@if(model.total() > 0) <span class="num" data-testid="alerts">${Formats.number(model.total())}</span>@endif</h2>
     @if(!model.isKnown())

@@ -4,7 +4,7 @@
 @if(!model.report().periods().isEmpty())
 <section class="card" aria-labelledby="h-incidents" data-testid="incidents">
     <div class="hour-head">
-        <h2 id="h-incidents">Incidents, last 24 hours</h2>
+        <h2 id="h-incidents">Past incidents, last 24 hours</h2>
         <p class="small">Times are in ${Formats.ZONE.getId()}.@if(model.isIncomplete()) Nothing was recorded before ${Formats.clockTime(model.report().recordedSince(), model.now())}.@endif</p>
         <a class="button copy" id="incidents-json" href="/api/v1/incidents">JSON</a>
     </div>

@@ -2,6 +2,7 @@
 @import io.rollcall.server.admin.web.Formats
 @import io.rollcall.server.registry.health.Health
 @param Totals model
+<h1 class="sr">Overview</h1>
 <section class="tiles" aria-label="Totals">
     <div class="card tile">
         <h2>Namespaces</h2>
@@ -12,16 +13,6 @@
         <h2>Nodes</h2>
         <p class="big num" data-testid="nodes">${Formats.number(model.nodes())}</p>
         @template.part.counts(counts = model::count)
-    </div>
-    <div class="card tile" data-testid="heartbeats">
-        <h2>Heartbeats</h2>
-        @if(model.heartbeatRate().isPresent())
-            <p class="big num">${model.heartbeatRate().get()} <span class="unit">/s</span></p>
-            @template.overview.sparkline(line = model.heartbeatLine(), window = model.window())
-        @else
-            <p class="big muted">–</p>
-            <p class="small">Sampled every ${Formats.duration(model.gateway().interval())}</p>
-        @endif
     </div>
     @if(model.showsLatency())
     <div class="card tile" data-testid="latency">

@@ -122,14 +122,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
         listeners.events().checkOwners();
         base.threads().repeat(listeners.events()::checkOwners, ReplicatedEvents.OWNER_CHECK_INTERVAL);
         base.threads()
-                .repeat(
-                        () -> listeners
-                                .lastHour()
-                                .sample(
-                                        api.service::takeHeartbeatCount,
-                                        nodes.leases()::heartbeatAgeP99Millis,
-                                        api.metrics.handlingTimes()::p99Micros),
-                        LastHour.INTERVAL);
+                .repeat(() -> listeners.lastHour().sample(api.metrics.handlingTimes()::p99Micros), LastHour.INTERVAL);
 
         NodeViews views = new NodeViews(
                 nodes.leases(),

@@ -86,7 +86,7 @@ public record AccountPage(
         BrowserSession session = BrowserSession.of(ctx);
         pages.renderStatic(
                 ctx,
-                "Account",
+                "My account",
                 "account.jte",
                 new AccountForm(
                         session.user(),

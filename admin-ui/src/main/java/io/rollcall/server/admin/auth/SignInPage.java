@@ -99,7 +99,7 @@ public record SignInPage(
                     .addKeyValue("reason", RefusalReason.WRONG_PASSWORD)
                     .log("Refused a console sign-in from {}: wrong user name or password", address);
             audit.signInRefused(nameForAudit(user), address, RefusalReason.WRONG_PASSWORD);
-            show(ctx.status(HttpStatus.UNAUTHORIZED), next, user, "User name or password is wrong.");
+            show(ctx.status(HttpStatus.UNAUTHORIZED), next, user, "Account name or password is wrong.");
             return;
         }
         limiter.succeeded(client);

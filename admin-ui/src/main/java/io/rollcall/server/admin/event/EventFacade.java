@@ -18,6 +18,8 @@ import java.util.stream.Collectors;
 /** The part of {@link AdminFacade} for past events and refusals. Its methods may read from disk. */
 public final class EventFacade {
 
+    private static final int MAX_EPOCH_CHANGES = 300;
+
     private final Backend backend;
     private final RoleBindings access;
 
@@ -43,7 +45,22 @@ public final class EventFacade {
      * Like {@link #find}, but groups repeated events into one row. The query's limit is the maximum number of rows.
      */
     public FoldedEvents folded(EventQuery query) {
-        return FoldedEvents.of(query, this::find);
+        return FoldedEvents.of(query, this::find, List.of());
+    }
+
+    /**
+     * Like {@link #folded}, for a query of one namespace. Also searches for the run and the start of each epoch, which
+     * the query's filters or its limit may exclude.
+     */
+    public FoldedEvents foldedWithEpochs(EventQuery query) {
+        EventQuery changes = EventQuery.newest(MAX_EPOCH_CHANGES)
+                .inNamespace(query.namespace().orElseThrow())
+                .ofKind(EventKind.CHANGE)
+                .olderThan(query.end());
+        EventQuery visible = access.canViewAll()
+                ? changes
+                : changes.within(access.namespaces().keySet());
+        return FoldedEvents.of(query, this::find, backend.events().findEpochChanges(visible));
     }
 
     /**

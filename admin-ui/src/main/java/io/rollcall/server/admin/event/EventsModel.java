@@ -9,6 +9,7 @@ import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.admin.web.Formats;
 import io.rollcall.server.admin.web.QueryString;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -40,6 +41,11 @@ public record EventsModel(
      */
     public boolean hasClusterEvents() {
         return page.rows().stream().anyMatch(row -> row.newest().origin() != EventOrigin.AUDIT_LOG);
+    }
+
+    /** Returns the rows in groups. A namespace's tab has one group per epoch, and the list of all events a single group. */
+    public List<List<FoldedEvents.Row>> groups() {
+        return isTab ? page.byEpoch() : List.of(page.rows());
     }
 
     /** Returns the values of the parameter {@code kind}. */
@@ -112,6 +118,6 @@ public record EventsModel(
         int namespace = event.caller().indexOf("/ns/");
         return event.caller().startsWith("spiffe://") && namespace > 0
                 ? event.caller().substring(namespace + "/ns/".length())
-                : event.caller();
+                : event.caller().replaceFirst("^console/", "");
     }
 }

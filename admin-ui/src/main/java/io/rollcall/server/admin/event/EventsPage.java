@@ -53,7 +53,7 @@ public record EventsPage(Pages pages, Clock clock) {
         EventQuery query = filter.inNamespace(name);
         EventsModel model = new EventsModel(
                 query,
-                viewer.facade().events().folded(query),
+                viewer.facade().events().foldedWithEpochs(query),
                 Optional.empty(),
                 true,
                 viewer.facade().gateways().dataDirArgument());

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The part of {@link AdminFacade} for the recorded incidents (H5), and for mutes. Queries never block. */
@@ -41,11 +42,20 @@ public final class IncidentFacade {
      * Those that ended before {@code from} are omitted.
      */
     public IncidentReport ofAll(Instant from, int limit) {
-        Stream<IncidentLog> logs = backend.registry().all().stream()
+        return report(visibleLogs(), Instant.MIN, period -> period.lastsBeyond(from), limit);
+    }
+
+    /** Like {@link #ofAll}, but omits the periods that are still ongoing. They do not count toward the limit. */
+    public IncidentReport endedAfter(Instant from, int limit) {
+        return report(
+                visibleLogs(), Instant.MIN, period -> period.end().isPresent() && period.lastsBeyond(from), limit);
+    }
+
+    private Stream<IncidentLog> visibleLogs() {
+        return backend.registry().all().stream()
                 .map(NamespaceRegistry::name)
                 .filter(name -> access.canView(name.value()))
                 .flatMap(name -> backend.tenants().incidents().of(name).stream());
-        return report(logs, Instant.MIN, from, limit);
     }
 
     /** Like {@link #ofAll}, for one namespace. Returns empty if the namespace does not exist. */
@@ -53,7 +63,7 @@ public final class IncidentFacade {
         return access.visible(namespace)
                 .filter(name -> backend.registry().find(name).isPresent())
                 .flatMap(backend.tenants().incidents()::of)
-                .map(log -> report(Stream.of(log), completeSince(log), from, limit));
+                .map(log -> report(Stream.of(log), completeSince(log), period -> period.lastsBeyond(from), limit));
     }
 
     private Instant completeSince(IncidentLog log) {
@@ -63,16 +73,16 @@ public final class IncidentFacade {
                 .orElse(Instant.MIN);
     }
 
-    private IncidentReport report(Stream<IncidentLog> logs, Instant completeSince, Instant from, int limit) {
+    private IncidentReport report(
+            Stream<IncidentLog> logs, Instant completeSince, Predicate<Period> filter, int limit) {
         Instant now = backend.clock().instant();
         Stream<Period> incidents = logs.flatMap(log -> log.incidents().stream()
                 .map(incident -> Period.of(log.namespace().name(), incident)));
         Stream<Period> gaps = backend.tenants().observedTime().gaps(now).stream()
                 .map(Period::of)
                 .filter(gap -> gap.lastsBeyond(completeSince));
-        List<Period> newest = Stream.concat(incidents, gaps)
-                .filter(period -> period.lastsBeyond(from))
-                .collect(Comparators.greatest(limit + 1, BY_END));
+        List<Period> newest =
+                Stream.concat(incidents, gaps).filter(filter).collect(Comparators.greatest(limit + 1, BY_END));
         return new IncidentReport(
                 newest.stream().limit(limit).toList(),
                 newest.size() > limit,

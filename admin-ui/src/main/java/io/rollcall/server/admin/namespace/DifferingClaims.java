@@ -5,6 +5,7 @@ import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.registry.NodeStatus;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The nodes whose last leader report disagrees with the gateway's record. A report disagrees if it names a different
@@ -25,13 +26,16 @@ public record DifferingClaims(List<Row> rows, int more) {
 
     static DifferingClaims of(List<NodeView> nodes) {
         List<Row> all = nodes.stream()
-                .filter(node -> node.status() != NodeStatus.FAILED)
-                .flatMap(node -> node.claim().stream()
-                        .filter(claim -> !claim.matchesRegistry() && !claim.superseded())
-                        .map(claim -> new Row(node.id(), claim)))
+                .flatMap(node -> claimOf(node).stream().map(claim -> new Row(node.id(), claim)))
                 .sorted(Comparator.comparing((Row row) -> row.claim().refusal().isEmpty())
                         .thenComparing(row -> row.claim().at(), Comparator.reverseOrder()))
                 .toList();
         return new DifferingClaims(all.stream().limit(MAX_ROWS).toList(), Math.max(0, all.size() - MAX_ROWS));
+    }
+
+    /** Returns a node's last leader report, if the node belongs in this list. */
+    static Optional<ClaimView> claimOf(NodeView node) {
+        return node.claim()
+                .filter(claim -> node.status() != NodeStatus.FAILED && !claim.matchesRegistry() && !claim.superseded());
     }
 }

@@ -1,60 +1,49 @@
 package io.rollcall.server.admin.namespace;
 
 import io.rollcall.server.admin.view.GatewayView;
-import io.rollcall.server.admin.view.NamespaceDetail;
 import io.rollcall.server.admin.view.NamespaceHistory;
 import io.rollcall.server.admin.view.NamespaceHistory.LeaderSpan;
 import io.rollcall.server.admin.view.Samples;
 import io.rollcall.server.admin.web.Formats;
 import io.rollcall.server.admin.web.chart.ColumnChart;
-import io.rollcall.server.admin.web.chart.Sparkline;
 import io.rollcall.server.admin.web.chart.TermChart;
 import io.rollcall.server.admin.web.chart.TimeAxis;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
  * Charts of a namespace's last hour on a common time axis. A gateway restart discards the sampled values but keeps the
- * history of Raft terms, so the term chart can reach further back than the others:
+ * history of Raft terms, so the term chart can reach further back than the chart of joins and leaves:
  *
  * <pre>
  *                     gateway restart ┐
- *   heartbeats chart    (no samples)  ╭─╮╭─────
+ *   joins chart         (no samples)  ╭─╮╭─────
  *   term chart        ─────────────────────────
  * </pre>
  *
  * @param interval the time between two samples
  * @param recordedSince the time at which the first sample was or will be taken
- * @param nodeTimeout the time without a heartbeat after which a lease expires
  */
 public record HourCharts(
-        NamespaceHistory history,
-        Duration interval,
-        TimeAxis axis,
-        Instant recordedSince,
-        Duration nodeTimeout,
-        GatewayView gateway) {
+        NamespaceHistory history, Duration interval, TimeAxis axis, Instant recordedSince, GatewayView gateway) {
 
-    static HourCharts of(
-            NamespaceHistory history, Duration interval, NamespaceDetail detail, GatewayView gateway, Instant now) {
-        Instant recordedSince = history.sampledAt()
-                .minus(interval.multipliedBy(history.heartbeats().size() - 1L));
+    static HourCharts of(NamespaceHistory history, Duration interval, GatewayView gateway, Instant now) {
+        Instant recordedSince =
+                history.sampledAt().minus(interval.multipliedBy(history.joined().size() - 1L));
         Instant earliest = history.leaders().stream()
                 .filter(span -> span.term() > 0)
                 .map(LeaderSpan::since)
                 .findFirst()
                 .filter(recordedSince::isAfter)
                 .orElse(recordedSince);
-        return new HourCharts(
-                history, interval, TimeAxis.covering(earliest, now), recordedSince, detail.nodeTimeout(), gateway);
+        return new HourCharts(history, interval, TimeAxis.covering(earliest, now), recordedSince, gateway);
     }
 
     /** Returns whether any node joined or left during the recorded period. */
     public boolean hasNodes() {
-        return Samples.sum(List.of(history.joined(), history.left())).largest() > 0;
+        return history.joined().largest() > 0 || history.left().largest() > 0;
     }
 
     /**
@@ -76,66 +65,6 @@ public record HourCharts(
 
     private Samples aligned(Samples samples) {
         return axis.align(samples, history.sampledAt(), interval);
-    }
-
-    public Sparkline heartbeats() {
-        return Sparkline.of(
-                aligned(history.heartbeats()), withHeadroom(history.heartbeats().largest()));
-    }
-
-    /**
-     * Returns a y axis maximum slightly above the largest value. Without this headroom, a constant series would fill
-     * the whole chart and look like a solid box.
-     */
-    private static int withHeadroom(int largest) {
-        return Math.toIntExact(Math.max(1, largest * 9L / 8));
-    }
-
-    /**
-     * Returns the heartbeats per second during the latest sampling interval, such as "5.8", or empty if there are no
-     * samples yet.
-     */
-    public Optional<String> rate() {
-        return newest(history.heartbeats()).map(this::perSecond);
-    }
-
-    public String highestRate() {
-        return perSecond(history.heartbeats().largest());
-    }
-
-    private String perSecond(int heartbeats) {
-        return Formats.decimal(heartbeats / (double) interval.toSeconds());
-    }
-
-    public Sparkline heartbeatAge() {
-        return Sparkline.of(aligned(history.heartbeatAgeMillis()), heartbeatAgeRange());
-    }
-
-    /**
-     * Returns the y coordinate of the horizontal line that marks the node timeout on the {@link #heartbeatAge} chart.
-     */
-    public double timeoutLine() {
-        return Sparkline.y(nodeTimeout.toMillis(), heartbeatAgeRange());
-    }
-
-    private int heartbeatAgeRange() {
-        return withHeadroom(Math.max(
-                Math.toIntExact(nodeTimeout.toMillis()),
-                history.heartbeatAgeMillis().largest()));
-    }
-
-    /**
-     * Returns the latest 99th percentile of the nodes' heartbeat ages, formatted like "3.2 s". A node's heartbeat age
-     * is the time since its last heartbeat. Returns empty if there are no active or suspected nodes.
-     */
-    public Optional<String> currentHeartbeatAge() {
-        return newest(history.heartbeatAgeMillis())
-                .filter(millis -> millis >= 0)
-                .map(millis -> Formats.age(Duration.ofMillis(millis)));
-    }
-
-    private static Optional<Integer> newest(Samples samples) {
-        return samples.size() == 0 ? Optional.empty() : Optional.of(samples.last());
     }
 
     public ColumnChart changes() {

@@ -8,7 +8,6 @@ import io.rollcall.server.admin.view.LeaderView;
 import io.rollcall.server.admin.view.NamespaceHistory;
 import io.rollcall.server.admin.view.NamespaceHistory.LeaderSpan;
 import io.rollcall.server.admin.view.NamespaceSummary;
-import io.rollcall.server.admin.view.Samples;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.Parameters;
@@ -26,7 +25,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Converts a namespace to JSON. */
 final class NamespaceJson {
@@ -144,16 +142,8 @@ final class NamespaceJson {
                 .put(
                         "leaders",
                         history.leaders().stream().map(NamespaceJson::leader).toList())
-                .put("heartbeats", history.heartbeats().stream().toArray())
-                .put("heartbeat_age", durations(history.heartbeatAgeMillis()))
                 .put("joined", history.joined().stream().toArray())
                 .put("left", history.left().stream().toArray());
-    }
-
-    private static List<@Nullable Duration> durations(Samples millis) {
-        return millis.stream()
-                .<@Nullable Duration>mapToObj(sample -> sample < 0 ? null : Duration.ofMillis(sample))
-                .toList();
     }
 
     private static JsonObject leader(LeaderSpan span) {

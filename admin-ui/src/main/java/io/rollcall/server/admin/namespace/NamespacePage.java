@@ -58,7 +58,7 @@ public record NamespacePage(Pages pages, Clock clock) {
                         RingDiagram.fits(detail.summary().cluster()) ? List.of() : List.of(detail.summary()), charts),
                 facade.incidents().of(name, Instant.MIN, MAX_PERIODS).orElseThrow(Viewer::noSuchNamespace),
                 charts.history(name)
-                        .map(hour -> HourCharts.of(hour, charts.gatewayHistory().interval(), detail, gateway, now)),
+                        .map(hour -> HourCharts.of(hour, charts.gatewayHistory().interval(), gateway, now)),
                 facade.managed(name).isPresent(),
                 facade.namespaces().idleStatus(name, detail.summary().cluster(), now),
                 viewer.access(),

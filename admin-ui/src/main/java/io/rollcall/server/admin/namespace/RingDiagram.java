@@ -10,8 +10,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The diagram of a small namespace. The nodes are on a ring, clockwise in id order from the top, and a line connects
- * the leader to every other ready member. Lengths are in SVG user units, with the origin at the center of
+ * The diagram of a small namespace. The nodes are on a ring, clockwise in id order from the top. No lines connect
+ * them, because the gateway knows nothing about the network between them. Lengths are in SVG user units, with the origin at the center of
  * the ring.
  *
  * @param leader the leader, or empty if there is none
@@ -33,43 +33,10 @@ public record RingDiagram(List<Mark> marks, Optional<Mark> leader, double radius
     /** A node's marker on the ring. Its id label is centered at {@code labelX} and {@code labelY}. */
     public record Mark(NodeRow node, boolean isLeader, String x, String y, String labelX, String labelY) {
 
-        /**
-         * Returns the CSS class of the line from this node to the leader. The class depends on the node's last leader
-         * report:
-         *
-         * <ul>
-         *   <li>{@code agrees}: the report matches the recorded leader and term.
-         *   <li>{@code differs}: the report names another leader or an older term.
-         *   <li>{@code refused}: the report differs, and the gateway refused it.
-         *   <li>{@code unreported}: the node has sent no report, or its report is merely outdated (see
-         *       {@code ClaimView.superseded}).
-         * </ul>
-         */
-        public String lineClass() {
-            return node.registration()
-                    .flatMap(NodeView::claim)
-                    .filter(claim -> !claim.superseded())
-                    .map(claim ->
-                            claim.matchesRegistry() ? "agrees" : claim.refusal().isEmpty() ? "differs" : "refused")
-                    .orElse("unreported");
+        /** Returns whether the node's latest leader report differs from the gateway's record. */
+        public boolean reportDiffers() {
+            return node.registration().flatMap(DifferingClaims::claimOf).isPresent();
         }
-    }
-
-    /** Returns the markers of the nodes that the diagram connects to the leader with a line. */
-    public List<Mark> followers() {
-        return marks.stream()
-                .filter(mark -> leader.isPresent()
-                        && !mark.isLeader()
-                        && mark.node()
-                                .registration()
-                                .filter(node -> node.isOffered() && node.isLeaderEligible())
-                                .isPresent())
-                .toList();
-    }
-
-    /** Returns whether any line between a node and the leader has the given CSS class (see {@link Mark#lineClass}). */
-    public boolean hasLine(String lineClass) {
-        return followers().stream().anyMatch(mark -> mark.lineClass().equals(lineClass));
     }
 
     /** Returns whether the nodes fit on the ring. */

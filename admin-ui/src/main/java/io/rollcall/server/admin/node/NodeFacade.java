@@ -5,6 +5,7 @@ import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.view.Diagnosis;
 import io.rollcall.server.admin.view.IdentityRow;
 import io.rollcall.server.admin.view.NamespaceDetail;
+import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.view.NodeReport;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
@@ -126,6 +127,11 @@ public final class NodeFacade {
                 .filter(found -> backend.readiness().hasCompleteNodeList(found.name())
                         && found.barrier().hasAnsweredWrites())
                 .isPresent();
+    }
+
+    /** Returns one issue for some of a namespace's nodes, which must not be ready for the same reason. */
+    public Issue issueOf(NamespaceSummary namespace, List<NodeHealth> nodes) {
+        return backend.issues().ofNodes(access.visible(namespace.name()).orElseThrow(), namespace.cluster(), nodes);
     }
 
     /** Returns the issues that concern one node. */

@@ -5,6 +5,7 @@ import static java.util.Comparator.comparing;
 import io.rollcall.server.admin.view.GatewayView;
 import io.rollcall.server.admin.view.IssueRow;
 import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.health.Health;
 import java.time.Instant;
@@ -29,19 +30,21 @@ public record Alerts(Instant now, List<IssueRow> rows, int total, List<Namespace
     static final int MAX_ROWS = 25;
     private static final int MAX_MUTED_ROWS = 5;
 
-    static Alerts of(GatewayView gateway, List<NamespaceSummary> namespaces, Instant now) {
+    static Alerts of(AdminFacade facade, GatewayView gateway, List<NamespaceSummary> namespaces, Instant now) {
         List<IssueRow> rows = new ArrayList<>();
         gateway.issues().forEach(issue -> rows.add(new IssueRow(issue, List.of())));
         Map<Issue, List<NamespaceSummary>> shared = new LinkedHashMap<>();
+        SilentMachines machines = new SilentMachines();
         for (NamespaceSummary namespace : namespaces) {
             for (Issue issue : namespace.unmutedIssues()) {
                 if (issue.nodes().isEmpty()) {
                     shared.computeIfAbsent(issue, first -> new ArrayList<>()).add(namespace);
-                } else {
+                } else if (!machines.offer(facade, namespace, issue)) {
                     rows.add(new IssueRow(issue, List.of(namespace)));
                 }
             }
         }
+        rows.addAll(machines.rows(facade));
         shared.forEach((issue, affected) -> rows.add(new IssueRow(issue, affected)));
         rows.sort(comparing((IssueRow row) -> row.issue().severity())
                 .thenComparing(row -> row.namespaces().size() == 1)

@@ -1,7 +1,6 @@
 package io.rollcall.server.admin.overview;
 
 import io.javalin.config.RoutesConfig;
-import io.rollcall.server.admin.namespace.NamespaceOrder;
 import io.rollcall.server.admin.view.BackupView;
 import io.rollcall.server.admin.view.GatewayView;
 import io.rollcall.server.admin.view.NamespaceHistory;
@@ -16,16 +15,26 @@ import io.rollcall.server.admin.web.chart.ChartFacade;
 import io.rollcall.server.admin.web.chart.FleetMap;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Serves {@code /}, which shows issues, totals, incidents, the fleet map (a grid with one cell per node) and the
+ * Serves {@code /}, which shows totals, issues, past incidents, the fleet map (a grid with one cell per node) and the
  * leaders of the last hour.
  */
 public record OverviewPage(Pages pages, Clock clock) {
+
+    private static final int MAX_SMALL_CLUSTER = 64;
+
+    /** The map has room for a limited number of clusters. It prefers those with issues, and then the large ones. */
+    private static final Comparator<NamespaceSummary> MAP_ORDER = Comparator.comparing(
+                    (NamespaceSummary namespace) -> namespace.worstSeverity().isEmpty())
+            .thenComparing(NamespaceSummary::health)
+            .thenComparing(namespace -> namespace.nodes() <= MAX_SMALL_CLUSTER)
+            .thenComparing(NamespaceSummary::name);
 
     public void register(RoutesConfig routes) {
         routes.get("/", ctx -> pages.renderLive(ctx, () -> view(Viewer.of(ctx))));
@@ -40,36 +49,32 @@ public record OverviewPage(Pages pages, Clock clock) {
         Map<String, NamespaceHistory> histories = histories(namespaces, charts);
         boolean isEmpty = namespaces.stream().allMatch(namespace -> namespace.nodes() == 0);
         Optional<BackupView> backup = facade.gateways().backup();
-        Totals totals = Totals.of(
-                namespaces,
-                histories.values(),
-                charts.gatewayHistory(),
-                viewer.access().canViewAll(),
-                backup);
+        Totals totals =
+                new Totals(namespaces, charts.gatewayHistory(), viewer.access().canViewAll(), backup);
         ApiEquivalent api = new ApiEquivalent("/api/v1/namespaces");
         return View.ofAll(
                 namespaces,
                 "Overview",
                 "overview",
                 api,
-                new Part("overview-attention", "overview/attention.jte", Alerts.of(gateway, namespaces, now)),
+                new Part("overview-totals", "overview/totals.jte", totals),
+                new Part("overview-attention", "overview/attention.jte", Alerts.of(facade, gateway, namespaces, now)),
                 new Part(
                         "overview-next",
                         "overview/next.jte",
                         GettingStarted.of(viewer, namespaces, gateway.address(), backup)),
-                new Part("overview-totals", "overview/totals.jte", totals),
                 new Part("overview-incidents", "overview/incidents.jte", RecentIncidents.of(facade.incidents(), now)),
                 // The node grid is split into two parts. "overview-map" is the container, which a refresh never
                 // replaces. "overview-cells" holds the data, which a refresh does replace, and which fleet.js then
                 // draws into the container.
                 new Part("overview-map", "overview/map.jte", !isEmpty),
-                new Part("overview-cells", "fleet/cells.jte", FleetMap.of(sortedBySeverity(namespaces), charts)),
+                new Part("overview-cells", "fleet/cells.jte", FleetMap.of(inMapOrder(namespaces), charts)),
                 new Part("overview-leaders", "overview/leaders.jte", LeaderTimeline.of(histories, charts, now)),
                 new Part("overview-foot", "overview/foot.jte", new Footer(gateway, charts.gatewayHistory())));
     }
 
-    private static List<NamespaceSummary> sortedBySeverity(List<NamespaceSummary> namespaces) {
-        return namespaces.stream().sorted(NamespaceOrder.SEVERITY.comparator()).toList();
+    private static List<NamespaceSummary> inMapOrder(List<NamespaceSummary> namespaces) {
+        return namespaces.stream().sorted(MAP_ORDER).toList();
     }
 
     private static Map<String, NamespaceHistory> histories(List<NamespaceSummary> namespaces, ChartFacade charts) {

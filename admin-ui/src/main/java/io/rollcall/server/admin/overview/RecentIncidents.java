@@ -7,13 +7,13 @@ import java.time.Instant;
 
 /**
  * The model of the incident list on the overview page. The list covers the last day, and all namespaces that the user
- * may see.
+ * may see. It omits ongoing incidents, because the page already lists their causes as issues.
  */
 public record RecentIncidents(IncidentReport report, Instant now) {
     private static final int MAX_PERIODS = 30;
 
     static RecentIncidents of(IncidentFacade incidents, Instant now) {
-        return new RecentIncidents(incidents.ofAll(now.minus(IncidentStrip.LENGTH), MAX_PERIODS), now);
+        return new RecentIncidents(incidents.endedAfter(now.minus(IncidentStrip.LENGTH), MAX_PERIODS), now);
     }
 
     /** Returns whether recording began less than a day ago, in which case earlier incidents may be missing. */

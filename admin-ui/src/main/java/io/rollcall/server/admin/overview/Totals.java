@@ -3,14 +3,12 @@ package io.rollcall.server.admin.overview;
 import io.rollcall.protocol.NodeState;
 import io.rollcall.server.admin.view.BackupView;
 import io.rollcall.server.admin.view.GatewayHistory;
-import io.rollcall.server.admin.view.NamespaceHistory;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.view.Samples;
 import io.rollcall.server.admin.web.Formats;
 import io.rollcall.server.admin.web.chart.Sparkline;
 import io.rollcall.server.registry.health.Health;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -18,30 +16,11 @@ import java.util.stream.IntStream;
 /**
  * The numbers at the top of the overview.
  *
- * @param heartbeats the number of heartbeats in each interval, summed over all namespaces
  * @param showsLatency whether the user may see the call latency, which covers all namespaces
  * @param backup the last backup, or empty if the user may not see it
  */
 public record Totals(
-        List<NamespaceSummary> namespaces,
-        Samples heartbeats,
-        GatewayHistory gateway,
-        boolean showsLatency,
-        Optional<BackupView> backup) {
-
-    static Totals of(
-            List<NamespaceSummary> namespaces,
-            Collection<NamespaceHistory> histories,
-            GatewayHistory gateway,
-            boolean showsLatency,
-            Optional<BackupView> backup) {
-        return new Totals(
-                namespaces,
-                Samples.sum(histories.stream().map(NamespaceHistory::heartbeats).toList()),
-                gateway,
-                showsLatency,
-                backup);
-    }
+        List<NamespaceSummary> namespaces, GatewayHistory gateway, boolean showsLatency, Optional<BackupView> backup) {
 
     /** Counts the clusters that have this health. Muted clusters are left out, because {@link #muted} counts them. */
     public long count(Health health) {
@@ -65,22 +44,6 @@ public record Totals(
     }
 
     /**
-     * Returns the heartbeats per second during the latest sampling interval, such as "603" or "5.8", or empty if there
-     * are no samples yet.
-     */
-    public Optional<String> heartbeatRate() {
-        if (heartbeats.size() == 0) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                Formats.decimal(heartbeats.last() / (double) gateway.interval().toSeconds()));
-    }
-
-    public Sparkline heartbeatLine() {
-        return Sparkline.of(heartbeats);
-    }
-
-    /**
      * Returns the gateway's most recent p99 call latency in milliseconds, such as "1.8", or empty if there were no
      * calls in the last hour.
      */
@@ -97,10 +60,8 @@ public record Totals(
         return Sparkline.of(gateway.latencyMicros());
     }
 
-    /** Returns the period that the sparklines cover. */
+    /** Returns the period that the sparkline covers. */
     public Duration window() {
-        return gateway.interval()
-                .multipliedBy(
-                        Math.max(heartbeats.size(), gateway.latencyMicros().size()));
+        return gateway.interval().multipliedBy(gateway.latencyMicros().size());
     }
 }

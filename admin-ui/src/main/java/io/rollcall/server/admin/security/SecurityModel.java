@@ -20,8 +20,7 @@ import java.util.Optional;
 /**
  * The model of the Security page.
  *
- * @param validity the chart of the {@value #MAX_BARS} certificates that expire soonest
- * @param credentials the total number of certificates
+ * @param credentials the certificates of the gateway and of the CAs, ordered by expiry time
  * @param blocks the blocked certificates, most recently blocked first
  * @param access the signed-in user's roles
  * @param reloads the reloads of configuration, certificate and key files, newest first
@@ -29,15 +28,14 @@ import java.util.Optional;
  * @param now the time of rendering
  */
 public record SecurityModel(
-        ValidityChart validity,
-        int credentials,
+        List<CertificateValidity> credentials,
         List<CertificateBlock> blocks,
         RoleBindings access,
         List<GatewayEvent> reloads,
         List<RefusedCallers> refused,
         Optional<BackupView> backup,
         Instant now) {
-    static final int MAX_BARS = 40;
+    public static final int MAX_EXPIRING = 40;
     private static final int MAX_CALLERS = 4;
     private static final int MAX_RELOADS = 10;
     private static final int MAX_REFUSALS = 1_000;
@@ -45,8 +43,6 @@ public record SecurityModel(
     static SecurityModel of(Viewer viewer, Instant now) {
         EventFacade log = viewer.facade().events();
         List<CertificateValidity> credentials = viewer.facade().security().credentials();
-        ValidityChart validity =
-                ValidityChart.of(credentials.stream().limit(MAX_BARS).toList(), now);
         List<CertificateBlock> blocks = viewer.facade().security().blocks();
         List<GatewayEvent> reloads = newest(log, EventKind.CONFIGURATION, MAX_RELOADS);
         List<GatewayEvent> refusals = newest(log, EventKind.REFUSAL, MAX_REFUSALS);
@@ -54,8 +50,7 @@ public record SecurityModel(
                 .map(reason -> new RefusedCallers(reason, latestByCaller(refusals, reason.reason())))
                 .toList();
         return new SecurityModel(
-                validity,
-                credentials.size(),
+                credentials,
                 blocks,
                 viewer.access(),
                 reloads,
@@ -66,6 +61,13 @@ public record SecurityModel(
 
     private static List<GatewayEvent> newest(EventFacade log, EventKind kind, int limit) {
         return log.find(EventQuery.newest(limit).ofKind(kind)).events();
+    }
+
+    /** Returns the certificates that have expired or expire soon. */
+    public List<CertificateValidity> expiring() {
+        return credentials.stream()
+                .filter(certificate -> certificate.expiresSoon(now))
+                .toList();
     }
 
     /** Returns whether the signed-in user may block certificates in at least one namespace. */
@@ -93,13 +95,7 @@ public record SecurityModel(
         Map<String, GatewayEvent> byCaller = new LinkedHashMap<>();
         refusals.stream()
                 .filter(event -> event.reason().equals(reason))
-                .forEach(event -> byCaller.putIfAbsent(event.caller() + " " + host(event.address()), event));
+                .forEach(event -> byCaller.putIfAbsent(event.caller() + " " + event.host(), event));
         return byCaller.values().stream().limit(MAX_CALLERS).toList();
-    }
-
-    /** Returns an address without its port, so that all connections from one host count as the same caller. */
-    private static String host(String address) {
-        int port = address.lastIndexOf(':');
-        return port < 0 ? address : address.substring(0, port);
     }
 }

@@ -4,15 +4,18 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A page of events in which an event and its repeats share one row. Repeats need not be adjacent, because a node that
- * keeps restarting causes several events in turn. The rows are ordered by their newest events. For example, the four
+ * keeps restarting causes several events in turn. Events of different epochs never share a row. The rows are ordered by their newest events. For example, the four
  * events on the left become the two rows on the right:
  *
  * <pre>
@@ -37,11 +40,13 @@ public record FoldedEvents(List<Row> rows, Optional<EventId> next, Optional<Inst
     private static final int EVENTS_PER_ROW = 5;
     private static final int MAX_EVENTS = 1_000;
 
-    private static final Pattern HOST_AND_PORT = Pattern.compile("^(\\[.*]|[^:]*):\\d+$");
     private static final Pattern DIGITS = Pattern.compile("\\d+");
 
-    /** @param events an event and its earlier repeats, newest first */
-    public record Row(List<GatewayEvent> events) {
+    /**
+     * @param events an event and its earlier repeats, newest first
+     * @param epoch the epoch in which the events occurred, or empty if it is unknown
+     */
+    public record Row(List<GatewayEvent> events, Optional<Epoch> epoch) {
         public Row {
             events = List.copyOf(events);
         }
@@ -61,15 +66,18 @@ public record FoldedEvents(List<Row> rows, Optional<EventId> next, Optional<Inst
      *
      * @param source returns the events for a query. It must omit the fields that the user may not see. Otherwise, the
      *     user could tell from the grouping whether two events differ in a hidden field.
+     * @param epochChanges further events that reveal the epochs, but are not listed
      */
-    public static FoldedEvents of(EventQuery query, Function<EventQuery, EventPage> source) {
+    public static FoldedEvents of(
+            EventQuery query, Function<EventQuery, EventPage> source, List<GatewayEvent> epochChanges) {
         EventPage page = source.apply(query.limitedTo(Math.min(query.limit() * EVENTS_PER_ROW, MAX_EVENTS)));
+        Map<EventId, Epoch> epochs = Epoch.ofEach(Stream.concat(page.events().stream(), epochChanges.stream()));
         List<List<GatewayEvent>> rows = new ArrayList<>();
         Map<List<?>, List<GatewayEvent>> oldestRows = new HashMap<>();
         Optional<EventId> last = Optional.empty();
         boolean hasOlder = page.hasOlder();
         for (GatewayEvent event : page.events()) {
-            List<?> key = key(event);
+            List<?> key = key(event, Optional.ofNullable(epochs.get(event.id())));
             List<GatewayEvent> row = oldestRows.get(key);
             if (row == null
                     || event.time()
@@ -86,20 +94,32 @@ public record FoldedEvents(List<Row> rows, Optional<EventId> next, Optional<Inst
             row.add(event);
             last = Optional.of(event.id());
         }
-        return new FoldedEvents(rows.stream().map(Row::new).toList(), hasOlder ? last : Optional.empty(), page.since());
+        List<Row> folded = rows.stream()
+                .map(events -> new Row(
+                        events, Optional.ofNullable(epochs.get(events.get(0).id()))))
+                .toList();
+        return new FoldedEvents(folded, hasOlder ? last : Optional.empty(), page.since());
+    }
+
+    /** Splits the rows into the epochs that they belong to, newest first. The rows must be of one namespace. */
+    public List<List<Row>> byEpoch() {
+        return List.copyOf(rows.stream()
+                .collect(Collectors.groupingBy(Row::epoch, LinkedHashMap::new, Collectors.toList()))
+                .values());
     }
 
     /**
      * Returns the values that must be equal for events to share a row. The caller's port and the numbers in the message
      * are left out, because they change with each attempt.
      */
-    private static List<?> key(GatewayEvent event) {
+    private static List<?> key(GatewayEvent event, Optional<Epoch> epoch) {
         return List.of(
+                epoch,
                 event.namespace(),
                 event.summary(),
                 event.nodes(),
                 event.caller(),
-                HOST_AND_PORT.matcher(event.address()).replaceFirst("$1"),
+                event.host(),
                 event.certificate(),
                 event.cause(),
                 DIGITS.matcher(event.message()).replaceAll(""));

@@ -1,8 +1,11 @@
 package io.rollcall.server.admin.view;
 
+import io.rollcall.server.registry.advice.Severity;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.regex.Pattern;
 
 /**
  * An event from the audit log, or from the replicated state of a gateway cluster.
@@ -25,6 +28,8 @@ import java.util.OptionalLong;
  * @param message human-readable details
  * @param remedy how to fix the cause of a refusal, or empty if there is no advice
  * @param nodes the IDs of all nodes that the event concerns, in ascending order
+ * @param severity how serious the event is, or empty if it is routine
+ * @param epoch the epoch of a change to the registry, or empty for any other event
  */
 public record GatewayEvent(
         EventId id,
@@ -43,7 +48,23 @@ public record GatewayEvent(
         String message,
         String remedy,
         List<Integer> nodes,
-        EventOrigin origin) {
+        EventOrigin origin,
+        Optional<Severity> severity,
+        Optional<EpochMark> epoch) {
+    private static final Pattern HOST_AND_PORT = Pattern.compile("^(\\[.*]|[^:]*):\\d+$");
+
+    /**
+     * What one change to the registry reveals about its epoch.
+     *
+     * @param run the name of the epoch's run, or empty if the change does not name one
+     * @param isStart whether a node began to create the epoch's cluster with this change
+     */
+    public record EpochMark(long number, Optional<String> run, boolean isStart) {}
+
+    /** Returns the caller's address without its port, which differs for each connection. */
+    public String host() {
+        return HOST_AND_PORT.matcher(address).replaceFirst("$1");
+    }
 
     /**
      * Returns a copy for a user who may not view all namespaces. The copy omits the IP address of a console user. It
@@ -69,7 +90,9 @@ public record GatewayEvent(
                 message,
                 remedy,
                 nodes,
-                origin);
+                origin,
+                severity,
+                epoch);
     }
 
     /** Returns the path of the event's page. */

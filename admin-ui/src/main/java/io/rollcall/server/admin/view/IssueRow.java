@@ -1,15 +1,29 @@
 package io.rollcall.server.admin.view;
 
 import io.rollcall.server.registry.advice.Issue;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One line of a list of issues.
  *
  * @param namespaces the affected namespaces. There are none for the gateway's own issue, and several for a shared cause
  *     such as a full disk
+ * @param machine the unverified name of the machine, if the issue is about the silent nodes of one machine
  */
-public record IssueRow(Issue issue, List<NamespaceSummary> namespaces) {
+public record IssueRow(Issue issue, List<NamespaceSummary> namespaces, Optional<String> machine) {
+    private static final int MAX_LISTED_NAMESPACES = 12;
+
+    public IssueRow(Issue issue, List<NamespaceSummary> namespaces) {
+        this(issue, namespaces, Optional.empty());
+    }
+
+    /** Returns the first few namespaces. */
+    public List<NamespaceSummary> listedNamespaces() {
+        return namespaces.stream().limit(MAX_LISTED_NAMESPACES).toList();
+    }
 
     /**
      * A link to the page on which the user can inspect or fix the issue. The label says what that page shows, such as
@@ -30,6 +44,10 @@ public record IssueRow(Issue issue, List<NamespaceSummary> namespaces) {
     }
 
     public Action action() {
+        if (machine.isPresent()) {
+            return new Action(
+                    "View the machine", "/search?q=" + URLEncoder.encode(machine.get(), StandardCharsets.UTF_8));
+        }
         String scope =
                 namespaces.size() == 1 ? "/namespaces/" + namespaces.get(0).name() : "";
         Action events = new Action("View the events", scope + "/events");

@@ -9,20 +9,11 @@ import java.util.OptionalInt;
  *
  * @param sampledAt the time of the latest samples, or the start of recording if there are none yet
  * @param leaders the successive leaders, oldest first; each span lasts until the next one begins
- * @param heartbeats the number of heartbeats accepted in each interval
- * @param heartbeatAgeMillis the 99th percentile of the nodes' heartbeat ages (the time since the last heartbeat),
- *     measured at the end of each interval. Failed nodes are excluded. A sample is -1 if there was no node to measure.
  * @param joined the number of nodes that joined in each interval
  * @param left the number of nodes that left in each interval; a node that registers again counts as both leaving and
  *     joining
  */
-public record NamespaceHistory(
-        Instant sampledAt,
-        List<LeaderSpan> leaders,
-        Samples heartbeats,
-        Samples heartbeatAgeMillis,
-        Samples joined,
-        Samples left) {
+public record NamespaceHistory(Instant sampledAt, List<LeaderSpan> leaders, Samples joined, Samples left) {
 
     /**
      * A period during which the leader did not change.

@@ -1,7 +1,6 @@
 package io.rollcall.server.admin.view;
 
 import com.google.common.primitives.ImmutableIntArray;
-import java.util.Collection;
 import java.util.stream.IntStream;
 
 /** A series of values measured at equal intervals, oldest first. The last value is the current one. Immutable. */
@@ -31,20 +30,5 @@ public record Samples(ImmutableIntArray values) {
     /** Returns the largest value, or 0 if no value is positive. */
     public int largest() {
         return Math.max(0, values.stream().max().orElse(0));
-    }
-
-    /**
-     * Returns the element-wise sum of several series, aligned at their newest values. Shorter series are padded with
-     * leading zeros.
-     */
-    public static Samples sum(Collection<Samples> all) {
-        int[] sum = new int[all.stream().mapToInt(Samples::size).max().orElse(0)];
-        for (Samples series : all) {
-            int offset = sum.length - series.size();
-            for (int i = 0; i < series.size(); i++) {
-                sum[offset + i] += series.values.get(i);
-            }
-        }
-        return of(sum);
     }
 }

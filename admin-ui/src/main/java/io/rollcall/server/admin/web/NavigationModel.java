@@ -18,9 +18,9 @@ public record NavigationModel(List<Entry> entries, String active, int namespaces
             new Entry("gateways", "/gateways", "Gateways"),
             new Entry("connect", "/connect", "Connect a node"),
             new Entry("teams", "/teams", "Teams"),
-            new Entry("users", "/accounts", "Users"),
+            new Entry("users", "/accounts", "Accounts"),
             new Entry("tokens", "/api-tokens", "Tokens"),
-            new Entry("account", "/account", "Account"));
+            new Entry("account", "/account", "My account"));
 
     /**
      * A link in the navigation bar.

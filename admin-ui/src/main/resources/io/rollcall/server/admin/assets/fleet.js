@@ -4,6 +4,9 @@ const STATES = { r: 'ready', j: 'joining', u: 'unready', s: 'suspected', f: 'fai
 
 const number = (value) => value.toLocaleString('en').replaceAll(',', '\u202f');
 
+// A cluster that would need more than MAX_ROWS rows in one column of the map gets the map's full width instead.
+const MAX_ROWS = 8;
+const COLUMN_WIDTH = 150; // The minimum, in pixels, as in overview.css.
 const groups = new Map(); // Maps a namespace's name to its DOM element, canvas, cells and cell positions.
 let drawnJson = ''; // The JSON text from which the map was most recently drawn.
 let size = 12; // The size of a cell, in pixels.
@@ -170,7 +173,7 @@ function draw(redrawAll) {
       group.hasIds = fleet.hasIds;
       group.places = place(cells, fleet.hasIds);
       group.description = describe(cells, fleet.nodesPerCell);
-      group.element.dataset.size = cells.length > 1_500 ? 'full' : cells.length > 400 ? 'wide' : 'usual';
+      group.element.dataset.size = cells.length > MAX_ROWS * Math.floor(COLUMN_WIDTH / size) ? 'full' : 'usual';
       changed.push(group);
     }
     group.names = names;

@@ -2,6 +2,7 @@ package io.rollcall.server.admin.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.admin.view.GatewayEvent.EpochMark;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,20 @@ class FoldedEventsTest {
 
     /** Adds an event that is older than the others. */
     private void add(int minutesAgo, String namespace, String summary, String address, String message) {
+        add(minutesAgo, namespace, summary, address, message, Optional.empty());
+    }
+
+    private void add(int minutesAgo, String summary, long epoch, String run, boolean isStart) {
+        add(minutesAgo, "alpha", summary, "", "", Optional.of(new EpochMark(epoch, Optional.ofNullable(run), isStart)));
+    }
+
+    private void add(
+            int minutesAgo,
+            String namespace,
+            String summary,
+            String address,
+            String message,
+            Optional<EpochMark> epoch) {
         events.add(new GatewayEvent(
                 new EventId(namespace, 10_000L - events.size()),
                 OptionalLong.empty(),
@@ -33,7 +48,9 @@ class FoldedEventsTest {
                 message,
                 "",
                 List.of(),
-                EventOrigin.AUDIT_LOG));
+                EventOrigin.AUDIT_LOG,
+                Optional.empty(),
+                epoch));
     }
 
     private void add(int minutesAgo, String summary) {
@@ -41,11 +58,17 @@ class FoldedEventsTest {
     }
 
     private FoldedEvents fold(EventQuery rows) {
-        return FoldedEvents.of(rows, query -> {
-            List<GatewayEvent> matches = events.stream().filter(query::matches).toList();
-            return new EventPage(
-                    matches.stream().limit(query.limit()).toList(), matches.size() > query.limit(), Optional.empty());
-        });
+        return FoldedEvents.of(
+                rows,
+                query -> {
+                    List<GatewayEvent> matches =
+                            events.stream().filter(query::matches).toList();
+                    return new EventPage(
+                            matches.stream().limit(query.limit()).toList(),
+                            matches.size() > query.limit(),
+                            Optional.empty());
+                },
+                List.of());
     }
 
     @Test
@@ -92,5 +115,34 @@ class FoldedEventsTest {
         assertThat(pages).allMatch(page -> page.rows().size() <= 2);
         assertThat(pages.stream().flatMap(page -> page.rows().stream()).flatMap(row -> row.events().stream()))
                 .containsExactlyInAnyOrderElementsOf(events);
+    }
+
+    @Test
+    void events_areGroupedByEpoch_andNeverFoldedAcrossEpochs() {
+        add(0, "muted");
+        add(1, "ready", 2, null, false);
+        add(2, "ready", 2, null, false);
+        add(3, "chosen", 2, "seed-2", true);
+        add(4, "muted");
+        add(5, "ready", 1, null, false);
+        add(6, "chosen", 1, "seed-1", true);
+        add(7, "chosen", 1, "of a deleted namespace", true);
+        add(8, "muted");
+
+        assertThat(fold(EventQuery.newest(9)).byEpoch())
+                .map(rows -> rows.get(0)
+                                .epoch()
+                                .map(epoch -> epoch.number() + " " + epoch.run().orElseThrow() + " "
+                                        + epoch.start().orElseThrow().getEpochSecond())
+                                .orElse("none")
+                        + rows.stream()
+                                .map(row ->
+                                        row.events().size() + " " + row.newest().summary())
+                                .toList())
+                .containsExactly(
+                        "2 seed-2 -180[1 muted, 2 ready, 1 chosen]",
+                        "1 seed-1 -360[1 muted, 1 ready, 1 chosen]",
+                        "1 of a deleted namespace -420[1 chosen]",
+                        "none[1 muted]");
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.view;
 
+import java.util.Optional;
 import io.rollcall.server.admin.web.Formats;
 import io.rollcall.server.base.identity.NamespaceName;
 import java.time.Instant;
@@ -29,7 +30,7 @@ public final class SampleEvents {
                 "",
                 "",
                 List.of(node),
-                EventOrigin.AUDIT_LOG);
+                EventOrigin.AUDIT_LOG, Optional.empty(), Optional.empty());
     }
 
     /**
@@ -64,7 +65,7 @@ public final class SampleEvents {
                 message,
                 "remedy for " + reason,
                 namespace.isEmpty() ? List.of() : List.of(Integer.parseInt(claim.substring(claim.indexOf('/') + 1))),
-                EventOrigin.AUDIT_LOG);
+                EventOrigin.AUDIT_LOG, Optional.empty(), Optional.empty());
     }
 
     private static String spiffeId(String namespace, String claim) {

@@ -125,10 +125,10 @@ public final class GatewayFixture implements AutoCloseable {
         settings.put("node-timeout", "15s");
         settings.put("suspect-after", "10s");
         settings.putAll(options);
-        certs = configuration(namespaces);
+        certs = configuration(namespaces.isEmpty() ? List.of("unused") : namespaces);
         boolean isApplied =
                 settings.remove(APPLIED) != null || settings.get("store").equals("etcd");
-        Path generated = isApplied ? certs.dir().resolve("no-namespaces.yaml") : certs.configuration();
+        Path generated = isApplied || namespaces.isEmpty() ? certs.dir().resolve("no-namespaces.yaml") : certs.configuration();
         String ownFile = settings.remove(CONFIGURATION);
         GatewayConfig config = ConfigReader.read(ownFile == null ? generated : Path.of(ownFile), settings);
         leaseTiming = LeaseTiming.of(config.get(Setting.HEARTBEAT_INTERVAL), config.get(Setting.NODE_TIMEOUT));
@@ -207,6 +207,7 @@ public final class GatewayFixture implements AutoCloseable {
                 namespaces,
                 options);
     }
+
 
     /** Returns the settings of a new gateway cluster on a real etcd, in which no lease expires during a test. */
     public static Map<String, String> clusterOptions() {
@@ -419,6 +420,11 @@ public final class GatewayFixture implements AutoCloseable {
     public static LiveTimings changesOnlyTimings(int maxStreams) {
         return new LiveTimings(
                 maxStreams, Duration.ofMillis(20), Duration.ZERO, Duration.ofHours(1), Duration.ofHours(1));
+    }
+
+    /** Advances only the monotonic clock of the console's rate limits and caches, which otherwise stands still. */
+    public void advanceTicker(Duration time) {
+        ticker.advance(time);
     }
 
     public void advanceTime(Duration time) {

@@ -175,7 +175,7 @@ class NodePagesTest extends GatewayConsoleTest {
         assertThat(browser.get("/namespaces/alpha").body())
                 .containsPattern("class=\"unrecorded\" width=\"[0-9.]+%\"")
                 .contains(
-                        "Node timeout: 15 s",
+                        
                         "10 <span class=\"unit\">joined, 0 left",
                         "Gray areas have no data. The gateway started at");
         assertThat(browser.get("/namespaces/beta").body()).doesNotContain("Joins and leaves");
@@ -253,15 +253,15 @@ class NodePagesTest extends GatewayConsoleTest {
         fixture.report("alpha", 3, 4, 91);
         fixture.report("alpha", 5, 1, 92);
         String page = browser.get("/namespaces/alpha").body();
-        assertThat(Pattern.compile("class=\"spoke (\\w+)\" x1")
+        assertThat(Pattern.compile("class=\"differs\" data-node=\"(\\d+)\"")
                         .matcher(page)
                         .results()
                         .map(line -> line.group(1)))
-                .containsExactly("differs", "refused", "unreported", "agrees");
+                .containsExactly("2", "3");
         assertThat(page)
                 .as("the ring draws the leader once and has one legend")
                 .containsOnlyOnce("<title>node 1, ready, leader")
-                .containsOnlyOnce("class=\"legend");
+                .containsOnlyOnce("class=\"legend").contains("leader report differs").doesNotContain("<line ");
         assertThat(page)
                 .as("refused claims are listed first")
                 .containsSubsequence(
@@ -458,7 +458,7 @@ class NodePagesTest extends GatewayConsoleTest {
             assertThat(browser.get(path).body())
                     .as(path)
                     .containsOnlyOnce("Node 11 failed (lease expired)")
-                    .contains("3 times since", "console/admin: block-certificate")
+                    .contains("3 times since", "admin blocked a certificate of alpha/node/11: stolen")
                     .doesNotContain("from node 11 was accepted", "request from node 11 was refused", "admin signed in");
         }
         for (String path : List.of("/events?kind=all", "/api/v1/audit")) {

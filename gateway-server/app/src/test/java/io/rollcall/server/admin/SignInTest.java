@@ -37,9 +37,9 @@ class SignInTest extends GatewayConsoleTest {
                 fixture.newBrowser().post("/signin", Map.of("user", "root", "password", fixture.password()));
 
         assertThat(wrong.statusCode()).isEqualTo(401);
-        assertThat(wrong.body()).contains("User name or password is wrong.");
+        assertThat(wrong.body()).contains("Account name or password is wrong.");
         assertThat(unknown.statusCode()).isEqualTo(401);
-        assertThat(unknown.body()).contains("User name or password is wrong.");
+        assertThat(unknown.body()).contains("Account name or password is wrong.");
         assertThat(wrong.headers().firstValue("Set-Cookie")).isEmpty();
     }
 

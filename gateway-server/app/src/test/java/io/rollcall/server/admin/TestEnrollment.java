@@ -119,6 +119,10 @@ public record TestEnrollment(GatewayFixture fixture) {
 
     /** Uses a token to add an identity that has not renewed its certificate from the first CA. */
     public EnrolledIdentity enroll(JoinTokenRecord token, String name, Duration age) {
+        return enroll(token, name, "host-" + IdentityName.parse(name).name(), age);
+    }
+
+    EnrolledIdentity enroll(JoinTokenRecord token, String name, String machine, Duration age) {
         IdentityName identity = IdentityName.parse(name);
         Instant time = Instant.now().minus(age);
         put(get(Kind.JOIN_TOKEN, token.namespace().key(token.id()), JoinTokenRecord.class)
@@ -130,7 +134,7 @@ public record TestEnrollment(GatewayFixture fixture) {
                 token.id(),
                 token.createdBy(),
                 null,
-                "host-" + identity.name(),
+                machine,
                 token.options().ephemeral(),
                 null,
                 time,

@@ -99,10 +99,10 @@ public final class TestGateway implements AutoCloseable {
                 .recordReport(namespace, report, namespace.submit(report).join());
     }
 
-    /** Adds samples of 100 heartbeats, a heartbeat age of 4.1 s and a latency of 1.7 ms to the history. */
+    /** Adds samples to the history, each with a latency of 1.7 ms. */
     public void sample(int count) {
         for (int i = 0; i < count; i++) {
-            gateway.adminListeners.lastHour().sample(name -> 100, name -> 4_100, () -> 1_700);
+            gateway.adminListeners.lastHour().sample(() -> 1_700);
         }
     }
 

@@ -24,7 +24,6 @@ import io.rollcall.server.api.watch.ChangeMessages;
 import io.rollcall.server.api.watch.WatchService;
 import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.config.LeaseSettings;
-import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.threads.SharedExecutors;
 import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.registry.LostBranchDetector;
@@ -87,14 +86,6 @@ public final class GatewayService implements BindableService {
 
     public LeaseRenewer renewer() {
         return renewer;
-    }
-
-    /**
-     * Returns how many of the namespace's heartbeats were acknowledged since this method was last called for that
-     * namespace.
-     */
-    public long takeHeartbeatCount(NamespaceName namespace) {
-        return heartbeats.takeHeartbeatCount(namespace);
     }
 
     /**

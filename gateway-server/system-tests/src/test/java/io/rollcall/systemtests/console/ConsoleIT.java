@@ -100,7 +100,6 @@ class ConsoleIT {
             assertThat(page.getByTestId("leader").first()).containsText("1");
             assertThat(page.locator(".ring a:has(.elected) title"))
                     .hasText("node 1, ready, leader; reported leader: node 1, term 1");
-            assertThat(page.getByTestId("chart-heartbeat-age")).containsText(Pattern.compile("p99\\s*\\d+.* s"));
             ConsoleBrowser.screenshot(page, "namespace-light");
 
             // Advance the clock past the node timeout. Only nodes 2 and 3 send heartbeats meanwhile, so the leader's

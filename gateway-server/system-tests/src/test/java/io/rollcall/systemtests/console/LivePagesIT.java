@@ -179,7 +179,7 @@ class LivePagesIT extends ChromiumIT {
         addTwoNamespaces();
         String user = "a.person-with-a-long-name@department.example";
         Page page = open(display.scheme(), display.width(), "/accounts");
-        page.getByLabel("User name").fill(user);
+        page.getByLabel("Account name").fill(user);
         page.getByLabel("Role", new Page.GetByLabelOptions().setExact(true)).selectOption("operator");
         page.getByLabel("Namespaces (space-separated)").fill("orders-raft");
         click(page, "Add account");
@@ -259,7 +259,7 @@ class LivePagesIT extends ChromiumIT {
     }
 
     private static void signIn(Page page, String user, String password) {
-        page.getByLabel("User name").fill(user);
+        page.getByLabel("Account name").fill(user);
         page.getByLabel("Password").fill(password);
         click(page, "Sign in");
     }

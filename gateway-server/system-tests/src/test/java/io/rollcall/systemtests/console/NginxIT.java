@@ -428,7 +428,7 @@ class NginxIT {
             }
         }
 
-        page.getByLabel("User name").fill("admin");
+        page.getByLabel("Account name").fill("admin");
         page.getByLabel("Password").fill(ConsoleHttp.PASSWORD);
         page.getByLabel("Password").press("Enter");
         assertThat(page.getByTestId("user")).hasText("admin");

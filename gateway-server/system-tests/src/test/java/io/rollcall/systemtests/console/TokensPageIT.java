@@ -38,7 +38,7 @@ class TokensPageIT extends ChromiumIT {
 
         page.context().clearCookies();
         page.navigate(url("/api-tokens"));
-        page.getByLabel("User name").fill("anna");
+        page.getByLabel("Account name").fill("anna");
         page.getByLabel("Password").fill("the password of anna");
         click("Sign in");
         page.fill("#personal-token", "laptop");

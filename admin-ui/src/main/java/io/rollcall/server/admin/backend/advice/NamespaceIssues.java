@@ -114,6 +114,13 @@ public final class NamespaceIssues {
                 .toList();
     }
 
+    /** Returns one issue for nodes that are not ready for the same reason. The result is not cached. */
+    public Issue ofNodes(NamespaceName name, ClusterHealth cluster, List<NodeHealth> nodes) {
+        return diagnoser
+                .names()
+                .addTo(rules(name, cluster, views.clock().instant()).ofNodes(nodes), name.value());
+    }
+
     /** Explains why a node is not ready. If the node only waits for others, the result describes those. */
     private List<Issue> explain(NodeHealth node, ClusterIssues rules) {
         Optional<Issue> refusal =
@@ -130,7 +137,7 @@ public final class NamespaceIssues {
         if (node.reason() == NodeHealth.Reason.NO_READY_MEMBER) {
             return own.isEmpty() ? all : own; // The advice names the node that this one waits for.
         }
-        return node.reason().isAbsence() || !own.isEmpty() ? List.of(rules.ofNode(node)) : all;
+        return node.reason().isAbsence() || !own.isEmpty() ? List.of(rules.ofNodes(List.of(node))) : all;
     }
 
     private ClusterIssues rules(NamespaceName name, ClusterHealth cluster, Instant now) {

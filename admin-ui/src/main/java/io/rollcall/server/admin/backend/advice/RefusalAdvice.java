@@ -236,7 +236,7 @@ public final class RefusalAdvice {
     private static String of(ConsoleAudit.RefusalReason reason) {
         return switch (reason) {
             case WRONG_PASSWORD -> "ask the user whether they tried to sign in; if not, investigate the source address";
-            case PASSWORD_EXPIRED -> "if the user should have access, reset the password on the Users page";
+            case PASSWORD_EXPIRED -> "if the user should have access, reset the password on the Accounts page";
             case TOO_MANY_ATTEMPTS, TOO_BUSY -> "wait for the time shown on the sign-in page";
             case OIDC_REFUSED -> "check the gateway's oidc-* settings; for the cause, read " + GatewayLog.LOCATION;
             case NO_ROLE ->
@@ -244,9 +244,9 @@ public final class RefusalAdvice {
             case UNKNOWN_TOKEN -> "if the client should have access, create a new API token on the Tokens page";
             case CROSS_ORIGIN, CSRF_TOKEN_MISMATCH ->
                 "reload the console page; if the user did not make this request, find out which website sent it";
-            case FORBIDDEN -> "if the user should have access, grant a higher role on the Users page";
+            case FORBIDDEN -> "if the user should have access, grant a higher role on the Accounts page";
             case TOO_MANY_ACTIONS ->
-                "wait ten minutes; if the user did not make these requests, reset the password on the Users page";
+                "wait ten minutes; if the user did not make these requests, reset the password on the Accounts page";
             case FAILED -> "for the cause, read " + GatewayLog.LOCATION;
         };
     }

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,6 +73,22 @@ public record AuditEvents(
                         .min(Comparator.naturalOrder()));
     }
 
+    /**
+     * Returns the matching changes to the bootstrap state, which name an epoch's run and mark its start, in no
+     * particular order. Examines at most {@value #MAX_SEARCHED} audit records.
+     */
+    public List<GatewayEvent> findEpochChanges(EventQuery query) {
+        List<GatewayEvent> found = new ArrayList<>(replicated.find(query, names, ReplicatedEvent::isEpochChange));
+        try {
+            Scopes scopes = Scopes.of(query, audit.reader(), namespaceIds);
+            scan(query, scopes, Set.of(Category.CHANGE), MAX_SEARCHED, EventDescriber::mayChangeEpoch, found);
+        } catch (IOException e) {
+            // The page must still open while the disk is failing; see findLogged.
+            log.warn("the console cannot list epochs: {}", e.getMessage());
+        }
+        return found;
+    }
+
     private EventPage findLogged(EventQuery query) {
         try {
             return search(query);
@@ -90,13 +107,15 @@ public record AuditEvents(
         long since = Math.max(scopes.oldest(), query.period().firstNumber());
         List<GatewayEvent> found = new ArrayList<>();
         boolean hasOlder = false;
+        Predicate<String> mayMatch = text -> mayMatch(query, text);
         if (query.node().isEmpty() && query.reason().isEmpty() && query.text().isEmpty()) {
-            hasOlder = scan(query, scopes, categories, MAX_LISTED, found).isPresent();
+            hasOlder =
+                    scan(query, scopes, categories, MAX_LISTED, mayMatch, found).isPresent();
         } else {
             for (Category category : categories) {
                 since = Math.max(
                         since,
-                        scan(query, scopes, Set.of(category), MAX_SEARCHED, found)
+                        scan(query, scopes, Set.of(category), MAX_SEARCHED, mayMatch, found)
                                 .orElse(0));
             }
             found.sort(Comparator.comparing(GatewayEvent::id).reversed());
@@ -111,11 +130,17 @@ public record AuditEvents(
      * Searches the audit log, and adds the newest matching events to {@code found}. Adds at most
      * {@code query.limit() + 1} events.
      *
+     * @param mayMatch tests the raw text of a record, before the record is parsed
      * @return the record number of the last record that was examined, if the search stopped early because it had
      *     examined too many records or bytes; otherwise empty
      */
     private OptionalLong scan(
-            EventQuery query, Scopes scopes, Set<Category> categories, int maxRecords, List<GatewayEvent> found)
+            EventQuery query,
+            Scopes scopes,
+            Set<Category> categories,
+            int maxRecords,
+            Predicate<String> mayMatch,
+            List<GatewayEvent> found)
             throws IOException {
         EventId position = query.end();
         int records = 0;
@@ -129,7 +154,7 @@ public record AuditEvents(
                 }
                 position = new EventId(record.scope(), record.number());
                 bytes += record.text().length();
-                if (mayMatch(query, record.text()) && !audit.trail().isUncommitted(record)) {
+                if (mayMatch.test(record.text()) && !audit.trail().isUncommitted(record)) {
                     GatewayEvent event = EventDescriber.of(record, replicated.isInCluster(), names, query.node());
                     if (query.matches(event) && found.add(event) && ++matches > query.limit()) {
                         return OptionalLong.empty();

@@ -1,10 +1,13 @@
 package io.rollcall.server.admin.backend.events;
 
+import io.rollcall.server.admin.view.GatewayEvent.EpochMark;
+import io.rollcall.server.registry.advice.Severity;
 import io.rollcall.text.Printable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +29,8 @@ final class ChangeDescriber {
      */
     private static final int MAX_LISTED_NODES = 5;
 
+    private final String method;
+    private final List<Map<?, ?>> changes;
     private final List<Clause> clauses;
 
     /**
@@ -67,10 +72,16 @@ final class ChangeDescriber {
      * @param changes one map of fields for each change, in order
      */
     ChangeDescriber(String method, List<?> changes) {
-        this(changes.stream().map(change -> clause(method, (Map<?, ?>) change)).toList());
+        this.method = method;
+        this.changes =
+                changes.stream().<Map<?, ?>>map(change -> (Map<?, ?>) change).toList();
+        this.clauses =
+                this.changes.stream().map(change -> clause(method, change)).toList();
     }
 
-    private ChangeDescriber(List<Clause> clauses) {
+    private ChangeDescriber(ChangeDescriber original, List<Clause> clauses) {
+        this.method = original.method;
+        this.changes = original.changes;
         this.clauses = clauses;
     }
 
@@ -90,7 +101,7 @@ final class ChangeDescriber {
     private ChangeDescriber with(Clause clause) {
         List<Clause> all = new ArrayList<>(clauses);
         all.add(clause);
-        return new ChangeDescriber(all);
+        return new ChangeDescriber(this, all);
     }
 
     /** Returns the IDs of all nodes that the sentences are about, in ascending order. */
@@ -100,6 +111,44 @@ final class ChangeDescriber {
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    /** Returns the severity of the worst change, or empty if all changes are routine. */
+    Optional<Severity> severity() {
+        if (changes.stream().anyMatch(fields -> hasFailed(fields) || fields.containsKey("conflict_with"))) {
+            return Optional.of(Severity.PROBLEM);
+        }
+        boolean isWarning = changes.stream()
+                .anyMatch(fields -> "suspected".equals(fields.get("status"))
+                        || (method.equals("ReportReady") && fields.containsKey("unready")));
+        return isWarning ? Optional.of(Severity.WARNING) : Optional.empty();
+    }
+
+    private static boolean hasFailed(Map<?, ?> fields) {
+        return "failed".equals(fields.get("status"));
+    }
+
+    /**
+     * Returns the epoch of the changes. If they span two epochs, this is the later one, unless a node's failure has
+     * ended the earlier one. That failure must be listed with the run that it ended.
+     */
+    Optional<EpochMark> epoch() {
+        Map<?, ?> deciding =
+                changes.stream().filter(ChangeDescriber::hasFailed).findFirst().orElse(changes.get(changes.size() - 1));
+        if (!(deciding.get("epoch") instanceof Number epoch)) {
+            return Optional.empty();
+        }
+        List<Map<?, ?>> inEpoch = changes.stream()
+                .filter(fields -> epoch.equals(fields.get("epoch")))
+                .toList();
+        Optional<String> run = inEpoch.stream()
+                .filter(fields -> fields.containsKey("run"))
+                .map(fields -> String.valueOf(fields.get("run")))
+                .findFirst();
+        boolean isStart = inEpoch.stream()
+                .anyMatch(fields -> fields.containsKey("bootstrap_node")
+                        && (method.equals("RecoverCluster") || !Boolean.TRUE.equals(fields.get("confirmed"))));
+        return Optional.of(new EpochMark(epoch.longValue(), run, isStart));
     }
 
     /** Returns one sentence for each change. */

@@ -3,11 +3,13 @@ package io.rollcall.server.admin.backend.events;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.primitives.Ints;
+import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
 import io.rollcall.server.admin.backend.advice.RefusalAdvice;
 import io.rollcall.server.admin.view.EventId;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventOrigin;
 import io.rollcall.server.admin.view.GatewayEvent;
+import io.rollcall.server.registry.advice.Severity;
 import io.rollcall.server.store.audit.AuditEvent;
 import io.rollcall.server.store.audit.AuditEvent.Category;
 import io.rollcall.server.store.audit.AuditEvent.Kind;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,6 +40,8 @@ final class EventDescriber {
     private static final TypeReference<Map<String, Object>> FIELDS = new TypeReference<>() {};
     private static final Map<String, Kind> KINDS =
             Arrays.stream(Kind.values()).collect(Collectors.toMap(Kind::logName, kind -> kind));
+
+    private static final Set<Kind> FAILURES = Set.of(Kind.CHAIN_BROKEN, Kind.DROPPED, Kind.NOT_COMMITTED);
 
     private final Map<String, Object> fields;
     private final Kind kind;
@@ -96,13 +101,40 @@ final class EventDescriber {
                 describer.kind == Kind.ENROLLMENT ? "Enroll" : describer.text("method"),
                 reason,
                 cause,
-                describer.kind == Kind.LIKELY_CAUSE ? "" : describer.textOr("detail", "message"),
+                describer.message(),
                 RefusalAdvice.forCaller(
                         RefusalAdvice.of(cause),
                         describer.namespace,
                         describer.nodes().stream().mapToInt(id -> id).findFirst()),
                 changes.map(ChangeDescriber::nodes).orElseGet(describer::nodes),
-                isInCluster && changes.isEmpty() ? EventOrigin.LOCAL : EventOrigin.AUDIT_LOG);
+                isInCluster && changes.isEmpty() ? EventOrigin.LOCAL : EventOrigin.AUDIT_LOG,
+                changes.flatMap(ChangeDescriber::severity).or(describer::severity),
+                changes.flatMap(ChangeDescriber::epoch));
+    }
+
+    private Optional<Severity> severity() {
+        if (FAILURES.contains(kind) || text("reason").equals(RefusalReason.FAILED.name())) {
+            return Optional.of(Severity.PROBLEM);
+        }
+        boolean isWarning = kind == Kind.NACK
+                || !text("reason").isEmpty()
+                || text("outcome").equals("refused");
+        return isWarning ? Optional.of(Severity.WARNING) : Optional.empty();
+    }
+
+    /** Returns the details that the sentence leaves out. */
+    private String message() {
+        return switch (kind) {
+            case LIKELY_CAUSE -> "";
+            case NAMESPACE_OPENED -> "The namespace was at revision " + text("revision") + ".";
+            case CONSOLE_ACTION -> ActionDescriber.hasSerialNumber(text("method")) ? text("details") : "";
+            default -> textOr("detail", "message");
+        };
+    }
+
+    /** Returns the name of the account or API token that has used the console or its API. */
+    private String user() {
+        return text("caller").replaceFirst("^console/", "");
     }
 
     private String caller() {
@@ -140,8 +172,10 @@ final class EventDescriber {
 
     /** Capitalizes a sentence unless it starts with the caller's name, because names are case-sensitive. */
     private String capitalized(String sentence) {
-        String caller = text("caller");
-        return sentence.isEmpty() || (!caller.isEmpty() && sentence.startsWith(caller))
+        return sentence.isEmpty()
+                        || (!user().isEmpty()
+                                && sentence.startsWith(user() + " ")
+                                && text("caller").startsWith("console/"))
                 ? sentence
                 : Character.toUpperCase(sentence.charAt(0)) + sentence.substring(1);
     }
@@ -155,10 +189,9 @@ final class EventDescriber {
                 (fields.containsKey("backup_time") ? "a backup from " + text("backup_time") : "an etcd snapshot")
                         + " was restored at " + text("restored_at") + " by the system user " + text("user");
             case NAMESPACE_OPENED ->
-                (isInCluster
-                                ? "this gateway became the owner of the namespace"
-                                : "the gateway started serving the namespace")
-                        + " at revision " + text("revision");
+                isInCluster
+                        ? "this gateway became the owner of the namespace"
+                        : "the gateway started serving the namespace";
             case NAMESPACE_CLOSED ->
                 isInCluster
                         ? "this gateway gave up the namespace, so that another gateway can take it over"
@@ -203,13 +236,10 @@ final class EventDescriber {
             case SIGN_IN ->
                 isRefused
                         ? "a sign-in was refused"
-                        : text("caller") + " signed in"
-                                + (text("display_name").isEmpty() ? "" : " as " + text("display_name"));
-            case SIGN_OUT -> text("caller") + " signed out";
+                        : user() + " signed in" + (text("display_name").isEmpty() ? "" : " as " + text("display_name"));
+            case SIGN_OUT -> user() + " signed out";
             case CONSOLE_ACTION ->
-                (text("caller") + (isRefused ? " attempted an action that was refused: " : ": ") + text("method") + " "
-                                + text("details"))
-                        .strip();
+                new ActionDescriber(text("method"), namespace, text("details")).sentence(user(), text("reason"));
             case CONFIGURATION ->
                 (isRefused ? "the gateway cannot use the new " : "the gateway loaded the new ")
                         + text("type").replace('_', ' ');
@@ -258,5 +288,10 @@ final class EventDescriber {
                 || NODE_FIELD_ENDINGS.stream()
                         .map(name -> name + "\":" + node)
                         .anyMatch(field -> record.contains(field + ",") || record.contains(field + "}"));
+    }
+
+    /** Returns whether an audit record may change the bootstrap state. Like {@link #mayConcern}, it reads only the text. */
+    static boolean mayChangeEpoch(String record) {
+        return record.contains("\"confirmed\":");
     }
 }

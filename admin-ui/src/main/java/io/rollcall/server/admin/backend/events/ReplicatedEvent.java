@@ -11,6 +11,7 @@ import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.store.audit.ChangeFields;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
@@ -19,6 +20,11 @@ sealed interface ReplicatedEvent {
     EventId id();
 
     GatewayEvent describe(MachineNames names);
+
+    /** Returns whether the event changes the bootstrap state, which includes the epoch and its run. */
+    default boolean isEpochChange() {
+        return this instanceof RegistryChange change && change.entry().change() instanceof Change.BootstrapChanged;
+    }
 
     /**
      * A change to the registry that another gateway committed.
@@ -37,7 +43,7 @@ sealed interface ReplicatedEvent {
                     "This is revision " + entry.revision() + " of the replicated history. The caller is recorded in the"
                             + " audit log of the gateway that owned the namespace."
                             + (isTimeKnown ? "" : " The time is an estimate."),
-                    describer.nodes());
+                    Optional.of(describer));
         }
 
         /**
@@ -66,12 +72,12 @@ sealed interface ReplicatedEvent {
     record Takeover(EventId id, String from, String to) implements ReplicatedEvent {
         @Override
         public GatewayEvent describe(MachineNames names) {
-            return event(id, EventKind.GATEWAY, to + " took over the namespace from " + from, "", List.of());
+            return event(id, EventKind.GATEWAY, to + " took over the namespace from " + from, "", Optional.empty());
         }
     }
 
     private static GatewayEvent event(
-            EventId id, EventKind kind, String sentence, String message, List<Integer> nodes) {
+            EventId id, EventKind kind, String sentence, String message, Optional<ChangeDescriber> change) {
         return new GatewayEvent(
                 id,
                 OptionalLong.empty(),
@@ -88,7 +94,9 @@ sealed interface ReplicatedEvent {
                 "",
                 message,
                 "",
-                nodes,
-                EventOrigin.REPLICATED);
+                change.map(ChangeDescriber::nodes).orElse(List.of()),
+                EventOrigin.REPLICATED,
+                change.flatMap(ChangeDescriber::severity),
+                change.flatMap(ChangeDescriber::epoch));
     }
 }

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -141,6 +142,11 @@ public final class ReplicatedEvents implements RegistryListener {
      * user may not see are not examined, so they affect neither the result nor how long the query takes (I1).
      */
     List<GatewayEvent> find(EventQuery query, MachineNames names) {
+        return find(query, names, event -> true);
+    }
+
+    /** Like {@link #find(EventQuery, MachineNames)}, but describes only the events that pass a cheap test. */
+    List<GatewayEvent> find(EventQuery query, MachineNames names, Predicate<ReplicatedEvent> mayMatch) {
         if (!query.reason().isEmpty()
                 || Collections.disjoint(query.kinds(), Set.of(EventKind.CHANGE, EventKind.GATEWAY))) {
             return List.of();
@@ -155,6 +161,7 @@ public final class ReplicatedEvents implements RegistryListener {
                         sequences, Comparator.comparing(ReplicatedEvent::id).reversed()))
                 .takeWhile(event -> event.id().number() >= query.period().firstNumber())
                 .limit(MAX_EXAMINED)
+                .filter(mayMatch)
                 .map(event -> event.describe(names))
                 .filter(query::matches)
                 .limit(query.limit() + 1L)

@@ -15,8 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
-import java.util.function.ToIntFunction;
-import java.util.function.ToLongFunction;
 
 /**
  * Keeps one hour of history for each namespace, for display in the console. The history consists of a sample of each
@@ -74,18 +72,11 @@ public final class LastHour implements RegistryListener {
     /**
      * Records one sample of each metric. Must be called every {@link #INTERVAL}, always from the same thread.
      *
-     * @param heartbeats returns the number of heartbeats accepted in a namespace in this interval
-     * @param heartbeatAgeMillis returns the 99th percentile of the time since each node's last heartbeat, as in
-     *     {@link NamespaceHistory#heartbeatAgeMillis}
      * @param latencyMicros returns the p99 call latency of this interval, as in {@link GatewayHistory#latencyMicros}
      */
-    public void sample(
-            ToLongFunction<NamespaceName> heartbeats,
-            ToIntFunction<NamespaceName> heartbeatAgeMillis,
-            IntSupplier latencyMicros) {
+    public void sample(IntSupplier latencyMicros) {
         Instant now = clock.instant();
-        hours.forEach((name, hour) ->
-                hour.sample((int) heartbeats.applyAsLong(name), heartbeatAgeMillis.applyAsInt(name), now));
+        hours.values().forEach(hour -> hour.sample(now));
         synchronized (latencySamples) {
             latencySamples.add(latencyMicros.getAsInt());
         }

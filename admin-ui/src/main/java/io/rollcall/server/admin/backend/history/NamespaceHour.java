@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * microseconds at most.
  */
 final class NamespaceHour {
-    private static final int RINGS = 4;
+    private static final int RINGS = 2;
 
     /**
      * The approximate memory usage of one instance, in bytes. Each ring buffer of samples is counted twice, because the
@@ -23,8 +23,6 @@ final class NamespaceHour {
     static final int BYTES = 2 * RINGS * SampleRing.BYTES + LeaderSpans.MAX_SPANS * LeaderSpans.SPAN_BYTES + 1_024;
 
     private final LeaderSpans leaders = new LeaderSpans();
-    private final SampleRing heartbeats = new SampleRing();
-    private final SampleRing heartbeatAge = new SampleRing();
     private final SampleRing joined = new SampleRing();
     private final SampleRing left = new SampleRing();
     private NamespaceState state;
@@ -78,14 +76,7 @@ final class NamespaceHour {
         }
     }
 
-    /**
-     * @param heartbeatCount the number of heartbeats since the last sample
-     * @param heartbeatAgeMillis the 99th percentile, across the namespace's nodes, of the time since each node's last
-     *     heartbeat; see {@link NamespaceHistory#heartbeatAgeMillis}
-     */
-    synchronized void sample(int heartbeatCount, int heartbeatAgeMillis, Instant now) {
-        heartbeats.add(heartbeatCount);
-        heartbeatAge.add(heartbeatAgeMillis);
+    synchronized void sample(Instant now) {
         joined.add(joinedSinceSample);
         left.add(leftSinceSample);
         joinedSinceSample = 0;
@@ -98,13 +89,7 @@ final class NamespaceHour {
     synchronized NamespaceHistory history() {
         NamespaceHistory history = snapshot;
         if (history == null) {
-            history = new NamespaceHistory(
-                    sampledAt,
-                    leaders.all(),
-                    heartbeats.samples(),
-                    heartbeatAge.samples(),
-                    joined.samples(),
-                    left.samples());
+            history = new NamespaceHistory(sampledAt, leaders.all(), joined.samples(), left.samples());
             snapshot = history;
         }
         return history;

@@ -3,7 +3,7 @@ package io.rollcall.server.admin.web.chart;
 import io.rollcall.server.admin.view.Samples;
 
 /**
- * A small line chart. The y axis runs from 0 to the largest sample, unless the caller requests a larger range.
+ * A small line chart. The y axis runs from 0 to the largest sample.
  *
  * @param line the SVG path of the line, {@value #WIDTH} wide and {@value #HEIGHT} high; empty if there is nothing to
  *     draw
@@ -13,22 +13,16 @@ public record Sparkline(String line, String area) {
     public static final int WIDTH = 120;
     public static final int HEIGHT = 24;
 
-    public static Sparkline of(Samples samples) {
-        return of(samples, 1);
-    }
-
     /**
      * Creates a sparkline. If there are more samples than the chart has pixels of width, each point shows the maximum
      * of several consecutive samples. Negative samples mark missing data, and are drawn as gaps.
-     *
-     * @param minYRange the value that the y axis reaches even if all samples are smaller
      */
-    public static Sparkline of(Samples samples, int minYRange) {
+    public static Sparkline of(Samples samples) {
         int perPoint = (samples.size() + WIDTH - 1) / WIDTH;
         int points = perPoint == 0 ? 0 : samples.size() / perPoint;
         int offset = samples.size() - points * perPoint;
         int[] values = new int[points];
-        int largest = minYRange;
+        int largest = 1;
         for (int i = 0; i < points; i++) {
             values[i] = -1;
             for (int j = 0; j < perPoint; j++) {

@@ -1573,16 +1573,11 @@ components:
         mute_reason: {type: [string, "null"], description: Set if the incident began during a mute.}
     History:
       type: object
-      required: [interval, sampled_at, leaders, heartbeats, heartbeat_age, joined, left]
+      required: [interval, sampled_at, leaders, joined, left]
       properties:
         interval: {$ref: "#/components/schemas/Duration", description: The time between two samples.}
         sampled_at: {type: string, format: date-time, description: The time of the last sample in each list.}
         leaders: {type: array, items: {$ref: "#/components/schemas/LeaderSpan"}}
-        heartbeats: {type: array, items: {type: integer}}
-        heartbeat_age:
-          type: array
-          items: {oneOf: [{$ref: "#/components/schemas/Duration"}, {type: "null"}]}
-          description: The 99th percentile of the time since each node's last heartbeat.
         joined: {type: array, items: {type: integer}}
         left: {type: array, items: {type: integer}}
     LeaderSpan:

@@ -158,7 +158,7 @@ class NodeEventsTest extends AuditTrailFixture {
         new ConsoleAudit(log.audit, clock)
                 .recordAction("anna", "", new UserAction("revoke-node", "alpha", "3", "node/3 of alpha"));
 
-        assertThat(logged(3)).containsExactly("console/anna: revoke-node node/3 of alpha");
+        assertThat(logged(3)).containsExactly("anna revoked node/3 of alpha");
         assertThat(logged(2)).isEmpty();
     }
 

@@ -29,22 +29,13 @@ class LastHourTest {
     private final LastHour hour = new LastHour(clock);
 
     @Test
-    void samples_countHeartbeatsOfTheInterval_andTheirAge() {
-        SynchronousNamespace nodes = new SynchronousNamespace();
-        nodes.register(1, 11);
-        nodes.register(2, 22);
-        nodes.register(3, 33);
-        hour.begin(ALPHA, nodes.state(), List.of());
-        nodes.history().clear();
-        hour.sample(namespace -> 30, namespace -> 4_200, () -> 1_800);
-        nodes.suspect(2);
-        nodes.expire(3);
-        hour.committed(ALPHA, nodes.state(), entries(nodes));
-        hour.sample(namespace -> 22, namespace -> 9_100, () -> -1);
+    void samples_recordTheirTime_andTheLatency() {
+        hour.begin(ALPHA, stateWithLeader(0, 0, START), List.of());
+
+        hour.sample(() -> 1_800);
+        hour.sample(() -> -1);
 
         NamespaceHistory alpha = hour.of(ALPHA).orElseThrow();
-        assertThat(alpha.heartbeats()).isEqualTo(Samples.of(30, 22));
-        assertThat(alpha.heartbeatAgeMillis()).isEqualTo(Samples.of(4_200, 9_100));
         assertThat(alpha.sampledAt()).isEqualTo(START);
         assertThat(hour.ofGateway().latencyMicros()).isEqualTo(Samples.of(1_800, -1));
     }
@@ -66,11 +57,11 @@ class LastHourTest {
         nodes.recover(1);
         nodes.expire(3);
         hour.committed(ALPHA, nodes.state(), entries(nodes));
-        hour.sample(namespace -> 0, namespace -> 0, () -> 0);
+        hour.sample(() -> 0);
         nodes.forget(3);
         nodes.decide(new RemoveStoppedNode(NodeId.of(3)));
         hour.committed(ALPHA, nodes.state(), entries(nodes));
-        hour.sample(namespace -> 0, namespace -> 0, () -> 0);
+        hour.sample(() -> 0);
 
         assertThat(hour.of(ALPHA).orElseThrow().joined()).isEqualTo(Samples.of(2, 0));
         assertThat(hour.of(ALPHA).orElseThrow().left()).isEqualTo(Samples.of(2, 0));
@@ -90,12 +81,13 @@ class LastHourTest {
         for (int i = 1; i <= 400; i++) {
             int total = i * i;
             moveTo(START.plus(LastHour.INTERVAL.multipliedBy(i)));
-            hour.sample(namespace -> total, namespace -> 0, () -> 1);
+            hour.sample(() -> total);
         }
-        Samples heartbeats = hour.of(ALPHA).orElseThrow().heartbeats();
-        assertThat(heartbeats.size()).isEqualTo(360);
-        assertThat(heartbeats.get(0)).isEqualTo(41 * 41);
-        assertThat(heartbeats.last()).isEqualTo(400 * 400);
+        assertThat(hour.of(ALPHA).orElseThrow().joined().size()).isEqualTo(360);
+        Samples latency = hour.ofGateway().latencyMicros();
+        assertThat(latency.size()).isEqualTo(360);
+        assertThat(latency.get(0)).isEqualTo(41 * 41);
+        assertThat(latency.last()).isEqualTo(400 * 400);
     }
 
     @Test
@@ -110,13 +102,13 @@ class LastHourTest {
         // Advance the clock until the first two leadership periods are more than an hour in the past, so they are
         // dropped. The third period ended less than an hour ago and is kept.
         moveTo(START.plusSeconds(3_725));
-        hour.sample(namespace -> 0, namespace -> 0, () -> 0);
+        hour.sample(() -> 0);
         assertThat(leaders()).containsExactly("120 none@7", "130 4@8");
     }
 
     /**
      * Verifies that the leader history is rebuilt from the registry's retained changes after a restart. Sampled
-     * metrics, such as the heartbeat count, are lost.
+     * metrics, such as the number of joins, are lost.
      */
     @Test
     void leaders_surviveARestart() {
@@ -125,7 +117,7 @@ class LastHourTest {
                 stateWithLeader(5, 9, START.minusSeconds(20)),
                 List.of(entry(3, 7, -900), entry(0, 7, -30), entry(5, 9, -20)));
         assertThat(leaders()).containsExactly("-900 3@7", "-30 none@7", "-20 5@9");
-        assertThat(hour.of(ALPHA).orElseThrow().heartbeats().size()).isZero();
+        assertThat(hour.of(ALPHA).orElseThrow().joined().size()).isZero();
     }
 
     /**
@@ -153,7 +145,7 @@ class LastHourTest {
         }
         full.begin(ALPHA, stateWithLeader(0, 0, START), List.of());
         full.begin(BETA, stateWithLeader(0, 0, START), List.of());
-        full.sample(namespace -> 1, namespace -> 0, () -> 0);
+        full.sample(() -> 0);
         assertThat(full.of(ALPHA)).isPresent();
         assertThat(full.of(BETA)).isEmpty();
         assertThat(full.ofGateway().excludedNamespaces()).isOne();

@@ -33,7 +33,7 @@ class ChartsTest {
 
     @Test
     void line_restartsAfterAGap() {
-        Sparkline line = Sparkline.of(Samples.of(0, 10, -1, -1, 10), 10);
+        Sparkline line = Sparkline.of(Samples.of(0, 10, -1, -1, 10));
         assertThat(line.line()).isEqualTo("M0 23L30 1M120 1H120.5");
         assertThat(line.area()).isEqualTo("M0 24L0 23L30 1V24ZM120 24L120 1V24Z");
     }

@@ -15,7 +15,6 @@ import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
 import io.rollcall.v1.SessionEnd;
 import java.util.Optional;
-import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,9 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record HeartbeatMessages(Registry registry, DuplicateNodeDetector duplicates, ReplyEnvelope envelope) {
 
-    /** The number of acknowledgments sent for one namespace, and the cached acknowledgments. */
+    /** The cached acknowledgments of one namespace. */
     private static final class Acknowledgements {
-        private final LongAdder sent = new LongAdder();
         private volatile @Nullable HeartbeatResponse latest;
 
         /**
@@ -55,7 +53,6 @@ public record HeartbeatMessages(Registry registry, DuplicateNodeDetector duplica
         NamespaceRegistry served = registry.of(namespace);
         NamespaceState state = served.state();
         Acknowledgements entry = served.runtime().get(Acknowledgements.class, Acknowledgements::new);
-        entry.sent.increment();
         HeartbeatResponse latest = entry.latest;
         if (latest != null && matches(latest, state, timing)) {
             return latest;
@@ -88,17 +85,6 @@ public record HeartbeatMessages(Registry registry, DuplicateNodeDetector duplica
                 .setStatusBytes(response.getStatusBytes())
                 .setRegistryIdBytes(response.getRegistryIdBytes())
                 .build();
-    }
-
-    /**
-     * Returns how many of the namespace's heartbeats were acknowledged since this method was last called for that
-     * namespace.
-     */
-    long takeHeartbeatCount(NamespaceName namespace) {
-        return registry.runtime(namespace)
-                .get(Acknowledgements.class, Acknowledgements::new)
-                .sent
-                .sumThenReset();
     }
 
     HeartbeatResponse notFound(NamespaceName namespace, NodeId id, long incarnationNumber) {

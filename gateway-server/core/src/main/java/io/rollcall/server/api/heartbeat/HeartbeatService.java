@@ -49,14 +49,6 @@ public record HeartbeatService(
                         : messages.notFound(namespace, id, incarnation));
     }
 
-    /**
-     * Returns how many of the namespace's heartbeats were acknowledged since this method was last called for that
-     * namespace.
-     */
-    public long takeHeartbeatCount(NamespaceName namespace) {
-        return messages.takeHeartbeatCount(namespace);
-    }
-
     /** Opens a stream of heartbeats; see {@link KeepAliveService}. */
     public StreamObserver<HeartbeatRequest> keepAlive(StreamObserver<HeartbeatResponse> reply) {
         return new KeepAliveService(CurrentCall.caller(), this, (ServerCallStreamObserver<HeartbeatResponse>) reply)

@@ -97,9 +97,9 @@ public record ClusterIssues(
         return issues;
     }
 
-    /** Returns the issue of one node that is not ready, with commands that name this node. */
-    public Issue ofNode(NodeHealth node) {
-        return of(node.reason(), List.of(node));
+    /** Returns the issue of nodes that are not ready for the same reason, with commands that name only these nodes. */
+    public Issue ofNodes(List<NodeHealth> nodes) {
+        return of(nodes.get(0).reason(), nodes);
     }
 
     /** Returns one issue for the restart loops among the given nodes, and one for the others. */

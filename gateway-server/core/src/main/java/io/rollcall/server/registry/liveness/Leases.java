@@ -165,24 +165,6 @@ public final class Leases implements RegistryListener {
     }
 
     /**
-     * Returns the 99th percentile of the heartbeat ages (times since the last heartbeat) of a namespace's live nodes,
-     * in milliseconds. Returns -1 if there are no live nodes. Scans all leases of the namespace, which takes a few
-     * milliseconds for 10,000 nodes.
-     */
-    public int heartbeatAgeP99Millis(NamespaceName namespace) {
-        long now = ticker.read();
-        long[] ages = all(namespace).stream()
-                .filter(lease -> !lease.hasEnded())
-                .mapToLong(lease -> lease.heartbeatAge(now))
-                .sorted()
-                .toArray();
-        int outliers = ages.length / 100;
-        return ages.length == 0
-                ? -1
-                : (int) Duration.ofNanos(ages[ages.length - 1 - outliers]).toMillis();
-    }
-
-    /**
      * Returns the live nodes whose last heartbeat is more than two intervals old, with that age, for each namespace
      * that this gateway owns. Lists at most {@code maxNodes} nodes per namespace. Scans all leases, which can take
      * several milliseconds.

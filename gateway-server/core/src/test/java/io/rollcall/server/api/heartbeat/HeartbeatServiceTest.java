@@ -81,16 +81,6 @@ class HeartbeatServiceTest {
     }
 
     @Test
-    void onlyAcknowledgedHeartbeats_areCounted() {
-        sendHeartbeat(11);
-        sendHeartbeat(11);
-        sendHeartbeat(12);
-        assertThat(service.takeHeartbeatCount(ALPHA)).isEqualTo(2);
-        assertThat(service.takeHeartbeatCount(ALPHA)).isZero();
-        assertThat(service.takeHeartbeatCount(new NamespaceName("beta"))).isZero();
-    }
-
-    @Test
     void anUnknownSession_getsNotFound() {
         sendHeartbeat(12);
         assertThat(client.received).containsExactly("not_found", "completed");

@@ -62,28 +62,6 @@ class LeasesTest {
     }
 
     @Test
-    void theNamespaceHeartbeatAge_isThe99thPercentileOfItsLiveNodes() {
-        assertThat(leases.heartbeatAgeP99Millis(new NamespaceName("beta"))).isEqualTo(-1);
-        ticker.advance(Duration.ofSeconds(3));
-        assertThat(leases.heartbeatAgeP99Millis(ALPHA)).isEqualTo(3_000);
-        for (int node = 101; node <= 199; node++) {
-            alpha.register(node, node);
-        }
-        promote();
-        ticker.advance(Duration.ofSeconds(5));
-        for (int node = 102; node <= 199; node++) {
-            renew(NodeId.of(node), node);
-        }
-        assertThat(leases.heartbeatAgeP99Millis(ALPHA))
-                .as("2 of 100 nodes missed heartbeats")
-                .isEqualTo(5_000);
-        renew(NodeId.of(101), 101);
-        assertThat(leases.heartbeatAgeP99Millis(ALPHA))
-                .as("1 of 100 nodes missed heartbeats")
-                .isZero();
-    }
-
-    @Test
     void t1_aLease_tracksWhetherItsNodeIsSuspected_acrossRestarts() {
         assertThat(lease(NODE_1, 11).isSuspected()).isFalse();
         alpha.suspect(1);
