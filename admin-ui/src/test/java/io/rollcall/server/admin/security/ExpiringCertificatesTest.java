@@ -16,8 +16,16 @@ class ExpiringCertificatesTest {
     @CsvSource({"365, 31, 0", "365, 29, 1", "45, 16, 0", "45, 14, 1", "10, 8, 0", "10, 6, 1", "365, -1, 1"})
     void aCertificate_isListedFromTheStartOfItsWarningPeriod(int lifetimeDays, int daysLeft, int listed) {
         Instant end = Instant.EPOCH.plus(Duration.ofDays(daysLeft));
-        CertificateValidity certificate = new CertificateValidity("alpha", "CN=alpha", "1f", end.minus(Duration.ofDays(lifetimeDays)), end);
-        SecurityModel model = new SecurityModel(List.of(certificate), List.of(), RoleBindings.NONE, List.of(), List.of(), Optional.empty(), Instant.EPOCH);
+        CertificateValidity certificate =
+                new CertificateValidity("alpha", "CN=alpha", "1f", end.minus(Duration.ofDays(lifetimeDays)), end);
+        SecurityModel model = new SecurityModel(
+                List.of(certificate),
+                List.of(),
+                RoleBindings.NONE,
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                Instant.EPOCH);
 
         assertThat(model.expiring()).hasSize(listed);
     }

@@ -1,10 +1,10 @@
 package io.rollcall.server.admin.view;
 
-import java.util.Optional;
 import io.rollcall.server.admin.web.Formats;
 import io.rollcall.server.base.identity.NamespaceName;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Typical sample events. */
@@ -30,7 +30,9 @@ public final class SampleEvents {
                 "",
                 "",
                 List.of(node),
-                EventOrigin.AUDIT_LOG, Optional.empty(), Optional.empty());
+                EventOrigin.AUDIT_LOG,
+                Optional.empty(),
+                Optional.empty());
     }
 
     /**
@@ -65,7 +67,9 @@ public final class SampleEvents {
                 message,
                 "remedy for " + reason,
                 namespace.isEmpty() ? List.of() : List.of(Integer.parseInt(claim.substring(claim.indexOf('/') + 1))),
-                EventOrigin.AUDIT_LOG, Optional.empty(), Optional.empty());
+                EventOrigin.AUDIT_LOG,
+                Optional.empty(),
+                Optional.empty());
     }
 
     private static String spiffeId(String namespace, String claim) {

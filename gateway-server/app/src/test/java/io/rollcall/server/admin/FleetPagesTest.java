@@ -74,7 +74,8 @@ class FleetPagesTest {
 
     /** Adds a cluster whose node 1 is ready, and whose other nodes are silent. */
     private void addWithSilentNodes(String name, String... machines) {
-        fleet.addCluster(name, Stream.concat(Stream.of("alive"), Stream.of(machines)).toList());
+        fleet.addCluster(
+                name, Stream.concat(Stream.of("alive"), Stream.of(machines)).toList());
         for (int i = 0; i < machines.length; i++) {
             fleet.silence(name, i + 2);
         }
@@ -85,13 +86,21 @@ class FleetPagesTest {
         String page = browser.get("/").body();
         String issues = page.substring(page.indexOf("<ul class=\"issues\">"), page.indexOf("id=\"overview-next\""));
         return Stream.of(issues.split("<li class=\"issue\""))
-                .flatMap(row -> SUMMARY.matcher(row).results().map(summary -> NAMESPACE.matcher(row).results().map(link -> link.group(1)).collect(Collectors.joining(" ")) + ": " + summary.group(1)))
+                .flatMap(row -> SUMMARY.matcher(row)
+                        .results()
+                        .map(summary -> NAMESPACE
+                                        .matcher(row)
+                                        .results()
+                                        .map(link -> link.group(1))
+                                        .collect(Collectors.joining(" "))
+                                + ": " + summary.group(1)))
                 .toList();
     }
 
     @Test
     void events_haveOneHeadingPerRun_evenIfTheFilterHidesItsStart() throws IOException {
         fleet.addNamespace("sweep", List.of("gpu-1", "gpu-2"), "when-empty");
+        fixture.submit("/namespaces/sweep/mute", Map.of("duration", "1h", "reason", "setting up"));
         fleet.startRun("sweep", "seed-1");
         fleet.stop("sweep", 1, "");
         fleet.stop("sweep", 2, "");
@@ -110,7 +119,7 @@ class FleetPagesTest {
                         "Epoch 1</button>, run <code>seed-1</code><span class=\"small\">, started",
                         "Node 2 (gpu-2) became ready",
                         "Earlier events",
-                        "admin created the namespace sweep")
+                        "setting up")
                 .containsOnlyOnce("data-severity=");
         assertThat(viewer.get("/namespaces/sweep/events?kind=action").body())
                 .containsSubsequence("Epoch 2</button>, run <code>seed-2</code>", "admin muted the cluster")
@@ -127,6 +136,7 @@ class FleetPagesTest {
         for (String path : List.of("/events?kind=refusal", "/security")) {
             assertThat(admin.get(path).body()).contains(">127.0.0.1<").doesNotContain(">" + serial + "<");
         }
-        assertThat(admin.get("/events/" + fixture.eventId("kind=refusal")).body()).contains(">" + serial + "<", ">127.0.0.1:");
+        assertThat(admin.get("/events/" + fixture.eventId("kind=refusal")).body())
+                .contains(">" + serial + "<", ">127.0.0.1:");
     }
 }

@@ -128,7 +128,8 @@ public final class GatewayFixture implements AutoCloseable {
         certs = configuration(namespaces.isEmpty() ? List.of("unused") : namespaces);
         boolean isApplied =
                 settings.remove(APPLIED) != null || settings.get("store").equals("etcd");
-        Path generated = isApplied || namespaces.isEmpty() ? certs.dir().resolve("no-namespaces.yaml") : certs.configuration();
+        Path generated =
+                isApplied || namespaces.isEmpty() ? certs.dir().resolve("no-namespaces.yaml") : certs.configuration();
         String ownFile = settings.remove(CONFIGURATION);
         GatewayConfig config = ConfigReader.read(ownFile == null ? generated : Path.of(ownFile), settings);
         leaseTiming = LeaseTiming.of(config.get(Setting.HEARTBEAT_INTERVAL), config.get(Setting.NODE_TIMEOUT));
@@ -207,7 +208,6 @@ public final class GatewayFixture implements AutoCloseable {
                 namespaces,
                 options);
     }
-
 
     /** Returns the settings of a new gateway cluster on a real etcd, in which no lease expires during a test. */
     public static Map<String, String> clusterOptions() {

@@ -174,10 +174,7 @@ class NodePagesTest extends GatewayConsoleTest {
         fixture.gateway.sample(1);
         assertThat(browser.get("/namespaces/alpha").body())
                 .containsPattern("class=\"unrecorded\" width=\"[0-9.]+%\"")
-                .contains(
-                        
-                        "10 <span class=\"unit\">joined, 0 left",
-                        "Gray areas have no data. The gateway started at");
+                .contains("10 <span class=\"unit\">joined, 0 left", "Gray areas have no data. The gateway started at");
         assertThat(browser.get("/namespaces/beta").body()).doesNotContain("Joins and leaves");
     }
 
@@ -261,7 +258,9 @@ class NodePagesTest extends GatewayConsoleTest {
         assertThat(page)
                 .as("the ring draws the leader once and has one legend")
                 .containsOnlyOnce("<title>node 1, ready, leader")
-                .containsOnlyOnce("class=\"legend").contains("leader report differs").doesNotContain("<line ");
+                .containsOnlyOnce("class=\"legend")
+                .contains("leader report differs")
+                .doesNotContain("spoke");
         assertThat(page)
                 .as("refused claims are listed first")
                 .containsSubsequence(

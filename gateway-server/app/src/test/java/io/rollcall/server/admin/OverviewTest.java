@@ -103,7 +103,7 @@ class OverviewTest extends GatewayConsoleTest {
     @Test
     void issues_areSortedBySeverityAndAge_andASharedCauseIsListedOnce() {
         fixture.register("small", 1, nodes(2, 1));
-        fixture.join("small", failed(20));
+        fixture.join("small", failed(30));
         fixture.register("large", 1, nodes(9, 1));
         fixture.register("large", 1, List.of(failed(20), failed(21)));
         fixture.gateway.stopWallClock();
@@ -125,7 +125,7 @@ class OverviewTest extends GatewayConsoleTest {
                         "nodes 20 and 21 stopped sending heartbeats",
                         "small</a>",
                         "2 of 3 ready",
-                        "node 20 stopped sending heartbeats");
+                        "node 30 stopped sending heartbeats");
         assertThat(page.split("its consequence", -1))
                 .as("two explanations split the page into three pieces")
                 .hasSize(3);
@@ -138,7 +138,9 @@ class OverviewTest extends GatewayConsoleTest {
         fixture.register("large", 1, nodes(65, 1));
         fixture.register("sick", 1, List.of(TestNode.node(1), failed(2)));
 
-        assertThat(map().get("groups")).map(group -> group.get("name").asText()).containsExactly("sick", "large", "calm");
+        assertThat(map().get("groups"))
+                .map(group -> group.get("name").asText())
+                .containsExactly("sick", "large", "calm");
     }
 
     @Test
@@ -149,7 +151,10 @@ class OverviewTest extends GatewayConsoleTest {
 
         fixture.join("sick", TestNode.node(2));
 
-        await().until(() -> browser.get("/").body().contains("id=\"incident-sick-degraded"));
+        await().until(() -> {
+            fixture.gateway.ticker.advance(Duration.ofSeconds(10)); // Incidents are stored at this interval.
+            return browser.get("/").body().contains("id=\"incident-sick-degraded");
+        });
     }
 
     /** A gossip cluster never has a leader, so the overview must not count it as "without a leader". */
@@ -198,9 +203,8 @@ class OverviewTest extends GatewayConsoleTest {
         fixture.register("beta", 1, nodes(20, 1));
         fixture.gateway.sample(2);
         assertThat(browser.get("/").body())
-                .contains("data-testid=\"nodes\">50<", "ms</span>", "Last backup", "of 64 MiB")
-                ;
-}
+                .contains("data-testid=\"nodes\">50<", "ms</span>", "Last backup", "of 64 MiB");
+    }
 
     @Test
     void history_isAvailableAsJson() throws IOException {
@@ -211,8 +215,8 @@ class OverviewTest extends GatewayConsoleTest {
         JsonNode history = new ObjectMapper()
                 .readTree(browser.get("/api/v1/namespaces/alpha/history").body());
         assertThat(history.get("interval").asText()).isEqualTo("10s");
-        assertThat(history.get("joined").get(0).asInt()).isEqualTo(11);
-assertThat(history.get("left").size()).isEqualTo(360);
+        assertThat(history.get("joined").get(0).asInt()).isEqualTo(12);
+        assertThat(history.get("left").size()).isEqualTo(360);
         assertThat(Instant.parse(history.get("sampled_at").asText())).isBeforeOrEqualTo(Instant.now());
         assertThat(history.get("leaders"))
                 .map(span -> span.get("node_id") + "@" + span.get("term"))

@@ -83,9 +83,9 @@ class PagesTest extends GatewayConsoleTest {
         assertThat(page).contains("data-testid=\"leader\" data-leader=\"1\"", "Term 18\u202f204");
         assertThat(page).contains("0.0 s ago", "12 s ago").containsOnlyOnce("1 missed");
         assertThat(page).contains("Epoch 1");
-for (String word : List.of("epoch", "term", "policy")) {
-assertThat(page).contains("popovertarget=\"about-" + word + "\"", "id=\"about-" + word + "\" popover");
-}
+        for (String word : List.of("epoch", "term", "policy")) {
+            assertThat(page).contains("popovertarget=\"about-" + word + "\"", "id=\"about-" + word + "\" popover");
+        }
     }
 
     @Test

@@ -1,46 +1,25 @@
 package io.rollcall.server.admin;
 
-import io.rollcall.server.registry.Command;
-import io.rollcall.server.base.identity.Session;
-import io.rollcall.server.registry.RemoveNode;
-import io.rollcall.server.registry.ReportReady;
-import io.rollcall.server.registry.RequestEpoch;
-import io.rollcall.server.registry.NodeDetails;
-import io.rollcall.server.registry.NodeRole;
-import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
-import io.rollcall.server.testing.TestTicker;
-import io.rollcall.server.testing.TestNodePort;
-import io.rollcall.server.testing.SharedEtcd;
-import io.rollcall.server.store.records.StoredRecords;
-import io.rollcall.server.store.records.RecordStore.Kind;
-import io.rollcall.server.store.audit.ConsoleRecords;
-import io.rollcall.server.registry.ReportLeader;
-import io.rollcall.server.registry.Registrations;
-import io.rollcall.server.registry.RegisterNode;
-import io.rollcall.server.registry.NamespaceState;
-import io.rollcall.server.registry.NamespaceRegistry;
-import io.rollcall.server.registry.LeaseVerdict;
-import io.rollcall.server.registry.BootstrapPolicy;
-import io.rollcall.server.registry.ApplyLeaseVerdicts;
-import io.rollcall.server.base.identity.NodeId;
-import io.rollcall.server.base.identity.NamespaceName;
-import io.rollcall.server.base.config.TestSettings;
-import io.rollcall.server.base.config.Setting;
-import io.rollcall.server.base.config.LeaseTiming;
-import io.rollcall.server.base.config.GatewayConfig;
-import io.rollcall.server.base.config.ConfigReader;
-import io.rollcall.server.base.alarm.Alarm;
-import io.rollcall.server.app.TestGateway;
-import io.rollcall.server.admin.web.live.LiveTimings;
-import io.rollcall.server.admin.viewer.RoleBindings;
-import io.rollcall.server.admin.viewer.Role;
-import io.rollcall.server.admin.account.Account;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.base.config.LeaseTiming;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
+import io.rollcall.server.registry.ApplyLeaseVerdicts;
+import io.rollcall.server.registry.BootstrapPolicy;
+import io.rollcall.server.registry.Command;
+import io.rollcall.server.registry.LeaseVerdict;
+import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeRole;
+import io.rollcall.server.registry.RegisterNode;
+import io.rollcall.server.registry.Registrations;
+import io.rollcall.server.registry.RemoveNode;
+import io.rollcall.server.registry.ReportReady;
+import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +68,9 @@ public final class SampleFleet {
         addCluster(LARGE_CLUSTER, numbered("gpu-", 1, 200));
         addNamespace(SWEEP, numbered("gpu-", 201, 4), "when-empty");
         for (String team : TEAMS) {
-            long existing = machines.keySet().stream().filter(name -> name.startsWith(team + "-")).count();
+            long existing = machines.keySet().stream()
+                    .filter(name -> name.startsWith(team + "-"))
+                    .count();
             for (int i = 1; i <= NAMESPACES_PER_TEAM - existing; i++) {
                 addCluster("%s-app-%02d".formatted(team, i), numbered(team + "-host-", i, i % 5 == 0 ? 0 : 3));
             }
@@ -104,13 +85,16 @@ public final class SampleFleet {
         stop(SWEEP, 3, CAUSE + ". Tried to allocate 2.00 GiB");
         List.of(1, 2, 4).forEach(id -> stop(SWEEP, id, "NCCL error: remote process exited"));
         passMinutes(3);
-        CLUSTERS_OF_DEAD_MACHINE.forEach(name -> silence(name, machines.get(name).indexOf(DEAD_MACHINE) + 1));
+        CLUSTERS_OF_DEAD_MACHINE.forEach(
+                name -> silence(name, machines.get(name).indexOf(DEAD_MACHINE) + 1));
         fixture.report("infra-config", 2, 2, 2);
         passMinutes(4);
     }
 
     private static List<String> numbered(String prefix, int first, int count) {
-        return IntStream.range(first, first + count).mapToObj(number -> prefix + number).toList();
+        return IntStream.range(first, first + count)
+                .mapToObj(number -> prefix + number)
+                .toList();
     }
 
     private void passMinutes(int minutes) {
@@ -128,9 +112,10 @@ public final class SampleFleet {
     public void addNamespace(String name, List<String> names, String policy) {
         submit("/create-namespace", Map.of("name", name, "bootstrap-policy", policy));
         machines.put(name, names);
-        JoinTokenRecord token = enrollment.addToken(name, "fleet0000000", Math.max(1, names.size()), Duration.ofHours(2));
+        JoinTokenRecord token =
+                enrollment.addToken(name, "fleet0000000", Math.max(1, names.size()), Duration.ofHours(2));
         for (int id = 1; id <= names.size(); id++) {
-            enrollment.enroll(token, "node/" + id, names.get(id - 1), Duration.ofMinutes(90));
+            enrollment.enroll(token, "node/" + id, names.get(id - 1), enrollment.version(name), Duration.ofMinutes(90));
         }
     }
 
@@ -145,21 +130,29 @@ public final class SampleFleet {
 
     /** Starts all of a namespace's nodes in a new epoch, and lets them become ready. */
     public void startRun(String name, String run) {
-        if (fixture.state(name).bootstrap().isInitiated()) {
-            register(name, 1, run, NodeRole.JOINING);
-            submit(name, new RequestEpoch(NodeId.of(1), incarnation, Duration.ZERO, 0, BootstrapPolicy.WHEN_EMPTY, now()));
-        }
         int count = machines.get(name).size();
         IntStream.rangeClosed(1, count).forEach(id -> register(name, id, run, NodeRole.JOINING));
         long epoch = fixture.state(name).bootstrap().epoch();
         for (int id = 1; id <= count; id++) {
-            submit(name, new ReportReady(NodeId.of(id), session(name, id).incarnation().number(), epoch, id == 1, false, false, now()));
+            submit(
+                    name,
+                    new ReportReady(
+                            NodeId.of(id),
+                            session(name, id).incarnation().number(),
+                            epoch,
+                            id == 1,
+                            false,
+                            false,
+                            now()));
         }
     }
 
     /** Ends a node's session. {@code failure} is the error that the node reports, or empty for an orderly stop. */
     public void stop(String name, int id, String failure) {
-        submit(name, new RemoveNode(NodeId.of(id), session(name, id).incarnation().number(), RemoveNode.Kind.STOP, failure, now()));
+        RemoveNode.Kind kind = failure.isEmpty() ? RemoveNode.Kind.STOP : RemoveNode.Kind.FAILURE;
+        submit(
+                name,
+                new RemoveNode(NodeId.of(id), session(name, id).incarnation().number(), kind, failure, now()));
     }
 
     /** Lets the leases of some nodes expire. */
@@ -172,9 +165,23 @@ public final class SampleFleet {
 
     private void register(String name, int id, String run, NodeRole role) {
         int machine = addresses.computeIfAbsent(machines.get(name).get(id - 1), unknown -> addresses.size() + 1);
-        NodeDetails details = new NodeDetails("10.1." + machine / 256 + "." + machine % 256, 5_000 + id, List.of(), Map.of());
+        NodeDetails details =
+                new NodeDetails("10.1." + machine / 256 + "." + machine % 256, 5_000 + id, List.of(), Map.of());
         BootstrapPolicy policy = run == null ? BootstrapPolicy.ONCE : BootstrapPolicy.WHEN_EMPTY;
-        submit(name, new RegisterNode(NodeId.of(id), details.inRun(run), ++incarnation, 0, Registrations.UNBOUNDED, now(), role, policy, TIMING, false, false));
+        submit(
+                name,
+                new RegisterNode(
+                        NodeId.of(id),
+                        details.inRun(run),
+                        ++incarnation,
+                        0,
+                        Registrations.UNBOUNDED,
+                        now(),
+                        role,
+                        policy,
+                        TIMING,
+                        false,
+                        false));
     }
 
     private Session session(String name, int id) {
@@ -192,6 +199,8 @@ public final class SampleFleet {
     private void submit(String path, Map<String, String> form) {
         Map<String, String> fields = new HashMap<>(form);
         fields.put("csrf", csrf);
-        assertThat(admin.post(path, fields).statusCode()).as("%s %s", path, form).isEqualTo(303);
+        assertThat(admin.post(path, fields).statusCode())
+                .as("%s %s", path, form)
+                .isEqualTo(303);
     }
 }

@@ -119,10 +119,10 @@ public record TestEnrollment(GatewayFixture fixture) {
 
     /** Uses a token to add an identity that has not renewed its certificate from the first CA. */
     public EnrolledIdentity enroll(JoinTokenRecord token, String name, Duration age) {
-        return enroll(token, name, "host-" + IdentityName.parse(name).name(), age);
+        return enroll(token, name, "host-" + IdentityName.parse(name).name(), "", age);
     }
 
-    EnrolledIdentity enroll(JoinTokenRecord token, String name, String machine, Duration age) {
+    EnrolledIdentity enroll(JoinTokenRecord token, String name, String machine, String version, Duration age) {
         IdentityName identity = IdentityName.parse(name);
         Instant time = Instant.now().minus(age);
         put(get(Kind.JOIN_TOKEN, token.namespace().key(token.id()), JoinTokenRecord.class)
@@ -140,7 +140,7 @@ public record TestEnrollment(GatewayFixture fixture) {
                 time,
                 time,
                 1,
-                "",
+                version,
                 null));
     }
 

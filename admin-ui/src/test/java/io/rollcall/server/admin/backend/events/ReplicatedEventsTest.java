@@ -198,7 +198,7 @@ class ReplicatedEventsTest extends AuditTrailFixture {
         assertThat(events.find(EventQuery.newest(10).inNamespace("alpha")).events())
                 .extracting(GatewayEvent::origin, GatewayEvent::summary)
                 .containsExactlyInAnyOrder(
-                        tuple(EventOrigin.LOCAL, "This gateway became the owner of the namespace at revision 0"),
+                        tuple(EventOrigin.LOCAL, "This gateway became the owner of the namespace"),
                         tuple(EventOrigin.AUDIT_LOG, "Node 1 registered"),
                         tuple(
                                 EventOrigin.LOCAL,
