@@ -422,7 +422,7 @@ public final class GatewayFixture implements AutoCloseable {
                 maxStreams, Duration.ofMillis(20), Duration.ZERO, Duration.ofHours(1), Duration.ofHours(1));
     }
 
-    /** Advances only the monotonic clock of the console's rate limits and caches, which otherwise stands still. */
+    /** Advances only the monotonic clock of the console's rate limits and caches, which is otherwise stopped. */
     public void advanceTicker(Duration time) {
         ticker.advance(time);
     }
