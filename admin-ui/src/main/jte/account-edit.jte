@@ -15,7 +15,7 @@
     <form class="form" method="post" action="/accounts/${name}/access">
         <input type="hidden" name="csrf" value="${model.csrf()}">
         <input type="hidden" name="version" value="${model.account().editVersion()}">
-        @template.part.access(access = model.access())
+        @template.part.access(access = model.access(), choices = model.choices())
         <button class="button primary" type="submit" disabled="${model.isLastManager()}">Save</button>
     </form>
     <p class="small">When you save, ${name} is signed out of all sessions.</p>

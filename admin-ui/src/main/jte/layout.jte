@@ -19,6 +19,8 @@
         <script type="module" src="${layout.assets().path("live.js")}"></script>
         <script type="module" src="${layout.assets().path("filter.js")}"></script>
         <script type="module" src="${layout.assets().path("select.js")}"></script>
+    @else
+        <script type="module" src="${layout.assets().path("scopes.js")}"></script>
     @endif
     @if(layout.active().equals("overview") || layout.active().startsWith("ns:"))
         <script type="module" src="${layout.assets().path("fleet.js")}"></script>
@@ -34,7 +36,7 @@
 <div class="main">
     <div class="bar">
         <form class="search" role="search" action="/search">
-            <label class="sr" for="search">Search for a namespace or node. To find a node, enter its name or namespace/id.</label>
+            <label class="sr" for="search">Search for a namespace, or for a machine by its name or address. To open a node, enter namespace/id.</label>
             <input id="search" name="q" type="search" placeholder="Search for a namespace or machine" maxlength="100" autocomplete="off" autocapitalize="none" spellcheck="false" aria-keyshortcuts="/">
             <kbd aria-hidden="true">/</kbd>
         </form>

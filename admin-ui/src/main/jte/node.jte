@@ -1,17 +1,25 @@
+@import gg.jte.Content
 @import io.rollcall.server.admin.node.NodeModel
 @import io.rollcall.server.admin.web.Formats
 @import io.rollcall.server.admin.view.IssueRow
 @import java.util.List
 @param NodeModel model
 !{var report = model.report();}
+!{var notReady = model.row().flatMap(row -> row.notReady()).orElse(null);}
+!{Content reasons = @`
+    @if(notReady != null)<p class="reason" data-testid="not-ready"><strong>${Formats.capitalized(notReady.reason().label())}</strong>, @template.part.ago(time = notReady.since(), now = model.now()), at <span class="mono">${notReady.address()}</span>@if(!notReady.message().isEmpty()): @template.part.quotation(node = model.id(), message = notReady.message())@endif</p>@endif
+    <p class="muted reason" data-testid="reason">${model.stateExplanation()}@if(model.likelyCause().isPresent()) <strong>Likely cause: ${model.likelyCause().get()}.</strong>@endif</p>
+`;}
+!{Content events = @`
+    @template.part.eventlist(events = model.events(), now = model.now())
+    <p class="small"><a href="/namespaces/${model.namespace()}/events?node=${model.id()}">View all events</a></p>
+`;}
 <div class="page" data-testid="node">
 <div class="heading">
 <div>
     <p class="small"><a href="/namespaces/${model.namespace()}">${model.namespace()}</a> @template.part.health(cluster = model.cluster().cluster())</p>
     <h1 class="title">Node ${model.id()}${model.row().flatMap(row -> row.name()).map(name -> ": " + name).orElse("")}@if(model.row().isPresent()) @template.part.state(state = model.row().get().state())@endif@if(report.isPresent())@if(report.get().node().leader()) <span class="leader"><span aria-hidden="true">★</span> leader</span>@endif@if(report.get().node().bootstrapNode()) <span class="tag">bootstrap node</span>@endif@if(!report.get().node().isLeaderEligible()) <span class="tag nowrap">not leader-eligible</span>@endif@endif</h1>
-    !{var notReady = model.row().flatMap(row -> row.notReady()).orElse(null);}
-    @if(notReady != null)<p class="reason" data-testid="not-ready"><strong>${Formats.capitalized(notReady.reason().label())}</strong>, @template.part.ago(time = notReady.since(), now = model.now()), at <span class="mono">${notReady.address()}</span>@if(!notReady.message().isEmpty()): @template.part.quotation(node = model.id(), message = notReady.message())@endif</p>@endif
-    <p class="muted reason" data-testid="reason">${model.stateExplanation()}@if(model.likelyCause().isPresent()) <strong>Likely cause: ${model.likelyCause().get()}.</strong>@endif</p>
+    @if(!model.isAbsent())${reasons}@endif
 </div>
 @if(model.row().isPresent())
 <div class="actions">
@@ -24,6 +32,13 @@
 </div>
 @endif
 </div>
+@if(model.isAbsent())
+<section class="card happened" aria-labelledby="h-events">
+    <h2 id="h-events">What happened</h2>
+    ${reasons}
+    ${events}
+</section>
+@endif
 @if(model.problem().isPresent())
 <section class="card" aria-labelledby="h-problem">
     <h2 id="h-problem">Problem</h2>
@@ -97,9 +112,10 @@
     @template.part.blocks(blocks = model.blocks(), access = model.access())
 </section>
 @endif
+@if(!model.isAbsent())
 <section class="card" aria-labelledby="h-events">
     <h2 id="h-events">Events</h2>
-    @template.part.eventlist(events = model.events(), now = model.now())
-    <p class="small"><a href="/namespaces/${model.namespace()}/events?node=${model.id()}">View all events</a></p>
+    ${events}
 </section>
+@endif
 </div>

@@ -10,25 +10,23 @@
     @if(model.roles().isPresent() && !isFull)<a class="button primary" id="create-namespace" href="/create-namespace?team=${team.name()}">Create namespace</a>@endif
 </div>
 @if(!model.form().refusal().isEmpty())<p class="refusal" role="alert">${model.form().refusal()}</p>@endif
-<section class="card" aria-labelledby="h-usage" data-testid="usage">
-    <h2 id="h-usage">Usage</h2>
-    <p>The team has ${model.namespaces()} of ${Formats.count(team.maxNamespaces(), "namespace", "namespaces")}.@if(isFull) To create another, delete one, or ask the gateway's administrator to raise the maximum.@endif</p>
-    @if(!model.usage().isEmpty())
-    <table class="table stack">
-        <thead><tr><th scope="col">Namespace</th><th scope="col">Health</th><th scope="col">Live nodes</th><th scope="col">Connections</th></tr></thead>
-        <tbody>
-        @for(var row : model.usage())
-            <tr>
-                <th scope="row" class="wrap"><a href="/namespaces/${row.namespace()}">${row.namespace()}</a></th>
-                <td data-label="Health">${row.health()}</td>
-                <td data-label="Live nodes" class="num">${Formats.number(row.nodes())} of ${Formats.number(row.maxNodes())}</td>
-                <td data-label="Connections" class="num">${Formats.number(row.connections())} of ${Formats.number(row.maxConnections())}</td>
-            </tr>
-        @endfor
-        </tbody>
-    </table>
-    @endif
-</section>
+<div>
+<p class="beside" data-testid="usage">The team has ${model.namespaces()} of ${Formats.count(team.maxNamespaces(), "namespace", "namespaces")}.@if(isFull) To create another, delete one, or ask the gateway's administrator to raise the maximum.@endif</p>
+@if(model.mayManage())
+<details class="opener" id="settings" open="${!model.form().refusal().isEmpty()}">
+    <summary class="button">Change settings</summary>
+    <form class="form" method="post" action="/teams/${team.name()}">
+        <input type="hidden" name="csrf" value="${model.form().csrf()}">
+        <input type="hidden" name="version" value="${team.id()}">
+        @template.part.field(name = "max_namespaces", label = "Maximum namespaces", value = model.form().maximum(), hint = "A team that already has more namespaces keeps them.", isRequired = true)
+        <button class="button primary" type="submit">Save settings</button>
+        <p class="small">A team can be deleted when it has no namespaces, and <code>oidc-roles</code> does not name it.</p>
+        @if(model.namespaces() == 0)<p><a class="button" id="delete" href="/teams/${team.name()}/delete">Delete team…</a></p>@endif
+    </form>
+</details>
+@endif
+</div>
+@if(model.clusters().total() > 0)@template.namespaces.list(model = model.clusters())@endif
 @if(model.roles().isPresent())
 <section class="card" aria-labelledby="h-roles" data-testid="role-holders">
     <h2 id="h-roles">Roles</h2>
@@ -77,23 +75,5 @@
     </table>
     @endif
 </section>
-@endif
-@if(model.mayManage())
-<div class="split">
-    <section class="card" aria-labelledby="h-settings">
-        <h2 id="h-settings">Settings</h2>
-        <form class="form" method="post" action="/teams/${team.name()}">
-            <input type="hidden" name="csrf" value="${model.form().csrf()}">
-            <input type="hidden" name="version" value="${team.id()}">
-            @template.part.field(name = "max_namespaces", label = "Maximum namespaces", value = model.form().maximum(), hint = "A team that already has more namespaces keeps them.", isRequired = true)
-            <button class="button primary" type="submit">Save settings</button>
-        </form>
-    </section>
-    <section class="card" aria-labelledby="h-delete">
-        <h2 id="h-delete">Deletion</h2>
-        <p class="small">A team can be deleted when it has no namespaces, and <code>oidc-roles</code> does not name it.</p>
-        @if(model.namespaces() == 0)<p class="actions"><a class="button" id="delete" href="/teams/${team.name()}/delete">Delete team…</a></p>@endif
-    </section>
-</div>
 @endif
 </div>

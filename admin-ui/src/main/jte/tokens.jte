@@ -26,14 +26,11 @@
         <p class="secret wrap"><code data-testid="secret">${secret}</code></p>
     </section>
 @endif
-<div class="split">
-    <section class="card" aria-labelledby="h-own">
-        <h2 id="h-own">Your personal tokens</h2>
-        @template.part.tokenlist(model = model, tokens = model.own())
-    </section>
-    <section class="card" aria-labelledby="h-personal">
-        <h2 id="h-personal">Use the command line</h2>
-        !{var personal = model.form("/api-tokens/personal");}
+!{var personal = model.form("/api-tokens/personal");}
+<section class="card" aria-labelledby="h-own">
+    <h2 class="beside" id="h-own">Your personal tokens</h2>
+    <details class="opener" id="new-personal-token" open="${!personal.refusal().isEmpty()}">
+        <summary class="button">New personal token</summary>
         <form class="form" method="post" action="/api-tokens/personal">
             <input type="hidden" name="csrf" value="${model.user().csrf()}">
             <label for="personal-token">Name, such as laptop</label>
@@ -43,35 +40,33 @@
                 <input id="personal-lifetime" name="lifetime" value="${personal.lifetime()}" maxlength="12" required>
             @endif
             <button class="button primary" type="submit">Create admin.json</button>
+            @if(model.personalEnd().isPresent())
+                <p class="small">The token has the roles of your sign-in, and expires 12 hours after that sign-in, @template.part.when(time = model.personalEnd().get(), now = model.now()).</p>
+            @else
+                <p class="small">The token always has your current roles. It stops working when your password changes or your account is removed.</p>
+            @endif
         </form>
-        @if(model.personalEnd().isPresent())
-            <p class="small">The token has the roles of your sign-in, and expires 12 hours after that sign-in, @template.part.when(time = model.personalEnd().get(), now = model.now()).</p>
-        @else
-            <p class="small">The token always has your current roles. It stops working when your password changes or your account is removed.</p>
-        @endif
-    </section>
-</div>
+    </details>
+    @template.part.tokenlist(model = model, tokens = model.own())
+</section>
 @if(isCentral || !teams.isEmpty())
 !{var path = isCentral ? "/api-tokens" : "/api-tokens/team";}
 !{var form = model.form(path);}
-<div class="split">
-    <section class="card" aria-labelledby="h-tokens">
-        <h2 id="h-tokens">Tokens for automation</h2>
-        @template.part.tokenlist(model = model, tokens = model.forAutomation())
-    </section>
-    <section class="card" aria-labelledby="h-create">
-        <h2 id="h-create">Create a token for automation</h2>
+<section class="card" aria-labelledby="h-tokens">
+    <h2 class="beside" id="h-tokens">Tokens for automation</h2>
+    <details class="opener" id="new-token" open="${!form.refusal().isEmpty()}">
+        <summary class="button">New token</summary>
         <form class="form" method="post" action="${path}">
             <input type="hidden" name="csrf" value="${model.user().csrf()}">
             <label for="token">Token name</label>
             <input id="token" name="token" value="${form.name()}" autocomplete="off" autocapitalize="none" spellcheck="false" maxlength="64" required>
             @if(isCentral)
-                @template.part.access(access = form.access())
+                @template.part.access(access = form.access(), choices = model.choices())
             @else
                 !{var row = form.access().rows().get(0);}
                 <label for="teams">Team</label>
                 <select id="teams" name="teams">
-                    @for(var team : teams)<option value="${team}" selected="${team.equals(row.teams())}">${team}</option>@endfor
+                    @for(var team : teams)<option value="${team}" selected="${row.teams().contains(team)}">${team}</option>@endfor
                 </select>
                 <label for="role">Role</label>
                 <select id="role" name="role">
@@ -81,14 +76,15 @@
             <label for="lifetime">Lifetime (1d to 366d)</label>
             <input id="lifetime" name="lifetime" value="${form.lifetime()}" maxlength="12" required>
             <button class="button primary" type="submit">Create token</button>
+            @if(isCentral)
+                <p class="small">A token whose only role is in one team belongs to that team. Any other token belongs to the gateway. Both outlast your account.</p>
+            @else
+                <p class="small">The token has this role in all of the team's namespaces. It belongs to the team, and keeps working if you leave.</p>
+            @endif
         </form>
-        @if(isCentral)
-            <p class="small">A token whose only role is in one team belongs to that team. Any other token belongs to the gateway. Both outlast your account.</p>
-        @else
-            <p class="small">The token has this role in all of the team's namespaces. It belongs to the team, and keeps working if you leave.</p>
-        @endif
-    </section>
-</div>
+    </details>
+    @template.part.tokenlist(model = model, tokens = model.forAutomation())
+</section>
 @endif
 @if(!model.ofOtherUsers().isEmpty())
 <section class="card" aria-labelledby="h-others">

@@ -1,8 +1,10 @@
 @import io.rollcall.server.admin.namespace.NamespaceModel
+@import io.rollcall.server.admin.namespace.NodeColumn
 @import io.rollcall.server.admin.node.NodeFilter.State
 @import io.rollcall.server.admin.node.NodeOrder
 @import io.rollcall.server.admin.web.Formats
 @import io.rollcall.server.admin.web.Parameters
+@import java.util.stream.Stream
 @param NamespaceModel model
 !{var summary = model.summary();}
 <section class="card${model.nodes().all().size() > 10 ? " many" : ""}" data-huge="${model.total() > 1_500 ? "true" : null}" aria-labelledby="h-nodes">
@@ -20,7 +22,7 @@
                 @endfor
             </select>
             <input class="capability" type="search" id="filter-capability" name="capability" value="${query.filter().capability()}" maxlength="200" placeholder="Capability" aria-label="Capability (exact match)" hx-preserve="true">
-            @if(query.order() != NodeOrder.NODE)<input type="hidden" name="order" value="${Parameters.enumValue(query.order())}">@endif
+            @if(query.order() != NodeOrder.STATE)<input type="hidden" name="order" value="${Parameters.enumValue(query.order())}">@endif
             @if(query.descending())<input type="hidden" name="descending" value="true">@endif
             <noscript><button class="button" type="submit">Filter</button></noscript>
         </form>
@@ -34,19 +36,19 @@
     @elseif(selection.found().isEmpty())
         <p class="muted">No nodes match this filter. <a href="/namespaces/${summary.name()}">Show all</a></p>
     @else
+    !{var columns = model.columns();}
     <table class="table stack nodes">
         <thead><tr>
             @if(model.mayEvict())<td class="select"><input type="checkbox" id="select-all" aria-label="Select all nodes on this page"></td>@endif
             @template.part.sorted(query = query, column = NodeOrder.NODE, name = "Node")
             @if(model.isManaged())@template.part.sorted(query = query, column = NodeOrder.NAME, name = "Name")@endif
             @template.part.sorted(query = query, column = NodeOrder.STATE, name = "State")
-            @template.part.sorted(query = query, column = NodeOrder.ADDRESS, name = "Address")
-            @template.part.sorted(query = query, column = NodeOrder.HEARTBEAT, name = "Heartbeat")
-            <th scope="col">Credentials</th><th scope="col" class="details">Details</th>
-            @template.part.sorted(query = query, column = NodeOrder.JOINED, name = "Joined")
+            @for(var column : columns)
+            @if(column.order().isPresent())@template.part.sorted(query = query, column = column.order().get(), name = column.label())@else<th scope="col" class="${column == NodeColumn.DETAILS ? "details" : null}">${column.label()}</th>@endif
+            @endfor
         </tr></thead>
         <tbody>
-        @for(var row : selection.rows())@template.namespace.row(model = model, row = row)@endfor
+        @for(var row : selection.rows())@template.namespace.row(model = model, row = row, columns = columns)@endfor
         </tbody>
     </table>
     @if(model.mayEvict())
@@ -56,6 +58,11 @@
         @if(model.mayRevoke())<p><button class="button" id="revoke" type="submit" formaction="/namespaces/${summary.name()}/revoke-nodes">Revoke…</button> <span class="small">Stops it and locks it out.</span></p>@endif
         @if(model.mayRemove())<p><button class="button" id="remove" type="submit" formaction="/namespaces/${summary.name()}/remove-nodes">Remove…</button> <span class="small">${model.isManaged() ? "Retires a stopped node, and frees its ID." : "Retires a stopped node."}</span></p>@endif
     </form>
+    @endif
+    !{var first = selection.rows().get(0);}
+    !{var common = Stream.of(NodeColumn.values()).filter(column -> !columns.contains(column) && column.hasValue(first)).toList();}
+    @if(!common.isEmpty())
+    <p class="common small" data-testid="common"><strong>Same in all rows</strong> @for(var column : common)<span>${column.label()}: @template.namespace.cell(model = model, row = first, column = column)</span> @endfor</p>
     @endif
     @if(selection.pages() > 1)
     <nav class="pager" aria-label="Pagination">

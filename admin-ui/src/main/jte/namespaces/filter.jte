@@ -8,8 +8,8 @@
     @if(model.mayCreate())<a class="button primary" id="create-namespace" href="/create-namespace">Create namespace</a>@endif
 </div>
 <form class="filter" action="/namespaces">
-    <label class="sr" for="text">Filter by name or machine</label>
-    <input id="text" name="text" type="search" value="${query.text()}" placeholder="Filter by name or machine" maxlength="100" autocomplete="off" autocapitalize="none" spellcheck="false">
+    <label class="sr" for="text">Filter by name</label>
+    <input id="text" name="text" type="search" value="${query.text()}" placeholder="Filter by name" maxlength="100" autocomplete="off" autocapitalize="none" spellcheck="false">
     <input type="hidden" name="show" value="${Parameters.enumValue(query.show())}">
     <input type="hidden" name="order" value="${Parameters.enumValue(query.order())}">
     <button class="button" type="submit">Filter</button>

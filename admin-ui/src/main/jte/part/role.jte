@@ -1,6 +1,7 @@
 @import io.rollcall.server.admin.account.AccessFields
 @import io.rollcall.server.admin.viewer.Role
 @param AccessFields.Row row
+@param AccessFields.Choices choices
 @param String suffix
 !{var number = suffix.isEmpty() ? "" : " " + suffix;}
 <label for="role${suffix}">Role<span class="sr">${number}</span></label>
@@ -9,12 +10,12 @@
         <option value="${role.label()}" selected="${role.label().equals(row.role())}">${role.label()}</option>
     @endfor
 </select>
-<label for="scope${suffix}">Scope<span class="sr">${number}</span></label>
-<select id="scope${suffix}" name="scope${suffix}">
-    <option value="${AccessFields.NAMED}" selected="${!row.scope().equals(AccessFields.ALL)}">The teams and namespaces below</option>
-    <option value="${AccessFields.ALL}" selected="${row.scope().equals(AccessFields.ALL)}">All namespaces, including future ones</option>
-</select>
-<label for="teams${suffix}">Teams<span class="sr">${number}</span> (space-separated)</label>
-<input id="teams${suffix}" name="teams${suffix}" value="${row.teams()}" autocomplete="off" autocapitalize="none" spellcheck="false">
-<label for="namespaces${suffix}">Namespaces<span class="sr">${number}</span> (space-separated)</label>
-<input id="namespaces${suffix}" name="namespaces${suffix}" value="${row.namespaces()}" autocomplete="off" autocapitalize="none" spellcheck="false">
+<fieldset class="scopes">
+    <legend>Applies in<span class="sr">${number}</span></legend>
+    <input type="search" aria-label="Filter the teams and namespaces${number}" placeholder="Filter" autocomplete="off" autocapitalize="none" spellcheck="false" hidden>
+    <div>
+        <label><input type="checkbox" id="scope${suffix}" name="scope${suffix}" value="${AccessFields.ALL}" checked="${row.isEverywhere()}"> All namespaces, including future ones</label>
+        @template.part.scopes(field = "teams" + suffix, prefix = "Team ", selected = row.teams(), existing = choices.teams())
+        @template.part.scopes(field = "namespaces" + suffix, prefix = "", selected = row.namespaces(), existing = choices.namespaces())
+    </div>
+</fieldset>

@@ -255,7 +255,7 @@ public final class AdminConsole implements AutoCloseable {
             new TokensPage(tokenOperations, pages, settings, clock).register(config.routes);
             new OverviewPage(pages, clock).register(config.routes);
             new NamespacesPage(pages).register(config.routes);
-            new SearchPage().register(config.routes);
+            new SearchPage(pages).register(config.routes);
             new NamespacePage(pages, clock).register(config.routes);
             new NodePage(pages, isClustered, clock).register(config.routes);
             new JoinTokensPage(pages, clock).register(config.routes);

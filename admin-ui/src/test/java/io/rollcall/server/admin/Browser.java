@@ -10,6 +10,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -71,7 +72,12 @@ public final class Browser {
     }
 
     HttpResponse<String> post(String path, Map<String, String> form, String... headers) {
-        String body = form.entrySet().stream()
+        return post(path, form.entrySet(), headers);
+    }
+
+    /** Submits a form in which a field may occur several times. */
+    HttpResponse<String> post(String path, Collection<Map.Entry<String, String>> fields, String... headers) {
+        String body = fields.stream()
                 .map(entry -> entry.getKey() + "=" + URLEncoder.encode(entry.getValue(), StandardCharsets.UTF_8))
                 .collect(Collectors.joining("&"));
         return send(request(path, headers)

@@ -4,12 +4,12 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Lists;
 import io.javalin.http.Context;
+import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.web.Parameters;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -23,39 +23,39 @@ import java.util.stream.IntStream;
 public record AccessFields(List<Row> rows) {
 
     public static final String ALL = "all";
-    public static final String NAMED = "named";
 
     /** The values with which a new form starts. They grant the least privilege: the viewer role and no namespaces. */
     static final AccessFields DEFAULTS = of(RoleBindings.NONE);
 
     /**
      * @param role the label of a role, such as {@code viewer}
-     * @param scope {@value AccessFields#ALL} or {@value AccessFields#NAMED}
-     * @param teams team names separated by spaces or commas
-     * @param namespaces namespace names separated by spaces or commas
+     * @param isEverywhere whether the role applies in all namespaces
+     * @param teams the names of the selected teams
+     * @param namespaces the names of the selected namespaces, which need not exist
      */
-    public record Row(String role, String scope, String teams, String namespaces) {
+    public record Row(String role, boolean isEverywhere, List<String> teams, List<String> namespaces) {
         public boolean isEmpty() {
-            return !scope.equals(ALL)
-                    && split(teams).isEmpty()
-                    && split(namespaces).isEmpty();
+            return !isEverywhere && teams.isEmpty() && namespaces.isEmpty();
         }
 
         private RoleBindings toAccess(AdminFacade gateway) {
             Role chosen = Role.withLabel(role).orElseThrow(() -> new IllegalArgumentException("Choose a role."));
-            if (scope.equals(ALL)) {
+            if (isEverywhere) {
                 checkArgument(
                         teams.isEmpty() && namespaces.isEmpty(),
-                        "To grant a role in all namespaces, leave its teams and namespaces empty.");
+                        "To grant a role in all namespaces, deselect its teams and namespaces.");
                 return RoleBindings.everywhere(chosen);
             }
-            return RoleBindings.in(split(namespaces), chosen).union(gateway.teamRoles(split(teams), chosen));
+            return RoleBindings.in(namespaces, chosen).union(gateway.teamRoles(teams, chosen));
         }
+    }
 
-        private static List<String> split(String names) {
-            return Arrays.stream(names.split("[\\s,]+"))
-                    .filter(name -> !name.isEmpty())
-                    .toList();
+    /** The names of the existing teams and namespaces that the form offers, in alphabetical order. */
+    public record Choices(List<String> teams, List<String> namespaces) {
+        static Choices of(AdminFacade gateway) {
+            return new Choices(
+                    gateway.teamNames(),
+                    gateway.summaries().stream().map(NamespaceSummary::name).toList());
         }
     }
 
@@ -69,16 +69,14 @@ public record AccessFields(List<Row> rows) {
     static AccessFields of(RoleBindings access) {
         List<Row> rows = new ArrayList<>();
         for (Role role : Lists.reverse(List.of(Role.values()))) {
-            String teams = String.join(" ", access.teamsWith(role));
-            String namespaces = String.join(" ", access.namespacesWith(role));
             rows.add(
                     role == access.everywhere()
-                            ? new Row(role.label(), ALL, "", "")
-                            : new Row(role.label(), NAMED, teams, namespaces));
+                            ? new Row(role.label(), true, List.of(), List.of())
+                            : new Row(role.label(), false, access.teamsWith(role), access.namespacesWith(role)));
         }
         rows.removeIf(Row::isEmpty);
         while (rows.size() < Role.values().length) {
-            rows.add(new Row(Role.VIEWER.label(), NAMED, "", ""));
+            rows.add(new Row(Role.VIEWER.label(), false, List.of(), List.of()));
         }
         return new AccessFields(List.copyOf(rows));
     }
@@ -88,9 +86,9 @@ public record AccessFields(List<Row> rows) {
                 .mapToObj(AccessFields::suffix)
                 .map(suffix -> new Row(
                         Parameters.formValue(ctx, "role" + suffix),
-                        Parameters.formValue(ctx, "scope" + suffix),
-                        Parameters.formValue(ctx, "teams" + suffix),
-                        Parameters.formValue(ctx, "namespaces" + suffix)))
+                        Parameters.formValue(ctx, "scope" + suffix).equals(ALL),
+                        ctx.formParams("teams" + suffix),
+                        ctx.formParams("namespaces" + suffix)))
                 .toList());
     }
 
@@ -108,7 +106,7 @@ public record AccessFields(List<Row> rows) {
                 .filter(row -> !row.isEmpty())
                 .map(row -> row.toAccess(gateway))
                 .reduce(RoleBindings::union)
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "Enter at least one namespace or team, or choose all namespaces."));
+                .orElseThrow(() ->
+                        new IllegalArgumentException("Select at least one namespace or team, or all namespaces."));
     }
 }

@@ -17,4 +17,5 @@ public record AccountModel(
         boolean isLastManager,
         List<IssuedCredential> issued,
         AccessFields access,
+        AccessFields.Choices choices,
         String refusal) {}

@@ -23,4 +23,5 @@ public record AccountsModel(
         @Nullable IssuedSecret issued,
         String name,
         AccessFields access,
+        AccessFields.Choices choices,
         String refusal) {}

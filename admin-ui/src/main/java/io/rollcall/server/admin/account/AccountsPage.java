@@ -132,6 +132,7 @@ public record AccountsPage(AccountOperations operations, OidcUsers oidcUsers, Pa
                         issued,
                         name,
                         access,
+                        AccessFields.Choices.of(Viewer.of(ctx).facade()),
                         refusal));
     }
 
@@ -144,6 +145,13 @@ public record AccountsPage(AccountOperations operations, OidcUsers oidcUsers, Pa
                 account.name(),
                 "users",
                 "account-edit.jte",
-                new AccountModel(csrf, account, isLastManager, issued, access, refusal));
+                new AccountModel(
+                        csrf,
+                        account,
+                        isLastManager,
+                        issued,
+                        access,
+                        AccessFields.Choices.of(Viewer.of(ctx).facade()),
+                        refusal));
     }
 }

@@ -23,6 +23,7 @@ public record TokensModel(
         PageUser user,
         List<ApiTokens.Listed> tokens,
         RoleBindings roles,
+        AccessFields.Choices choices,
         Optional<Instant> personalEnd,
         Instant now,
         @Nullable Issued issued,

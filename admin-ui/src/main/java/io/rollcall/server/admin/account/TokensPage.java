@@ -96,6 +96,7 @@ public record TokensPage(TokenOperations operations, Pages pages, GatewayConfig 
                 PageUser.of(ctx).orElseThrow(),
                 operations.list(ctx),
                 roles,
+                AccessFields.Choices.of(Viewer.of(ctx).facade()),
                 operations.signIns().of(ctx).end(),
                 clock.instant(),
                 issued,

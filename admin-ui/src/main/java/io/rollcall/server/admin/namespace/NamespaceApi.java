@@ -6,13 +6,16 @@ import io.javalin.http.NotFoundResponse;
 import io.javalin.http.ServiceUnavailableResponse;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.access.https.StreamedBody;
+import io.rollcall.server.admin.node.Machines;
 import io.rollcall.server.admin.node.NodeApi;
 import io.rollcall.server.admin.node.NodeCsv;
+import io.rollcall.server.admin.node.NodeOrder;
 import io.rollcall.server.admin.node.NodeSelection;
 import io.rollcall.server.admin.node.NodeTableQuery;
 import io.rollcall.server.admin.node.TargetLabels;
 import io.rollcall.server.admin.node.TargetQuery;
 import io.rollcall.server.admin.view.NamespaceDetail;
+import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.admin.view.QuotaReport;
@@ -80,13 +83,24 @@ public record NamespaceApi(Clock clock) {
     private static void list(Context ctx) {
         AdminFacade facade = Viewer.of(ctx).facade();
         NamespaceQuery query = NamespaceQuery.of(new Parameters(ctx), NamespaceOrder.NAME);
-        List<JsonObject> served =
-                query.select(facade.summaries(), facade.nodes().namespacesOfMachine(query.text())).stream()
-                        .map(summary -> NamespaceJson.summary(summary, facade))
-                        .toList();
+        List<JsonObject> served = query.select(onMachines(facade, new Parameters(ctx).text("machine"))).stream()
+                .map(summary -> NamespaceJson.summary(summary, facade))
+                .toList();
         List<Unserved> unserved =
                 facade.namespaces().unserved().stream().map(Unserved::of).toList();
         ctx.json(new Namespaces(served, unserved, facade.gateway().issues()));
+    }
+
+    /** Returns the namespaces that have a node on a matching machine, or all namespaces if the text is empty. */
+    private static List<NamespaceSummary> onMachines(AdminFacade facade, String text) {
+        if (text.isEmpty()) {
+            return facade.summaries();
+        }
+        return Machines.matching(facade, text).stream()
+                .flatMap(machine -> machine.namespaces().stream())
+                .distinct()
+                .flatMap(name -> facade.summary(name).stream())
+                .toList();
     }
 
     private void show(Context ctx) {
@@ -139,7 +153,8 @@ public record NamespaceApi(Clock clock) {
     }
 
     private static NodeSelection selectNodes(Context ctx, NamespaceDetail detail) {
-        return NodeSelection.of(Viewer.of(ctx).facade().nodes().rows(detail), NodeTableQuery.of(new Parameters(ctx)));
+        return NodeSelection.of(
+                Viewer.of(ctx).facade().nodes().rows(detail), NodeTableQuery.of(new Parameters(ctx), NodeOrder.NODE));
     }
 
     /**

@@ -48,6 +48,10 @@ public record NamespaceModel(
         return detail.summary();
     }
 
+    public List<NodeColumn> columns() {
+        return NodeColumn.shown(nodes, gateway.startedAt(), now);
+    }
+
     public boolean mayRevoke() {
         return access.allows(Role.ADMINISTRATOR, summary().name());
     }

@@ -1,6 +1,7 @@
 package io.rollcall.server.admin.namespace;
 
 import io.javalin.config.RoutesConfig;
+import io.rollcall.server.admin.node.NodeOrder;
 import io.rollcall.server.admin.node.NodeSelection;
 import io.rollcall.server.admin.node.NodeTableQuery;
 import io.rollcall.server.admin.view.EventKind;
@@ -37,7 +38,7 @@ public record NamespacePage(Pages pages, Clock clock) {
     public void register(RoutesConfig routes) {
         routes.get("/namespaces/{name}", ctx -> {
             String name = ctx.pathParam("name");
-            NodeTableQuery query = NodeTableQuery.of(new Parameters(ctx));
+            NodeTableQuery query = NodeTableQuery.of(new Parameters(ctx), NodeOrder.STATE);
             pages.renderLive(ctx, () -> view(Viewer.of(ctx), name, query));
         });
     }

@@ -6,15 +6,14 @@ import io.rollcall.server.admin.web.Parameters;
 import io.rollcall.server.admin.web.QueryString;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /**
  * The filter, sort order and page of the namespace list, as given in a query string such as
  * {@code ?text=raft&show=attention&order=name&page=2}.
  *
- * @param text the search text, in lower case. A namespace matches if its name contains this text, or if it has a node
- *     on a machine with exactly this name. An empty text matches all namespaces.
+ * @param text the search text, in lower case. A namespace matches if its name contains this text.
+ *     An empty text matches all namespaces.
  * @param page the page number, starting at 1
  */
 public record NamespaceQuery(String text, Show show, NamespaceOrder order, int page) {
@@ -57,14 +56,10 @@ public record NamespaceQuery(String text, Show show, NamespaceOrder order, int p
                 parameters.number("page", 1, 1, Integer.MAX_VALUE));
     }
 
-    /**
-     * Returns all matching namespaces in order, without pagination.
-     *
-     * @param ofMachine the namespaces that have a node on a machine whose name is the search text
-     */
-    public List<NamespaceSummary> select(List<NamespaceSummary> all, Set<String> ofMachine) {
+    /** Returns all matching namespaces in order, without pagination. */
+    public List<NamespaceSummary> select(List<NamespaceSummary> all) {
         return all.stream()
-                .filter(namespace -> namespace.name().contains(text) || ofMachine.contains(namespace.name()))
+                .filter(namespace -> namespace.name().contains(text))
                 .filter(show.predicate)
                 .sorted(order.comparator())
                 .toList();

@@ -9,25 +9,20 @@ import java.util.stream.Collectors;
 /**
  * The model of the namespace list.
  *
+ * @param path the path of the page that shows the list
  * @param query the query, with its page number clamped to the last page
  * @param total the total number of namespaces
  * @param found the number of matching namespaces
  * @param rows the namespaces on the current page
  * @param managed the names of the managed namespaces among the rows
- * @param ofMachine the names of the namespaces that have a node on the machine that the query's text names
  */
 public record NamespacesModel(
-        NamespaceQuery query,
-        int total,
-        int found,
-        List<NamespaceSummary> rows,
-        Set<String> managed,
-        Set<String> ofMachine) {
+        String path, NamespaceQuery query, int total, int found, List<NamespaceSummary> rows, Set<String> managed) {
     static final int PAGE_SIZE = 50;
 
-    static NamespacesModel of(NamespaceQuery query, List<NamespaceSummary> namespaces, AdminFacade facade) {
-        Set<String> ofMachine = facade.nodes().namespacesOfMachine(query.text());
-        List<NamespaceSummary> selected = query.select(namespaces, ofMachine);
+    public static NamespacesModel of(
+            String path, NamespaceQuery query, List<NamespaceSummary> namespaces, AdminFacade facade) {
+        List<NamespaceSummary> selected = query.select(namespaces);
         int page = Math.min(query.page(), pages(selected.size()));
         List<NamespaceSummary> rows =
                 selected.stream().skip((page - 1L) * PAGE_SIZE).limit(PAGE_SIZE).toList();
@@ -35,7 +30,7 @@ public record NamespacesModel(
                 .map(NamespaceSummary::name)
                 .filter(name -> facade.managed(name).isPresent())
                 .collect(Collectors.toSet());
-        return new NamespacesModel(query.onPage(page), namespaces.size(), selected.size(), rows, managed, ofMachine);
+        return new NamespacesModel(path, query.onPage(page), namespaces.size(), selected.size(), rows, managed);
     }
 
     private static int pages(int rows) {
@@ -44,11 +39,6 @@ public record NamespacesModel(
 
     public int pages() {
         return pages(found);
-    }
-
-    /** Returns the path of a namespace's node list, filtered by the machine that the query names. */
-    public String machinePath(NamespaceSummary namespace) {
-        return SearchPage.nodeList(namespace.name(), query.text());
     }
 
     /** Returns the 1-based position of this page's first row within the whole list. */

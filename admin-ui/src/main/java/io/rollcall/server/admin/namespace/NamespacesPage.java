@@ -28,7 +28,7 @@ public record NamespacesPage(Pages pages) {
         boolean mayManage = viewer.access().allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
         UnservedModel unserved = new UnservedModel(facade.namespaces().unserved(), mayManage);
         List<NamespaceSummary> all = facade.summaries();
-        NamespacesModel model = NamespacesModel.of(query, all, facade);
+        NamespacesModel model = NamespacesModel.of("/namespaces", query, all, facade);
         ApiEquivalent api =
                 new ApiEquivalent("/api/v1/namespaces" + query.onPage(1).queryString());
         return View.ofAll(

@@ -36,6 +36,18 @@ public record NodeExcerpt(List<String> capabilities, List<Map.Entry<String, Stri
                 sorted.size() - shown.size());
     }
 
+    /** Returns the tags that describe the node's part in its cluster, if that differs from an ordinary member's. */
+    public static List<String> roles(NodeView node) {
+        List<String> roles = new ArrayList<>();
+        if (node.bootstrapNode()) {
+            roles.add("bootstrap");
+        }
+        if (!node.isLeaderEligible()) {
+            roles.add("not leader-eligible");
+        }
+        return roles;
+    }
+
     private static String shorten(String text) {
         if (text.length() <= MAX_TEXT_LENGTH) {
             return text;

@@ -3,57 +3,71 @@ package io.rollcall.server.admin.namespace;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
+import io.rollcall.server.admin.node.Machines;
+import io.rollcall.server.admin.node.Machines.Machine;
+import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.admin.web.Pages;
+import io.rollcall.server.admin.web.Parameters;
 import io.rollcall.server.admin.web.QueryString;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
-import java.util.Set;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Serves {@code /search?q=…} by redirecting to the page that best matches the search text:
+ * Serves {@code /search?q=…}, which lists the machines and namespaces that match a text, or all of the user's machines
+ * if there is no text. The page does not refresh itself, because each rendering scans all of the user's nodes.
+ *
+ * <p>The following texts redirect to another page, unless a machine has exactly that name:
  *
  * <ul>
  *   <li>A namespace's name, such as {@code alpha}, leads to that namespace.
  *   <li>{@code alpha/17} leads to node 17 of that namespace.
  *   <li>{@code alpha/gpu} leads to the namespace's node list, filtered by "gpu".
- *   <li>The name of a machine that is in only one namespace leads to that namespace's node list, filtered by the name.
- *   <li>Any other text leads to the namespace list, filtered by that text. For a machine's name, this list shows all
- *       namespaces in which the machine has a node.
  * </ul>
  */
-public final class SearchPage {
+public record SearchPage(Pages pages) {
     private static final Pattern NODE = Pattern.compile("([a-z0-9-]+)\\s*[/ :]\\s*(.+)");
 
     public void register(RoutesConfig routes) {
-        routes.get("/search", ctx -> ctx.redirect(target(ctx), HttpStatus.SEE_OTHER));
+        routes.get("/search", this::search);
     }
 
-    private static String target(Context ctx) {
-        String text = ctx.queryParamAsClass("q", String.class)
-                .getOrDefault("")
-                .strip()
-                .toLowerCase(Locale.ROOT);
+    private void search(Context ctx) {
+        Parameters parameters = new Parameters(ctx);
+        String text = parameters.text("q").toLowerCase(Locale.ROOT);
+        int page = parameters.number("page", 1, 1, Integer.MAX_VALUE);
         AdminFacade facade = Viewer.of(ctx).facade();
+        List<Machine> machines = Machines.matching(facade, text);
+        Optional<String> target = target(facade, text);
+        if (target.isPresent()
+                && machines.stream().noneMatch(machine -> machine.name().equals(text))) {
+            ctx.redirect(target.get(), HttpStatus.SEE_OTHER);
+            return;
+        }
+        List<String> namespaces = facade.summaries().stream()
+                .map(NamespaceSummary::name)
+                .filter(name -> !text.isEmpty() && name.contains(text))
+                .toList();
+        pages.renderStatic(
+                ctx, "Machines", "machines", "search.jte", new SearchModel(text, namespaces, machines, page));
+    }
+
+    private static Optional<String> target(AdminFacade facade, String text) {
         if (facade.summary(text).isPresent()) {
-            return "/namespaces/" + text;
+            return Optional.of("/namespaces/" + text);
         }
         Matcher node = NODE.matcher(text);
-        if (node.matches() && facade.summary(node.group(1)).isPresent()) {
-            return node.group(2).matches("[0-9]{1,10}")
-                    ? "/namespaces/" + node.group(1) + "/nodes/" + node.group(2)
-                    : nodeList(node.group(1), node.group(2));
+        if (!node.matches() || facade.summary(node.group(1)).isEmpty()) {
+            return Optional.empty();
         }
-        Set<String> namespaces = facade.nodes().namespacesOfMachine(text);
-        return namespaces.size() == 1
-                ? nodeList(namespaces.iterator().next(), text)
-                : "/namespaces?text=" + URLEncoder.encode(text, StandardCharsets.UTF_8);
-    }
-
-    static String nodeList(String namespace, String text) {
-        return "/namespaces/" + namespace + new QueryString().with("text", text);
+        String namespace = "/namespaces/" + node.group(1);
+        return Optional.of(
+                node.group(2).matches("[0-9]{1,10}")
+                        ? namespace + "/nodes/" + node.group(2)
+                        : namespace + new QueryString().with("text", node.group(2)));
     }
 }

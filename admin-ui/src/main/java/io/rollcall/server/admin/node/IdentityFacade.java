@@ -79,18 +79,6 @@ public final class IdentityFacade {
     }
 
     /**
-     * Returns the names of the user's namespaces in which a machine with this name has enrolled, ignoring case. A
-     * namespace may appear more than once.
-     */
-    Stream<String> namespacesOfMachine(String machine) {
-        return backend.tenants().state().identities().named(machine).stream()
-                .map(EnrolledIdentity::namespace)
-                .filter(ref ->
-                        managed(ref.name()).filter(it -> it.ref().equals(ref)).isPresent())
-                .map(ManagedNamespace.Ref::name);
-    }
-
-    /**
      * Revokes an identity (E4). Its connections are closed within five seconds, and it is removed from the node list.
      * Its name cannot be enrolled again until the identity is deleted with {@linkplain #forget forget}. Requires an
      * administrator of the namespace.

@@ -26,10 +26,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -139,33 +137,6 @@ public final class NodeFacade {
         return find(name)
                 .map(found -> backend.issues().ofNode(found.name(), ClusterHealth.of(backend.registry(), found), id))
                 .orElse(List.of());
-    }
-
-    /**
-     * Returns those of the user's namespaces that have a node on the given machine. A node matches if it enrolled under
-     * that machine name, or if it advertises that host. The second test is needed for nodes whose certificates come
-     * from an external CA, because they never enroll.
-     *
-     * @param machine a complete machine name, host name or IP address; the comparison ignores case
-     */
-    public Set<String> namespacesOfMachine(String machine) {
-        if (machine.isEmpty()) {
-            return Set.of();
-        }
-        Stream<String> advertising = backend.registry().all().stream()
-                .filter(namespace -> access.canView(namespace.name().value()))
-                .filter(namespace -> ClusterHealth.of(backend.registry(), namespace)
-                        .nodes()
-                        .anyMatch(node -> hasHost(node, machine)))
-                .map(namespace -> namespace.name().value());
-        return Stream.concat(identities().namespacesOfMachine(machine), advertising)
-                .collect(Collectors.toSet());
-    }
-
-    private static boolean hasHost(NodeHealth node, String host) {
-        String address = node.address();
-        String withoutPort = address.substring(0, Math.max(0, address.lastIndexOf(':')));
-        return withoutPort.equalsIgnoreCase(host) || withoutPort.equalsIgnoreCase("[" + host + "]");
     }
 
     /** Returns a node's details, or empty if the node is not in the registry. */

@@ -62,6 +62,13 @@ public record NodeModel(
         return row.flatMap(NodeRow::enrollment);
     }
 
+    /** Returns whether the node has failed, has stopped or is silent. Its page then starts with what happened to it. */
+    public boolean isAbsent() {
+        return row.flatMap(NodeRow::notReady)
+                .filter(node -> node.reason().isAbsence())
+                .isPresent();
+    }
+
     public boolean mayEvict() {
         return access.allows(Role.OPERATOR, namespace);
     }

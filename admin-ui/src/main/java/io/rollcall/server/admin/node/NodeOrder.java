@@ -1,11 +1,13 @@
 package io.rollcall.server.admin.node;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Ordering;
 import io.rollcall.protocol.NodeState;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.registry.health.NodeHealth;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -14,13 +16,27 @@ import java.util.function.Function;
 public enum NodeOrder {
     NODE,
     NAME,
-    /** Ready nodes first, and offline nodes last. */
+    /** The worst state first. See {@link #WORST_FIRST}. */
     STATE,
     ADDRESS,
     /** The most recent heartbeat first. */
     HEARTBEAT,
     /** The oldest registration first. */
     JOINED;
+
+    /**
+     * Orders nodes from failed to ready. An offline member that its cluster still expects follows the failed nodes. An
+     * identity without a health is only enrolled, so no cluster misses it, and it comes last.
+     */
+    static final Comparator<Optional<NodeHealth>> WORST_FIRST = Comparators.emptiesLast(Comparator.comparing(
+            NodeHealth::state,
+            Ordering.explicit(
+                    NodeState.FAILED,
+                    NodeState.OFFLINE,
+                    NodeState.SUSPECTED,
+                    NodeState.UNREADY,
+                    NodeState.JOINING,
+                    NodeState.READY)));
 
     /**
      * Returns a comparator that sorts by this column in ascending order. Rows that have no value in the column come
@@ -30,8 +46,7 @@ public enum NodeOrder {
         return switch (this) {
             case NODE -> Comparator.comparing(NodeRow::identity);
             case NAME -> Comparator.comparing(NodeRow::name, Comparators.emptiesLast(String.CASE_INSENSITIVE_ORDER));
-            case STATE ->
-                Comparator.comparing(row -> row.health().map(NodeHealth::state).orElse(NodeState.OFFLINE));
+            case STATE -> Comparator.comparing(NodeRow::health, WORST_FIRST);
             case ADDRESS ->
                 by(node -> node.details().host())
                         .thenComparing(by(node -> node.details().port()));

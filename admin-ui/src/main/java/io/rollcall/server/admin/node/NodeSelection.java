@@ -13,7 +13,7 @@ import java.util.List;
 public record NodeSelection(NodeTableQuery query, List<NodeRow> found, List<NodeRow> all) {
 
     public static NodeSelection of(List<NodeRow> nodes, NodeTableQuery query) {
-        // The input is already ordered by id, so the default order needs no sorting.
+        // The input is already ordered by id, so that order needs no sorting.
         boolean isAlreadySorted = query.order() == NodeOrder.NODE && !query.descending();
         List<NodeRow> found = query.filter().isAll()
                 ? nodes

@@ -18,14 +18,19 @@ public record NodeTableQuery(NodeFilter filter, NodeOrder order, boolean descend
     static final int DEFAULT_PAGE_SIZE = 100;
     static final int MAX_PAGE_SIZE = 1_000;
 
-    /** @throws BadRequestResponse if a parameter is invalid; the message names the parameter */
-    public static NodeTableQuery of(Parameters parameters) {
+    /**
+     * Parses the query parameters.
+     *
+     * @param defaultOrder the order to use if the request specifies none
+     * @throws BadRequestResponse if a parameter is invalid; the message names the parameter
+     */
+    public static NodeTableQuery of(Parameters parameters, NodeOrder defaultOrder) {
         return new NodeTableQuery(
                 new NodeFilter(
                         parameters.enumValue("state", NodeFilter.State.class),
                         parameters.text("capability"),
                         parameters.text("text")),
-                parameters.enumValue("order", NodeOrder.class).orElse(NodeOrder.NODE),
+                parameters.enumValue("order", NodeOrder.class).orElse(defaultOrder),
                 parameters.flag("descending"),
                 parameters.number("page", 1, 1, Integer.MAX_VALUE),
                 parameters.number("size", DEFAULT_PAGE_SIZE, 1, MAX_PAGE_SIZE));
@@ -44,14 +49,15 @@ public record NodeTableQuery(NodeFilter filter, NodeOrder order, boolean descend
     }
 
     /**
-     * Returns the query string with its leading question mark, or an empty string if the query has only defaults.
+     * Returns the query string with its leading question mark, or an empty string if the query has only the
+     * defaults of a namespace's page.
      */
     public String queryString() {
         return new QueryString()
                 .with("state", filter.state().map(Parameters::enumValue).orElse(""))
                 .with("capability", filter.capability())
                 .with("text", filter.text())
-                .with("order", order == NodeOrder.NODE ? "" : Parameters.enumValue(order))
+                .with("order", order == NodeOrder.STATE && !descending ? "" : Parameters.enumValue(order))
                 .with("descending", descending ? "true" : "")
                 .with("page", page == 1 ? "" : Integer.toString(page))
                 .with("size", size == DEFAULT_PAGE_SIZE ? "" : Integer.toString(size))

@@ -2,11 +2,17 @@ package io.rollcall.server.admin.team;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.collect.Maps;
+import com.google.common.collect.ImmutableMultiset;
+import com.google.common.collect.Multiset;
 import com.google.common.primitives.Ints;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
+import io.rollcall.server.admin.namespace.NamespaceOrder;
+import io.rollcall.server.admin.namespace.NamespaceQuery;
+import io.rollcall.server.admin.namespace.NamespacesModel;
+import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.ActionForm;
 import io.rollcall.server.admin.web.ActionPage;
@@ -14,12 +20,12 @@ import io.rollcall.server.admin.web.FormVersion;
 import io.rollcall.server.admin.web.Operation;
 import io.rollcall.server.admin.web.PageUser;
 import io.rollcall.server.admin.web.Parameters;
+import io.rollcall.server.registry.health.Health;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
 import io.rollcall.server.tenant.deletion.NamespaceDeletion;
 import io.rollcall.server.tenant.team.Team;
 import io.rollcall.text.ActionWarnings;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -32,8 +38,15 @@ public record TeamPages(TeamOperations operations, ActionPage page) {
     /** @param refusal the error message for a refused submission, or empty */
     public record Form(String name, String maximum, boolean adopt, String csrf, String refusal) {}
 
-    /** @param namespaces the number of namespaces of each team, in the order of the teams' names */
-    public record ListModel(Map<Team, Integer> namespaces, boolean mayManage, Form form) {}
+    /**
+     * A row in the list of teams.
+     *
+     * @param namespaces the number of the team's namespaces
+     * @param health the health of each of the team's clusters, worst first
+     */
+    public record Row(Team team, int namespaces, Multiset<Health> health) {}
+
+    public record ListModel(List<Row> rows, boolean mayManage, Form form) {}
 
     /**
      * The model of a team's page.
@@ -45,7 +58,7 @@ public record TeamPages(TeamOperations operations, ActionPage page) {
     public record Model(
             Team team,
             int namespaces,
-            List<TeamFacade.Usage> usage,
+            NamespacesModel clusters,
             Optional<List<RoleHolders.RoleHolder>> roles,
             List<NamespaceDeletion.Entry> deletions,
             String deleted,
@@ -101,22 +114,40 @@ public record TeamPages(TeamOperations operations, ActionPage page) {
     }
 
     private void showList(Context ctx, String refusal) {
-        TeamFacade teams = Viewer.of(ctx).facade().teams();
+        AdminFacade facade = Viewer.of(ctx).facade();
         ListModel model = new ListModel(
-                Maps.toMap(teams.all(), team -> teams.namespaces(team).size()),
+                facade.teams().all().stream().map(team -> row(facade, team)).toList(),
                 Viewer.isGlobalAdministrator(ctx),
                 form(ctx, Team.DEFAULT_MAX_NAMESPACES, refusal));
         page.pages().renderStatic(ctx, "Teams", "teams", "teams.jte", model);
     }
 
+    private static Row row(AdminFacade facade, Team team) {
+        return new Row(
+                team,
+                facade.teams().namespaces(team).size(),
+                clusters(facade, team).stream()
+                        .map(NamespaceSummary::health)
+                        .sorted()
+                        .collect(ImmutableMultiset.toImmutableMultiset()));
+    }
+
+    private static List<NamespaceSummary> clusters(AdminFacade facade, Team team) {
+        return facade.teams().namespaces(team).stream()
+                .flatMap(name -> facade.summary(name).stream())
+                .toList();
+    }
+
     private void show(Context ctx, String refusal) {
         Team team = TeamOperations.requested(ctx);
-        TeamFacade teams = Viewer.of(ctx).facade().teams();
+        AdminFacade facade = Viewer.of(ctx).facade();
+        TeamFacade teams = facade.teams();
+        NamespaceQuery query = NamespaceQuery.of(new Parameters(ctx), NamespaceOrder.SEVERITY);
         String deleted = new Parameters(ctx).text("deleted");
         Model model = new Model(
                 team,
                 teams.namespaces(team).size(),
-                teams.usage(team),
+                NamespacesModel.of("/teams/" + team.name(), query, clusters(facade, team), facade),
                 operations.roleHolders().visibleTo(Viewer.of(ctx), team),
                 teams.deletions(team, deleted),
                 deleted,

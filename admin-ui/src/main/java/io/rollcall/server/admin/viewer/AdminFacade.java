@@ -127,6 +127,11 @@ public final class AdminFacade {
                 .map(found -> RoleBindings.inTeam(found, role));
     }
 
+    /** Returns the sorted names of the teams that {@link #teamRoles} accepts. */
+    public List<String> teamNames() {
+        return teams().all().stream().map(Team::name).toList();
+    }
+
     /** @throws IllegalArgumentException if one of the teams does not exist; the message is meant for the user */
     public RoleBindings teamRoles(List<String> teams, Role role) {
         return teams.stream()

@@ -35,7 +35,7 @@ public final class Assets {
             "enrollment.css");
 
     private static final List<String> SCRIPTS =
-            List.of("theme.js", "keys.js", "live.js", "fleet.js", "copy.js", "filter.js", "select.js");
+            List.of("theme.js", "keys.js", "live.js", "fleet.js", "copy.js", "filter.js", "select.js", "scopes.js");
 
     private static final String PATH = "/assets/{version}/{name}";
 

@@ -7,6 +7,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Formats values for pages. */
@@ -20,6 +21,9 @@ public final class Formats {
     public static final ZoneId ZONE = ZoneId.of("UTC");
 
     private static final Pattern ORDINARY_WORD = Pattern.compile("(?!etcd )[a-z]+,? ");
+    private static final Pattern LONG_NAME = Pattern.compile("^(.{17}).{2,}(.{8})$");
+    private static final Pattern LONG_FIRST_LABEL = Pattern.compile("([^.:]{18,})\\..+");
+    private static final int MAX_NAME_LENGTH = 26;
     private static final int KIB = 1_024;
     private static final char THIN_SPACE = '\u202f';
     private static final DateTimeFormatter TIMESTAMP =
@@ -101,6 +105,29 @@ public final class Formats {
     /** Formats an amount as a byte size or as a plain number. */
     public static String amount(long number, boolean isBytes) {
         return isBytes ? bytes(number) : number(number);
+    }
+
+    /**
+     * Cuts a long name or address in the middle, because the names of cloud machines differ near their start or at
+     * their end. If the first label of a DNS name is itself long, the domain is dropped to keep that label's end.
+     *
+     * <pre>
+     *   ip-10-120-112-134.eu-west-1.compute.internal        ip-10-120-112-134…internal
+     *   gke-prod-default-pool-8f3a2b1c-x7k2                 gke-prod-default-…b1c-x7k2
+     *   gke-prod-default-pool-8f3a2b1c-x7k2.c.ml.internal   gke-prod-default-…b1c-x7k2…
+     * </pre>
+     */
+    public static String shortName(String name) {
+        Matcher qualified = LONG_FIRST_LABEL.matcher(name);
+        return name.length() > MAX_NAME_LENGTH && qualified.matches()
+                ? shortName(qualified.group(1)) + "…"
+                : LONG_NAME.matcher(name).replaceFirst("$1…$2");
+    }
+
+    /** Like {@link #shortName}, but for a label of 12 characters. The domain of a longer name is dropped first. */
+    public static String diagramName(String name) {
+        return name.replaceFirst("^(?=.{13})([^.]*[^.0-9][^.]*)\\..*", "$1")
+                .replaceFirst("^(.{4}).{2,}(.{7})$", "$1…$2");
     }
 
     /** Capitalizes the first letter and lowercases the rest, so that "ACTIVE" becomes "Active". */

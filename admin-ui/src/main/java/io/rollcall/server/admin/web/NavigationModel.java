@@ -13,14 +13,14 @@ public record NavigationModel(List<Entry> entries, String active, int namespaces
     private static final List<Entry> ALL = List.of(
             new Entry("overview", "/", "Overview"),
             new Entry("namespaces", "/namespaces", "Namespaces"),
+            new Entry("machines", "/search", "Machines"),
             new Entry("events", "/events", "Events"),
             new Entry("security", "/security", "Security"),
             new Entry("gateways", "/gateways", "Gateways"),
             new Entry("connect", "/connect", "Connect a node"),
             new Entry("teams", "/teams", "Teams"),
             new Entry("users", "/accounts", "Accounts"),
-            new Entry("tokens", "/api-tokens", "Tokens"),
-            new Entry("account", "/account", "My account"));
+            new Entry("tokens", "/api-tokens", "Tokens"));
 
     /**
      * A link in the navigation bar.

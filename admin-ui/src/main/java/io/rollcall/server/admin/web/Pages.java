@@ -98,7 +98,7 @@ public final class Pages {
         }
     }
 
-    /** Renders a page that does not refresh automatically, and highlights "My account" in the navigation bar. */
+    /** Renders a page that does not refresh automatically, and has no entry in the navigation bar. */
     public void renderStatic(Context ctx, String title, String template, Object model) {
         renderStatic(ctx, title, "account", template, model);
     }

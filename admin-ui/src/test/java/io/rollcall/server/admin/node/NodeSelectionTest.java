@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 class NodeSelectionTest {
     private static final NodeTableQuery DEFAULT_QUERY =
-            new NodeTableQuery(NodeFilter.ALL, NodeOrder.NODE, false, 1, NodeTableQuery.DEFAULT_PAGE_SIZE);
+            new NodeTableQuery(NodeFilter.ALL, NodeOrder.STATE, false, 1, NodeTableQuery.DEFAULT_PAGE_SIZE);
     private static final Instant NOW = Instant.parse("2026-01-31T12:00:00Z");
     private static final List<NodeRow> NODES = List.of(
             node(3, "10.0.0.9", NodeStatus.ACTIVE, 4, List.of("voter"), Map.of("zone", "North")),
@@ -43,7 +43,7 @@ class NodeSelectionTest {
         assertThat(ids(filter(null, "gp", ""))).isEmpty();
         assertThat(ids(filter(null, "", "ZONE=north"))).containsExactly(3);
         assertThat(ids(filter(null, "", "10.0.0.8"))).containsExactly(7);
-        assertThat(ids(filter(null, "", "3"))).containsExactly(3, 30);
+        assertThat(ids(filter(null, "", "3"))).containsExactly(30, 3);
         assertThat(ids(filter(NodeFilter.State.FAILED, "gpu", "north"))).isEmpty();
     }
 
@@ -52,7 +52,8 @@ class NodeSelectionTest {
         assertThat(ids(by(NodeOrder.HEARTBEAT, false))).containsExactly(3, 30, 7);
         assertThat(ids(by(NodeOrder.HEARTBEAT, true))).containsExactly(7, 30, 3);
         assertThat(ids(by(NodeOrder.ADDRESS, false))).containsExactly(30, 7, 3);
-        assertThat(ids(by(NodeOrder.STATE, true))).containsExactly(7, 30, 3);
+        assertThat(ids(by(NodeOrder.STATE, false))).containsExactly(7, 30, 3);
+        assertThat(ids(by(NodeOrder.STATE, true))).containsExactly(3, 30, 7);
         // All nodes registered at the same time, so the ID breaks the tie.
         assertThat(ids(by(NodeOrder.JOINED, true))).containsExactly(3, 7, 30);
     }
@@ -123,7 +124,7 @@ class NodeSelectionTest {
     private static NodeTableQuery filter(NodeFilter.@Nullable State state, String capability, String text) {
         return new NodeTableQuery(
                 new NodeFilter(Optional.ofNullable(state), capability, text),
-                NodeOrder.NODE,
+                NodeOrder.STATE,
                 false,
                 1,
                 NodeTableQuery.DEFAULT_PAGE_SIZE);

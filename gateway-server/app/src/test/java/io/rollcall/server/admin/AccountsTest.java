@@ -63,11 +63,10 @@ class AccountsTest extends GatewayConsoleTest {
     void invalidForm_showsAnError_andKeepsTheInput() {
         assertThat(add("anna", GatewayFixture.access("viewer", "Alpha!")).body())
                 .contains("'Alpha!'", "value=\"anna\"", "value=\"Alpha!\"");
-        Map<String, String> noNamespaces = new HashMap<>(GatewayFixture.access("viewer"));
-        noNamespaces.put("scope", "named");
-        HttpResponse<String> response = add("anna", noNamespaces);
+        HttpResponse<String> response = add("anna", Map.of("role", "viewer"));
         assertThat(response.statusCode()).isEqualTo(422);
-        assertThat(response.body()).contains("Enter at least one namespace");
+        assertThat(response.body()).contains("Select at least one namespace", "id=\"new-user\" open>");
+        assertThat(admin.get("/accounts").body()).contains("id=\"new-user\">");
         assertThat(add("admin", GatewayFixture.access("viewer")).body())
                 .contains("An account named admin already exists.");
         assertThat(add("two words", GatewayFixture.access("viewer")).body()).contains("A user name must have");

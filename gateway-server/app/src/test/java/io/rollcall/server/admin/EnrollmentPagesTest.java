@@ -271,7 +271,7 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
                 .contains("8 identities lack the current addresses or CAs", "Retires")
                 .doesNotContain("Rotate CA");
         assertThat(admin.get(PAGE).body()).contains("?page=2").hasSizeLessThan(150_000);
-        assertThat(listed("")).hasSize(100).startsWith("node/0");
+        assertThat(listed("")).hasSize(100).startsWith("node/1", "node/0");
         assertThat(listed("?page=999")).hasSize(100).endsWith("node/9999");
         assertThat(listed("?state=outdated")).hasSize(8).endsWith("node/7");
         assertThat(listed("?state=revoked")).containsExactly("node/8");

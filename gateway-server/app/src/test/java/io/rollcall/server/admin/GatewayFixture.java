@@ -502,24 +502,21 @@ public final class GatewayFixture implements AutoCloseable {
 
     /** Submits a form that creates an account or API token, and returns the secret shown on the resulting page. */
     static String issue(Browser manager, String path, Map<String, String> form, String role, String... namespaces) {
-        Map<String, String> fields = new java.util.HashMap<>(form);
-        fields.put("csrf", manager.csrf());
-        fields.putAll(access(role, namespaces));
-        return secret(expect(200, manager.post(path, fields)));
+        List<Map.Entry<String, String>> fields = new ArrayList<>(form.entrySet());
+        fields.add(Map.entry("csrf", manager.csrf()));
+        fields.add(Map.entry("role", role));
+        fields.add(Map.entry("scope", namespaces.length == 0 ? "all" : ""));
+        List.of(namespaces).forEach(name -> fields.add(Map.entry("namespaces", name)));
+        return secret(expect(200, manager.post(path, fields, "Sec-Fetch-Site", "same-origin")));
     }
 
-    /**
-     * Returns the form fields that grant {@code role} in the given namespaces, or in all namespaces if none are given.
-     * The account form and the API token form share these fields.
-     */
-    static Map<String, String> access(String role, String... namespaces) {
-        return Map.of(
-                "role",
-                role,
-                "scope",
-                namespaces.length == 0 ? "all" : "named",
-                "namespaces",
-                String.join(" ", List.of(namespaces)));
+    /** Returns the fields of the account and API token forms that grant {@code role} in all namespaces. */
+    static Map<String, String> access(String role) {
+        return Map.of("role", role, "scope", "all");
+    }
+
+    static Map<String, String> access(String role, String namespace) {
+        return Map.of("role", role, "namespaces", namespace);
     }
 
     static String secret(HttpResponse<String> page) {

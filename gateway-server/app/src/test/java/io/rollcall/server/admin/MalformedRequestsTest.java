@@ -69,7 +69,7 @@ class MalformedRequestsTest extends GatewayConsoleTest {
         expect(400, "GET /namespaces/alpha/remove-nodes?node=-1", "", "");
         expect(200, "GET /namespaces?page=2147483647&text=%00", "", "");
         expect(200, "GET /namespaces/alpha?page=2147483647", "", "");
-        expect(303, "GET /search?q=%0d%0a&q=%ff", "", "");
+        expect(200, "GET /search?q=%0d%0a&q=%ff", "", "");
     }
 
     private void sendMalformedHeaders() throws IOException {

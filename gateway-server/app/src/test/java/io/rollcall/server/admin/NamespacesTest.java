@@ -111,10 +111,12 @@ class NamespacesTest extends GatewayConsoleTest {
     void search_redirectsToTheMatchingPage() {
         assertThat(searchTarget("Alpha")).isEqualTo("/namespaces/alpha");
         assertThat(searchTarget("alpha/17")).startsWith("/namespaces/alpha");
-        assertThat(searchTarget("delta/17")).isEqualTo("/namespaces?text=delta%2F17");
-        assertThat(searchTarget("a&b")).isEqualTo("/namespaces?text=a%26b");
-        assertThat(searchTarget("//evil.example")).isEqualTo("/namespaces?text=%2F%2Fevil.example");
-        assertThat(searchTarget("")).isEqualTo("/namespaces?text=");
+        for (String text : List.of("delta/17", "a%26b", "//evil.example", "")) {
+            assertThat(browser.get("/search?q=" + text).statusCode()).as(text).isEqualTo(200);
+        }
+        assertThat(browser.get("/search?q=alp").body())
+                .contains("href=\"/namespaces/alpha\"")
+                .doesNotContain("omega");
     }
 
     /** Verifies that every link in the navigation menu leads to a page that exists. */
@@ -125,7 +127,7 @@ class NamespacesTest extends GatewayConsoleTest {
                 .results()
                 .map(link -> link.group(1))
                 .toList();
-        assertThat(links).startsWith("/", "/namespaces").endsWith("/account");
+        assertThat(links).startsWith("/", "/namespaces").contains("/search").endsWith("/api-tokens");
         assertThat(links)
                 .allSatisfy(link -> assertThat(browser.get(link).statusCode()).isEqualTo(200));
     }

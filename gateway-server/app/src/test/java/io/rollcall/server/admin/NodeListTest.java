@@ -87,7 +87,9 @@ class NodeListTest extends GatewayConsoleTest {
                 null));
         enrollment.enroll(spot, "node/10", Duration.ZERO);
 
-        assertThat(listed("")).containsExactly("node/1", "node/2", "node/3", "node/9", "node/10", "reader/prom");
+        assertThat(listed("")).containsExactly("node/1", "node/9", "node/2", "node/3", "node/10", "reader/prom");
+        assertThat(listed("?order=node"))
+                .containsExactly("node/1", "node/2", "node/3", "node/9", "node/10", "reader/prom");
         assertThat(listed("?order=name")).startsWith("node/1", "node/10").endsWith("node/9");
         assertThat(listed("?state=offline")).containsExactly("node/2", "node/3", "node/10");
         assertThat(listed("?state=ephemeral")).containsExactly("node/10").isEqualTo(listed("?text=spot00000000"));
@@ -285,7 +287,8 @@ class NodeListTest extends GatewayConsoleTest {
                 .results()
                 .map(match -> match.group(1))
                 .toList();
-        String json = admin.get("/api/v1/namespaces/alpha/nodes" + query).body();
+        String json = admin.get("/api/v1/namespaces/alpha/nodes" + (query.isEmpty() ? "?order=state" : query))
+                .body();
         assertThat(new ObjectMapper().readTree(json).findValuesAsText("identity"))
                 .isEqualTo(rows);
         return rows;

@@ -46,7 +46,7 @@ class NodePagesTest extends GatewayConsoleTest {
         fixture.register("alpha", 7, nodes(10_000));
 
         HttpResponse<String> first = browser.get("/namespaces/alpha");
-        assertThat(rows(first.body())).hasSize(100).startsWith(1, 2, 3);
+        assertThat(rows(first.body())).hasSize(100).startsWith(10, 20, 30);
         assertThat(first.body()).contains("id=\"fleet-cells\"", "?page=2");
 
         String failed = browser.get("/namespaces/alpha?state=failed&order=node&descending=true&page=2")
@@ -54,7 +54,7 @@ class NodePagesTest extends GatewayConsoleTest {
         assertThat(rows(failed)).hasSize(100).startsWith(9_000, 8_990);
 
         // The JSON and CSV exports are not paginated. They contain all matching nodes, in the requested order.
-        String filter = "?state=failed&text=zone%3Dnorth&descending=true";
+        String filter = "?state=failed&text=zone%3Dnorth&order=node&descending=true";
         JsonNode json = json("/api/v1/namespaces/alpha/nodes" + filter);
         assertThat(json.get("matched").asInt()).isEqualTo(1_000);
         assertThat(json.get("nodes")).hasSize(1_000);
@@ -322,6 +322,60 @@ class NodePagesTest extends GatewayConsoleTest {
         assertThat(browser.get("/namespaces/alpha/nodes/1").body()).contains("<code>18446744073709551609</code>");
         assertThat(json("/api/v1/namespaces/alpha/nodes/1").get("incarnation").asText())
                 .isEqualTo("18446744073709551609");
+    }
+
+    @Test
+    void thePage_listsTheWorstNodesFirst_andTheApiListsThemById() throws IOException {
+        fixture.register("alpha", 7, List.of(TestNode.node(1), TestNode.failed(2), TestNode.node(3)));
+
+        assertThat(rows(browser.get("/namespaces/alpha").body())).containsExactly(2, 1, 3);
+        assertThat(rows(browser.get("/namespaces/alpha?order=node").body())).containsExactly(1, 2, 3);
+        assertThat(json("/api/v1/namespaces/alpha/nodes").get("nodes").findValuesAsText("identity"))
+                .containsExactly("node/1", "node/2", "node/3");
+    }
+
+    @Test
+    void aColumnWhoseRowsAreAllTheSame_isShownOnceBelowTheTable() throws IOException {
+        Map<String, String> north = Map.of("zone", "north");
+        fixture.register(
+                "alpha",
+                7,
+                List.of(TestNode.node(1, Map.of("zone", "south")), TestNode.node(2, north), TestNode.node(3, north)));
+
+        assertThat(columns("")).contains("State", "Address", "Details").doesNotContain("Credentials");
+        assertThat(columns("?text=north")).contains("State", "Address").doesNotContain("Credentials", "Details");
+        assertThat(browser.get("/namespaces/alpha?text=north").body())
+                .containsSubsequence("Same in all rows", "Credentials:", "external", "Details:", "</span> north");
+        assertThat(columns("?order=joined")).contains("Joined");
+        assertThat(columns("?text=south"))
+                .containsExactly("State", "Address", "Heartbeat", "Credentials", "Details", "Joined");
+        fixture.advanceTime(Duration.ofDays(3).plusHours(1));
+        browser = fixture.signedIn();
+        assertThat(columns("")).doesNotContain("Joined");
+    }
+
+    private List<String> columns(String query) {
+        return Pattern.compile("<td data-label=\"(\\w+)\"")
+                .matcher(browser.get("/namespaces/alpha" + query).body())
+                .results()
+                .map(cell -> cell.group(1))
+                .distinct()
+                .toList();
+    }
+
+    @Test
+    void aFailedNodesPage_startsWithWhatHappened_andAReadyNodesPageWithItsRegistration() throws IOException {
+        fixture.register("alpha", 7, List.of(TestNode.node(1), TestNode.failed(2)));
+        fixture.awaitAnnounced(browser, "beta");
+
+        assertThat(browser.get("/namespaces/alpha/nodes/2").body())
+                .containsSubsequence(
+                        "What happened", "so its lease expired", "ode 2 failed", "Next step", ">Registration<")
+                .containsOnlyOnce("so its lease expired")
+                .containsOnlyOnce("View all events");
+        assertThat(browser.get("/namespaces/alpha/nodes/1").body())
+                .containsSubsequence("Last heartbeat", ">Registration<", "View all events")
+                .doesNotContain("What happened");
     }
 
     @Test

@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -70,11 +73,14 @@ class TeamRolesTest extends GatewayConsoleTest {
                 setup.admin,
                 "/accounts",
                 "user=anna&role=viewer&scope=all&role2=administrator&teams2=ml"
-                        + "&role3=operator&teams3=shop, ml&namespaces3=alpha");
+                        + "&role3=operator&teams3=shop&namespaces3=alpha");
         assertThat(setup.admin.get("/accounts").body())
                 .contains("viewer of all namespaces; administrator of team ml; operator of team shop, alpha");
         assertThat(setup.admin.get("/accounts/anna").body())
-                .contains("\"teams\" value=\"ml\"", "\"teams2\" value=\"shop\"", "\"namespaces2\" value=\"alpha\"");
+                .contains(
+                        "\"teams\" value=\"ml\" checked",
+                        "\"teams2\" value=\"shop\" checked",
+                        "\"namespaces2\" value=\"alpha\" checked");
         String fromForm = setup.call("GET", "/accounts", "");
         assertThat(fromForm).contains("\"teams\":{\"ml\":\"administrator\",\"shop\":\"operator\"}");
 
@@ -89,7 +95,43 @@ class TeamRolesTest extends GatewayConsoleTest {
         setup.createTeam("shop");
         assertThat(setup.call("GET", "/accounts", "")).doesNotContain("shop");
         assertThat(setup.admin.get("/accounts").body()).doesNotContain("team shop");
-        assertThat(setup.admin.get("/accounts/anna").body()).doesNotContain("value=\"shop\"");
+        assertThat(setup.admin.get("/accounts/anna").body()).doesNotContain("value=\"shop\" checked");
+    }
+
+    @Test
+    void savingAnAccountsForm_keepsARoleInANamespaceThatDoesNotExistYet() throws IOException {
+        fixture.signedIn("anna", "viewer", "alpha", "planned");
+        String page = setup.admin.get("/accounts/anna").body();
+        assertThat(page).containsOnlyOnce("does not exist yet").contains("name=\"namespaces\" value=\"beta\">");
+
+        List<Map.Entry<String, String>> fields =
+                new ArrayList<>(TeamSetup.fields("role=viewer&namespaces=beta", setup.admin.csrf())
+                        .entrySet());
+        Pattern.compile("name=\"(\\w+)\" value=\"([^\"]+)\" checked")
+                .matcher(page)
+                .results()
+                .forEach(box -> fields.add(Map.entry(box.group(1), box.group(2))));
+        setup.admin.post("/accounts/anna/access", fields, "Sec-Fetch-Site", "same-origin");
+
+        assertThat(setup.admin.get("/accounts").body()).contains("viewer of alpha, beta, planned");
+    }
+
+    @Test
+    void i1_theTeamPages_showTheHealthOfOnlyTheTeamsClusters_worstFirst() throws IOException {
+        List.of("ml-a", "ml-b", "shop-db").forEach(setup::createNamespace);
+        fixture.join("ml-a", TestNode.leader(1));
+        fixture.register("ml-b", 1, List.of(TestNode.leader(1), TestNode.node(2), TestNode.failed(3)));
+        Browser anna = setup.member("anna", "viewer", "ml");
+
+        assertThat(anna.get("/teams").body())
+                .containsSubsequence("1 degraded", "1 healthy")
+                .doesNotContain("shop", "1 empty");
+        assertThat(setup.admin.get("/teams/ml").body())
+                .containsSubsequence("data-namespace=\"ml-b\"", "2 of 3 ready", "data-namespace=\"ml-a\"")
+                .contains("href=\"/teams/ml?order=name\"")
+                .doesNotContain("shop-db", "alpha");
+        assertThat(anna.get("/teams/ml?order=name").body())
+                .containsSubsequence("data-namespace=\"ml-a\"", "data-namespace=\"ml-b\"");
     }
 
     private void assertInvalidRolesAreRefused() {
@@ -103,8 +145,8 @@ class TeamRolesTest extends GatewayConsoleTest {
                         setup.send("PUT", "/accounts/anna/access", "{'role': 'viewer', " + fields + "}"), 400, reason));
         Map.of(
                         "teams=ml-db", "There is no team named",
-                        "teams=,", "at least one namespace or team",
-                        "teams=ml&scope=all", "leave its teams and namespaces empty",
+                        "scope=", "at least one namespace or team",
+                        "teams=ml&scope=all", "deselect its teams and namespaces",
                         "teams=ml&teams2=shop", "Choose a role.")
                 .forEach((fields, reason) -> assertRefused(
                         TeamSetup.submit(setup.admin, "/accounts/anna/access", "role=viewer&" + fields), 422, reason));

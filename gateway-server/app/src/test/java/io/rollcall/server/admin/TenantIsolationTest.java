@@ -280,9 +280,10 @@ class TenantIsolationTest extends GatewayConsoleTest {
     @Test
     void i1_theSearchAndTheEventsTab_findNothingOfAnotherTenant() throws IOException {
         String search = "/search?q=host-" + NODE;
-        assertThat(globalAdmin.get(search).headers().firstValue("Location"))
-                .hasValue("/namespaces/" + OTHER + "?text=host-" + NODE);
-        assertThat(tenantAdmin.get(search).headers().firstValue("Location")).hasValue("/namespaces?text=host-" + NODE);
+        assertThat(globalAdmin.get(search).body()).contains("/namespaces/" + OTHER + "/nodes/" + NODE);
+        assertThat(tenantAdmin.get(search).body()).contains("0 machines").doesNotContain(MARKER);
+        assertThat(tenantAdmin.get("/search?q=tenant").body()).doesNotContain(MARKER);
+
         String own = fixture.eventId("namespace=alpha");
         for (Browser user : List.of(tenantAdmin, globalAdmin)) {
             assertThat(user.get("/namespaces/alpha/events?namespace=" + OTHER).body())

@@ -89,7 +89,8 @@ class NodePagesIT extends ChromiumIT {
             fixture.register("vision-train", 68, SampleNodes.mixed(1, count));
             page.navigate(url("/namespaces/vision-train"));
             assertThat(page.getByTestId("hour")).isVisible();
-            for (String selector : List.of("[data-testid=leader]", "[data-testid=members]", "tr[data-node-id='15']")) {
+            for (String selector :
+                    List.of("[data-testid=leader]", "[data-testid=members]", "tr[data-node-id] >> nth=14")) {
                 assertThat(page.locator(selector)).isInViewport(new IsInViewportOptions().setRatio(0.99));
             }
         }
@@ -131,6 +132,19 @@ class NodePagesIT extends ChromiumIT {
     }
 
     @Test
+    void theHeaderOfALongTable_staysVisibleBelowTheBar() throws IOException {
+        fixture.register("vision-train", 68, SampleNodes.mixed(1, 100));
+        Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/vision-train");
+
+        page.evaluate("scrollTo(0, 1500)");
+
+        assertThat(page.locator("#node-17")).not().isInViewport();
+        page.waitForFunction("""
+                () => Math.abs(document.querySelector('.nodes thead').getBoundingClientRect().top
+                    - document.querySelector('.bar').getBoundingClientRect().bottom) <= 1""");
+    }
+
+    @Test
     void aSelection_survivesLiveUpdates_omitsHiddenRows_andIsRemovedTogether() throws IOException {
         fixture.register("alpha", 1, SampleNodes.nodes(1, 5, 3));
         Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/alpha");
@@ -151,7 +165,7 @@ class NodePagesIT extends ChromiumIT {
         assertThat(page.locator("h1")).hasText("Remove 2 nodes of alpha?");
         page.fill("#reason", "retired");
         page.click("button.danger");
-        assertThat(page.locator("tbody th a")).hasText(new String[] {"1", "2", "3", "6"});
+        assertThat(page.locator("tbody th a")).hasText(new String[] {"3", "1", "2", "6"});
         assertThat(BROWSER.errors()).isEmpty();
     }
 

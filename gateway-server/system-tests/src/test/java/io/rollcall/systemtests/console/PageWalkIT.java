@@ -59,6 +59,8 @@ class PageWalkIT extends ChromiumIT {
             "/namespaces/vision-train/settings",
             "/certificates/block?member=vision-train/node/11&serial=1f2e",
             "/certificates/unblock?member=vision-train/node/11&serial=77aa01",
+            "/search",
+            "/search?q=an",
             "/events",
             "/security",
             "/gateways",
@@ -93,7 +95,6 @@ class PageWalkIT extends ChromiumIT {
             "/metrics",
             "/password",
             "/readyz",
-            "/search",
             "/signout",
             "/api-tokens/personal",
             "/api-tokens/team");
@@ -123,6 +124,8 @@ class PageWalkIT extends ChromiumIT {
         new TestEnrollment(fixture).create("managed");
         addManaged();
         fixture.submit("/teams", Map.of("name", "ml", "max_namespaces", "5"));
+        new TestEnrollment(fixture).create("ml-train");
+        fixture.register("ml-train", 1, nodes(1, 3, 1));
         fixture.join("alpha", TestNode.node(1));
         fixture.gateway.registry.unserve(new NamespaceName("alpha"));
         visit(
@@ -144,7 +147,7 @@ class PageWalkIT extends ChromiumIT {
 
     @Test
     void pagesInOtherStates_areAccessible_andFitTheWindow() throws Exception {
-        visit("empty-", "/", "/namespaces", "/accounts/admin");
+        visit("empty-", "/", "/namespaces", "/search", "/accounts/admin");
         visit("empty-", "/connect");
         new TestEnrollment(fixture).create("managed");
         visit(

@@ -39,6 +39,7 @@ class TeamBrowserIT {
             page.navigate(gateway.consoleUrl());
             ConsoleBrowser.signInFirstTime(page, gateway.consolePassword());
             page.click("#nav-teams");
+            page.click("#new-team > summary");
             page.fill("#name", "ml");
             page.click("main button.primary");
             check(page, "adoption", "already have the prefix ml-: ml-old");

@@ -28,9 +28,10 @@ class TokensPageIT extends ChromiumIT {
     @Test
     void aDownloadedFile_worksWithTheCommandLine_untilItsOwnerOrItsTokenIsRemoved() throws Exception {
         page = open(ColorScheme.LIGHT, 1440, "/api-tokens");
+        page.click("#new-token > summary");
         page.fill("#token", "central");
         page.selectOption("#role", "administrator");
-        page.selectOption("#scope", "all");
+        page.check("#scope");
         AdminCli central = download("Create token", "central.json");
         central.ok("team create ml");
         fixture.signedIn("anna", "viewer", "alpha");
@@ -41,9 +42,11 @@ class TokensPageIT extends ChromiumIT {
         page.getByLabel("Account name").fill("anna");
         page.getByLabel("Password").fill("the password of anna");
         click("Sign in");
+        page.click("#new-personal-token > summary");
         page.fill("#personal-token", "laptop");
         AdminCli personal = download("Create admin.json", "personal.json");
         personal.ok("namespace create ml-train");
+        page.click("#new-token > summary");
         page.fill("#token", "ci");
         page.selectOption("#role", "administrator");
         AdminCli ci = download("Create token", "ci.json");

@@ -161,7 +161,7 @@ public final class ConsoleHttp {
      * Creates an account that has the given role in the given namespace, and returns the account's one-time password.
      */
     public String addAccount(String user, String role, String namespace) throws IOException, InterruptedException {
-        return secret(submit("/accounts", Map.of("user", user, "role", role, "scope", "named", "namespaces", namespace))
+        return secret(submit("/accounts", Map.of("user", user, "role", role, "namespaces", namespace))
                 .body());
     }
 
@@ -178,20 +178,9 @@ public final class ConsoleHttp {
 
     /** Creates an API token that has the role in one namespace, and returns its secret. */
     public String addToken(String name, String role, String namespace) throws IOException, InterruptedException {
-        return secret(submit(
-                        "/api-tokens",
-                        Map.of(
-                                "token",
-                                name,
-                                "lifetime",
-                                "1d",
-                                "role",
-                                role,
-                                "scope",
-                                "named",
-                                "namespaces",
-                                namespace))
-                .body());
+        return secret(
+                submit("/api-tokens", Map.of("token", name, "lifetime", "1d", "role", role, "namespaces", namespace))
+                        .body());
     }
 
     /** Creates an API token that belongs to a team, and returns its secret. */

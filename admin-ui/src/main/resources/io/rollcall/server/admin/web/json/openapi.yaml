@@ -30,7 +30,8 @@ paths:
       tags: [namespaces]
       summary: List the namespaces
       parameters:
-        - {name: text, in: query, schema: {type: string}, description: "Text that the name must contain, or the whole name or advertised host of a node's machine."}
+        - {name: text, in: query, schema: {type: string}, description: "Text that the name must contain."}
+        - {name: machine, in: query, schema: {type: string}, description: "Text that the name or an address of one of the namespace's machines must contain."}
         - {name: show, in: query, schema: {type: string, enum: [all, attention, muted, leaderless, empty]}}
         - {name: order, in: query, schema: {type: string, enum: [name, severity, nodes]}}
       responses:
@@ -354,7 +355,7 @@ paths:
         - $ref: "#/components/parameters/nodeState"
         - {name: capability, in: query, schema: {type: string}}
         - {name: text, in: query, schema: {type: string}, description: Text to search for.}
-        - {name: order, in: query, schema: {type: string, enum: [node, name, state, address, heartbeat, joined]}}
+        - {name: order, in: query, schema: {type: string, enum: [node, name, state, address, heartbeat, joined]}, description: "The default is node. The order state puts the worst nodes first."}
         - {name: descending, in: query, schema: {type: boolean}}
         - {name: page, in: query, schema: {type: integer, minimum: 1}, description: Omit this to get all nodes.}
         - {name: size, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
@@ -375,7 +376,7 @@ paths:
         - $ref: "#/components/parameters/nodeState"
         - {name: capability, in: query, schema: {type: string}}
         - {name: text, in: query, schema: {type: string}, description: Text to search for.}
-        - {name: order, in: query, schema: {type: string, enum: [node, name, state, address, heartbeat, joined]}}
+        - {name: order, in: query, schema: {type: string, enum: [node, name, state, address, heartbeat, joined]}, description: "The default is node. The order state puts the worst nodes first."}
         - {name: descending, in: query, schema: {type: boolean}}
         - {name: page, in: query, schema: {type: integer, minimum: 1}, description: Omit this to get all nodes.}
         - {name: size, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}

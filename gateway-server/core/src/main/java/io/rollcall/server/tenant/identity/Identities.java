@@ -168,12 +168,6 @@ public final class Identities {
         return keys.get(namespace.key(key));
     }
 
-    /** Returns the identities whose machine has this name, ignoring case. Searches all namespaces. */
-    public Collection<EnrolledIdentity> named(String machine) {
-        return records.matching(identity -> machine.equalsIgnoreCase(identity.machineName()))
-                .values();
-    }
-
     /** Returns a namespace's identities, in no particular order. */
     public Collection<EnrolledIdentity> all(Ref namespace) {
         return List.copyOf(names.get(namespace)).stream()

@@ -1,0 +1,3 @@
+@import io.rollcall.server.admin.web.Formats
+@param String name
+<span class="cut" title="${name}">${Formats.shortName(name)}</span>
