@@ -259,7 +259,7 @@ final class AdminClient {
                                 + REPLACE_TOKEN);
             case 403 ->
                 new AdminException(
-                        ExitCode.REFUSED, reason, message + " The API token in " + file.path() + " lacks that role.");
+                        ExitCode.REFUSED, reason, message + " The command used the API token in " + file.path() + ".");
             case 404 -> new AdminException(ExitCode.NOT_FOUND, reason, message);
             case 429 ->
                 new AdminException(

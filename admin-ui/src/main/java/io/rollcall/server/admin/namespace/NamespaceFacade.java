@@ -120,8 +120,15 @@ public final class NamespaceFacade {
     public NamespaceChange change(NamespaceDocument document, Mode mode) {
         String name = document.name().value();
         NamespaceRecord seen = stored(name).orElse(null);
+        Teams teams = backend.tenants().teams();
+        Delegation delegation =
+                Delegation.of(access, teams, name, seen, document.keys()).suggestingNames(access, name);
         return new NamespaceChange(
-                backend, document, mode, seen, permission(NamespaceName.GATEWAY, name, seen, document.keys()));
+                backend,
+                document,
+                mode,
+                seen,
+                new NamespacePermission(access, NamespaceName.GATEWAY, delegation, teams));
     }
 
     /** Prepares to update a namespace, provided that it still has the settings that the user saw. */

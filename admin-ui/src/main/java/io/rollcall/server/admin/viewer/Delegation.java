@@ -3,6 +3,7 @@ package io.rollcall.server.admin.viewer;
 import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceKey.Setter;
 import io.rollcall.server.base.config.NamespaceKind;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import io.rollcall.server.tenant.team.Team;
 import io.rollcall.server.tenant.team.Teams;
@@ -21,6 +22,21 @@ import org.jspecify.annotations.Nullable;
  */
 public record Delegation(@Nullable Team team, String hint) {
     public static final Delegation NONE = new Delegation(null, "");
+
+    /**
+     * For a request that would create a namespace, adds the names with the user's prefixes to the hint. The result does
+     * not depend on whether the namespace exists, so it reveals nothing about other tenants (I1).
+     */
+    public Delegation suggestingNames(RoleBindings access, String name) {
+        List<String> own = access.teamsWith(Role.ADMINISTRATOR);
+        String names = own.stream()
+                .map(prefix -> prefix + "-" + name)
+                .filter(suggestion -> NamespaceName.parse(suggestion).isPresent())
+                .collect(Collectors.joining(" or "));
+        return names.isEmpty() || Team.prefixOf(name).filter(own::contains).isPresent()
+                ? this
+                : new Delegation(team, hint + " To create the namespace in your team, name it " + names + ".");
+    }
 
     /**
      * Decides whether the user's role in a team permits setting these keys of a namespace.

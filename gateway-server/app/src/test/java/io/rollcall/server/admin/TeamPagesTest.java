@@ -97,7 +97,7 @@ class TeamPagesTest {
         assertThat(submit(403, anna, "/create-namespace", "name=ml-db&credential-lifetime=1h&quota-nodes=9"))
                 .contains("cannot set quota-nodes");
         assertThat(submit(403, anna, "/create-namespace", "name=db&credential-lifetime=2h"))
-                .contains("names start with ml-", "value=\"db\"", "value=\"2h\"");
+                .contains("names start with ml-", "name it ml-db.", "value=\"db\"", "value=\"2h\"");
         submit(303, anna, "/create-namespace", "name=ml-db&credential-lifetime=1h");
 
         TestEnrollment enrollment = new TestEnrollment(fixture);

@@ -437,6 +437,6 @@ class AdminApiIT {
                 dir, url, ca, api.withNewToken("reads", "viewer", name).token());
         viewer.ok(list);
         viewer.assertFails(
-                "join-token create " + name, 1, "requires the administrator role in " + name, "lacks that role");
+                "join-token create " + name, 1, "requires the administrator role in " + name, "used the API token in");
     }
 }
