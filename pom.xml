@@ -424,11 +424,6 @@
         <version>5.0.0</version>
       </dependency>
       <dependency>
-        <groupId>org.apache.commons</groupId>
-        <artifactId>commons-text</artifactId>
-        <version>1.15.0</version>
-      </dependency>
-      <dependency>
         <groupId>io.envoyproxy.controlplane</groupId>
         <artifactId>api</artifactId>
         <version>1.0.49</version>

@@ -16,6 +16,7 @@ abstract class AdminCommand implements Callable<Integer> {
 
     @Option(
             names = "--admin",
+            order = OptionOrder.COMMON,
             paramLabel = "FILE",
             defaultValue = "${env:ROLLCALL_ADMIN}",
             description = "File with the console's URL and CA, and an API token. Default: admin.json in"
@@ -33,7 +34,7 @@ abstract class AdminCommand implements Callable<Integer> {
 
     private @Nullable AdminClient client;
 
-    abstract void run(AdminClient api);
+    abstract void run(AdminClient api) throws InterruptedException;
 
     @Override
     public Integer call() throws Exception {

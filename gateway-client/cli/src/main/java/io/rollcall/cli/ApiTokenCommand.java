@@ -17,6 +17,7 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,7 +61,11 @@ final class ApiTokenCommand {
         @Option(names = "--all-namespaces", description = "Grants the role in all namespaces.")
         private boolean isGlobal;
 
-        @Option(names = "--role", paramLabel = "ROLE", description = "viewer, operator or (by default) administrator.")
+        @Option(
+                names = "--role",
+                paramLabel = "ROLE",
+                completionCandidates = Roles.class,
+                description = "viewer, operator or (by default) administrator.")
         private String role = "administrator";
 
         @Option(
@@ -292,5 +297,12 @@ final class ApiTokenCommand {
         token.at("/access/namespaces").forEachEntry((namespace, role) -> roles.put(namespace, role.asText()));
         Optional.ofNullable(token.at("/access/global_role").textValue()).ifPresent(role -> roles.put("*", role));
         return roles;
+    }
+
+    static final class Roles implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return List.of("viewer", "operator", "administrator").iterator();
+        }
     }
 }

@@ -8,7 +8,10 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "completion",
-        description = "Prints a completion script for bash and zsh.",
+        description = {
+            "Prints a completion script for bash and zsh.",
+            "It completes commands, options, and the values of options with fixed choices."
+        },
         footer = "  source <(rollcall completion)")
 final class CompletionCommand implements Callable<Integer> {
     @Spec

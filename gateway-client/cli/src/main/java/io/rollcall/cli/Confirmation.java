@@ -12,7 +12,10 @@ import picocli.CommandLine.Option;
  */
 final class Confirmation {
 
-    @Option(names = "--yes", description = "Makes the change without asking. Required without a terminal.")
+    @Option(
+            names = "--yes",
+            order = OptionOrder.COMMON,
+            description = "Makes the change without asking. Required without a terminal.")
     private boolean isConfirmed;
 
     /**

@@ -28,6 +28,7 @@ abstract class EitherPortCommand extends AdminCommand {
     abstract static class OnCluster extends EitherPortCommand {
 
         @Parameters(
+                index = "0",
                 arity = "0..1",
                 paramLabel = "NAMESPACE",
                 description = "Name of the namespace. With it, the command uses admin.json instead of --credentials.")
@@ -50,7 +51,7 @@ abstract class EitherPortCommand extends AdminCommand {
     abstract void run(GatewayClient client) throws InterruptedException;
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws Exception {
         // With NAMESPACE, --target has no effect, and without NAMESPACE, --admin has none. Refuse such options instead
         // of ignoring them, because the command could otherwise act on a different gateway than the user intends.
         if (namespace().isPresent()) {

@@ -5,8 +5,10 @@ import io.rollcall.client.CredentialsException;
 import io.rollcall.client.EnrollmentException;
 import io.rollcall.client.GatewayException;
 import io.rollcall.file.OtherUserException;
+import io.rollcall.text.NearestName;
 import io.rollcall.text.PastedSecrets;
 import io.rollcall.text.Printable;
+import io.rollcall.text.RootCause;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,26 +38,58 @@ final class ErrorHandler implements IParameterExceptionHandler, IExecutionExcept
 
     /** Searches the raw arguments for {@code --json}, because the error may be that the arguments cannot be parsed. */
     ErrorHandler(String... arguments) {
-        isJson = Stream.of(arguments)
+        isJson = hasJsonOption(arguments);
+    }
+
+    static boolean hasJsonOption(String... arguments) {
+        return Stream.of(arguments)
                 .takeWhile(argument -> !argument.equals("--"))
                 .anyMatch("--json"::equals);
     }
 
     @Override
     public int handleParseException(ParameterException problem, String[] arguments) {
-        String message = new PastedSecrets(arguments).maskQuoted(String.valueOf(problem.getMessage()));
-        return fail(
-                problem.getCommandLine(),
-                message + hint(problem, List.of(arguments)) + " (see --help)",
-                ExitCode.USAGE);
+        CommandLine line = problem.getCommandLine();
+        String unknown = problem instanceof UnmatchedArgumentException e
+                        && !e.getUnmatched().isEmpty()
+                ? e.getUnmatched().get(0)
+                : "";
+        boolean isGroup = !line.getSubcommands().isEmpty();
+        boolean isAlone = ("rollcall " + String.join(" ", arguments))
+                .strip()
+                .equals(line.getCommandSpec().qualifiedName());
+        if (isGroup && (isAlone || unknown.equals("help"))) {
+            line.usage(line.getOut());
+            return ExitCode.OK;
+        }
+        boolean isUnknownCommand = isGroup && !unknown.isEmpty() && !unknown.startsWith("-");
+        String message = new PastedSecrets(arguments)
+                .maskQuoted(
+                        isUnknownCommand ? "unknown command '" + unknown + "'" : String.valueOf(problem.getMessage()));
+        String hint = isUnknownCommand ? commandHint(line, unknown) : hint(problem, List.of(arguments));
+        if (hint.isEmpty() && unknown.startsWith("--")) {
+            hint = NearestName.hint(
+                    unknown.split("=", 2)[0], line.getCommandSpec().optionsMap().keySet());
+        }
+        return fail(line, message + hint + " (see --help)", ExitCode.USAGE);
+    }
+
+    /** Suggests a command for a misspelled name, or for a name that lacks its group, such as "watch" for "node watch". */
+    private static String commandHint(CommandLine group, String unknown) {
+        Map<String, CommandLine> commands = group.getSubcommands();
+        List<String> nested = commands.values().stream()
+                .filter(command -> command.getSubcommands().containsKey(unknown))
+                .map(command -> "'" + command.getCommandName() + " " + unknown + "'")
+                .toList();
+        if (!nested.isEmpty()) {
+            return "; did you mean " + String.join(" or ", nested) + "?";
+        }
+        String nearest = NearestName.hint(unknown, commands.keySet());
+        return nearest.isEmpty() ? "; the commands are " + String.join(", ", commands.keySet()) : nearest;
     }
 
     private static String hint(ParameterException problem, List<String> given) {
         CommandLine line = problem.getCommandLine();
-        if (!line.getSubcommands().isEmpty()) {
-            return "; the commands are "
-                    + String.join(", ", line.getSubcommands().keySet());
-        }
         if (line.getCommand() instanceof NamespacedCommand && hasOption(given, "--credentials")) {
             return "; this command needs a NAMESPACE and admin.json instead of --credentials";
         }
@@ -107,7 +141,11 @@ final class ErrorHandler implements IParameterExceptionHandler, IExecutionExcept
         if (problem instanceof IllegalArgumentException || problem instanceof IllegalStateException) {
             return fail(line, message, ExitCode.USAGE);
         }
-        return fail(line, "internal error: " + problem, ExitCode.INTERNAL_ERROR);
+        return failInternally(line, problem);
+    }
+
+    int failInternally(CommandLine line, Throwable problem) {
+        return fail(line, "internal error: " + RootCause.describe(problem), ExitCode.INTERNAL_ERROR);
     }
 
     /**

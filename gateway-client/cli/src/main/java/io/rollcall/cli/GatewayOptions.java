@@ -31,6 +31,7 @@ final class GatewayOptions {
 
     @Option(
             names = "--target",
+            order = OptionOrder.RARE,
             paramLabel = "HOST:PORT",
             split = ",",
             defaultValue = "${env:ROLLCALL_TARGET}",
@@ -40,6 +41,7 @@ final class GatewayOptions {
 
     @Option(
             names = "--credentials",
+            order = OptionOrder.COMMON,
             paramLabel = "DIR",
             defaultValue = "${env:ROLLCALL_CREDENTIALS}",
             description =
@@ -47,21 +49,31 @@ final class GatewayOptions {
                             + " tls.key and ca.crt are accepted too.")
     private @Nullable Path credentials;
 
-    @Option(names = "--cert", paramLabel = "FILE", description = "Client certificate. Overrides --credentials.")
+    @Option(
+            names = "--cert",
+            order = OptionOrder.RARE,
+            paramLabel = "FILE",
+            description = "Client certificate. Overrides --credentials.")
     private @Nullable Path certificate;
 
     @Option(
             names = "--key-file",
+            order = OptionOrder.RARE,
             paramLabel = "FILE",
             converter = SecretFileConverter.class,
             description = "Private key. Overrides --credentials.")
     private @Nullable Path key;
 
-    @Option(names = "--cacert", paramLabel = "FILE", description = "Gateway's CA. Overrides --credentials.")
+    @Option(
+            names = "--cacert",
+            order = OptionOrder.RARE,
+            paramLabel = "FILE",
+            description = "Gateway's CA. Overrides --credentials.")
     private @Nullable Path caCertificates;
 
     @Option(
             names = "--token-file",
+            order = OptionOrder.RARE,
             paramLabel = "FILE",
             converter = SecretFileConverter.class,
             description = "JWT. Overrides --credentials.")
@@ -69,6 +81,7 @@ final class GatewayOptions {
 
     @Option(
             names = "--server-name",
+            order = OptionOrder.RARE,
             paramLabel = "NAME",
             defaultValue = "${env:ROLLCALL_SERVER_NAME}",
             description = "Name to expect in the gateway's certificate. Default: the target's host.")

@@ -14,7 +14,7 @@ final class GroupedCommandList implements IHelpSectionRenderer {
             "enroll", "Run a node:",
             "status", "Inspect and operate a cluster (NAMESPACE uses admin.json, --credentials the node port):",
             "namespace", "Administer the gateway, with admin.json:",
-            "completion", "Set up the shell:");
+            "help", "Get help, and set up the shell:");
 
     @Override
     public String render(Help help) {

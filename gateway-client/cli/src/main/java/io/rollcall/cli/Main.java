@@ -1,5 +1,6 @@
 package io.rollcall.cli;
 
+import io.rollcall.process.Terminal;
 import io.rollcall.process.Version;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -9,11 +10,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 
@@ -44,6 +49,7 @@ import picocli.CommandLine.Option;
             "  ROLLCALL_JOIN_TOKEN   the join token of 'run' and 'register', and the default for that of 'enroll'",
             "  https_proxy, no_proxy   the HTTP proxy for all connections, and the hosts that bypass it;"
                     + " also in uppercase",
+            "  NO_COLOR   turns off color, which is used only on a terminal",
         })
 public final class Main {
     // These are S_IFMT and S_IFIFO of POSIX's sys/stat.h.
@@ -70,7 +76,9 @@ public final class Main {
         COMMANDS.put("team", TeamCommand.class);
         COMMANDS.put("join-token", JoinTokenCommand.class);
         COMMANDS.put("api-token", ApiTokenCommand.class);
+        COMMANDS.put("help", HelpCommand.class);
         COMMANDS.put("completion", CompletionCommand.class);
+        COMMANDS.put("version", VersionCommand.class);
     }
 
     private Main() {}
@@ -89,7 +97,9 @@ public final class Main {
         // Give picocli a writer that wraps System.out directly, so that checkError() detects a failed write to standard
         // output. With picocli's default writer, the failure would go unnoticed.
         PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
-        int exitCode = run(commandLine(args).setOut(out), Main::isOutputPiped, args);
+        Ansi colors = !ErrorHandler.hasJsonOption(args) && Terminal.allowsColor() ? Ansi.ON : Ansi.OFF;
+        CommandLine line = commandLine(args).setOut(out).setColorScheme(Help.defaultColorScheme(colors));
+        int exitCode = run(line, Main::isOutputPiped, args);
         NetworkThreads.stop();
         System.exit(exitCode);
     }
@@ -120,8 +130,12 @@ public final class Main {
                     ? ExitCode.WRITE_FAILED
                     : errors.fail(line, "cannot write to standard output", ExitCode.WRITE_FAILED);
         } catch (RuntimeException | Error e) { // picocli handles exceptions but lets an Error propagate.
-            return errors.fail(line, "internal error: " + e, ExitCode.INTERNAL_ERROR);
+            return errors.failInternally(line, e);
         }
+    }
+
+    static Set<String> commandNames() {
+        return COMMANDS.keySet();
     }
 
     /** Returns whether standard output is a pipe, or false if the operating system does not tell. */
@@ -142,7 +156,7 @@ public final class Main {
         CommandLine line = new CommandLine(new Main());
         line.getCommandSpec().versionProvider(() -> new String[] {"rollcall " + Version.current()});
         String first = args.length == 0 ? "" : args[0];
-        boolean needsOneCommand = COMMANDS.containsKey(first) && !first.equals("completion");
+        boolean needsOneCommand = COMMANDS.containsKey(first) && !first.equals("completion") && !first.equals("help");
         boolean needsNoCommand = first.equals("--version") || first.equals("-V");
         for (Map.Entry<String, Class<?>> command : COMMANDS.entrySet()) {
             if (needsOneCommand ? command.getKey().equals(first) : !needsNoCommand) {
@@ -158,6 +172,7 @@ public final class Main {
                 // user's $OPTIONS to their own arguments, so that the user can override them.
                 .setOverwrittenOptionsAllowed(first.equals("run"))
                 .setUsageHelpAutoWidth(true)
+                .setColorScheme(Help.defaultColorScheme(Ansi.OFF))
                 .setDefaultValueProvider(Main::ignoreEmptyVariable)
                 .registerConverter(Path.class, new PathConverter())
                 .registerConverter(Duration.class, new DurationConverter());
@@ -176,8 +191,14 @@ public final class Main {
         UsageMessageSpec help = parent.getCommandSpec().usageMessage();
         for (CommandLine command : parent.getSubcommands().values()) {
             command.getCommandSpec()
-                    .mixinStandardHelpOptions(true)
+                    .addOption(OptionSpec.builder("-h", "--help")
+                            .usageHelp(true)
+                            .order(OptionOrder.HELP)
+                            .description("Shows this help.")
+                            .build())
                     .usageMessage()
+                    .sortOptions(false)
+                    .sortSynopsis(false)
                     .synopsisSubcommandLabel(help.synopsisSubcommandLabel())
                     .footerHeading("%nExamples:%n")
                     .exitCodeListHeading(help.exitCodeListHeading())

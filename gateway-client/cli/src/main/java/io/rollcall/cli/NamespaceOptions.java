@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,7 @@ final class NamespaceOptions {
     @Option(
             names = "--bootstrap-policy",
             paramLabel = "POLICY",
+            completionCandidates = Policies.class,
             description =
                     "'once' bootstraps the cluster again only after a reset. 'when-empty', for in-memory clusters, also does"
                             + " so when a node waits and no ready member is left. " + WHEN_EMPTY_RISK
@@ -71,5 +74,12 @@ final class NamespaceOptions {
             rule.put(pair[0], pair[1]);
         }
         return rule;
+    }
+
+    static final class Policies implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return List.of("once", "when-empty").iterator();
+        }
     }
 }

@@ -10,6 +10,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -36,6 +37,7 @@ final class NodeListCommand extends EitherPortCommand.OnCluster {
     @Option(
             names = "--state",
             paramLabel = "STATE",
+            completionCandidates = States.class,
             description =
                     "Lists only nodes that are ready, joining, unready, suspected, failed or offline. With admin.json, also ephemeral, outdated, expired or revoked.")
     private String state = "";
@@ -64,7 +66,7 @@ final class NodeListCommand extends EitherPortCommand.OnCluster {
     private @Nullable NodeFormat template;
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws Exception {
         if (format != null && output.isJson()) {
             throw new IllegalArgumentException("--format and --json are mutually exclusive");
         }
@@ -126,6 +128,14 @@ final class NodeListCommand extends EitherPortCommand.OnCluster {
                 output.note("The cluster is " + text(status, "health")
                         + ". 'rollcall status' with the same namespace or credentials shows the next step.");
             }
+        }
+    }
+
+    static final class States implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return Stream.concat(NODE_STATES.stream(), Stream.of("ephemeral", "outdated", "expired", "revoked"))
+                    .iterator();
         }
     }
 }

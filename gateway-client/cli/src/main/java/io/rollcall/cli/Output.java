@@ -17,11 +17,12 @@ import picocli.CommandLine.Spec;
  */
 final class Output {
     private static final String COLUMN_GAP = "  ";
+    private static final List<String> COLORED_COLUMNS = List.of("HEALTH", "STATE");
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command = CommandSpec.create();
 
-    @Option(names = "--json", description = "Prints JSON, one object per line.")
+    @Option(names = "--json", order = OptionOrder.COMMON, description = "Prints JSON, one object per line.")
     private boolean isJson;
 
     private volatile Runnable onWriteError = () -> {};
@@ -40,6 +41,25 @@ final class Output {
 
     void line(String text) {
         write(Printable.line(text));
+    }
+
+    /** Prints a line in which a health, a node state or a severity has its color. */
+    void line(String before, String state, String after) {
+        write(Printable.line(before) + colored(state) + Printable.line(after));
+    }
+
+    /** Only these fixed words get a color, so text from a node or a server cannot add an escape sequence. */
+    private String colored(String state) {
+        String style =
+                switch (state) {
+                    case "down", "failed", "problem" -> "red";
+                    case "degraded", "unknown", "suspected", "unready", "warning" -> "yellow";
+                    case "healthy", "ready" -> "green";
+                    default -> "";
+                };
+        return style.isEmpty()
+                ? Printable.line(state)
+                : command.commandLine().getColorScheme().ansi().string("@|" + style + " " + state + "|@");
     }
 
     /** Prints a line from a user's template, which may contain tabs and line breaks. */
@@ -122,10 +142,13 @@ final class Output {
             StringBuilder text = new StringBuilder();
             for (int i = 0; i < widths.length; i++) {
                 text.append(i == 0 ? "" : COLUMN_GAP)
-                        .append(row.get(i))
+                        .append(
+                                COLORED_COLUMNS.contains(header.get(i))
+                                        ? colored(row.get(i))
+                                        : Printable.line(row.get(i)))
                         .append(" ".repeat(widths[i] - row.get(i).length()));
             }
-            line(text.toString().stripTrailing());
+            write(text.toString().stripTrailing());
         }
     }
 }

@@ -9,6 +9,7 @@ import picocli.CommandLine.Option;
 final class TimeoutOption {
     @Option(
             names = "--timeout",
+            order = OptionOrder.RARE,
             paramLabel = "DURATION",
             description = "Timeout for each call, including its retries. At the node port 1s to 5m, by default 10s."
                     + " With admin.json 1s to 1h, by default 30s.")

@@ -2,20 +2,27 @@ package io.rollcall.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.process.Version;
+import io.rollcall.testing.BashCompletion;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
-@Tag("lint")
 class HelpTest {
     @Test
+    @Tag("lint")
     void everySubcommand_hasTheSectionsOfAManPage() {
         assertThat(subcommandsOf(Main.commandLine())).hasSizeGreaterThan(12).allSatisfy(command -> assertThat(
                         command.getUsageMessage())
@@ -27,6 +34,7 @@ class HelpTest {
     }
 
     @Test
+    @Tag("lint")
     void theCommands_areListedInGroups() {
         assertThat(Main.commandLine().getUsageMessage())
                 .containsSubsequence(
@@ -36,11 +44,12 @@ class HelpTest {
                         "  cluster ",
                         "Administer",
                         "  join-token ",
-                        "Set up",
+                        "Get help",
                         "  completion ");
     }
 
     @Test
+    @Tag("lint")
     void theCommands_formOneTree_withoutAliases() {
         assertThat(Main.commandLine().getSubcommands().entrySet())
                 .map(command -> (command.getKey() + " "
@@ -54,6 +63,8 @@ class HelpTest {
                         "status",
                         "doctor",
                         "completion",
+                        "help",
+                        "version",
                         "volume client-files|recover|rejoin",
                         "node list|watch|evict|revoke|remove",
                         "cluster leader|report-leader|clear-leader|mute|unmute|reset",
@@ -66,20 +77,25 @@ class HelpTest {
 
     @ParameterizedTest
     @CsvSource({
-        "join-token, 'the commands are create, list, revoke'",
+        "join-token frobnicate, 'the commands are create, list, revoke'",
+        "stauts alpha, 'unknown command ''stauts''; did you mean ''status''?'",
+        "help stauts, did you mean 'status'?",
+        "help node lst, did you mean 'list'?",
+        "watch alpha, did you mean 'node watch'?",
+        "--verison, did you mean '--version'?",
         "node revoke 1 --credentials node, needs a NAMESPACE and admin.json",
         "cluster clear-leader --credentials=node, needs a NAMESPACE and admin.json",
         "cluster mute --for 1h --reason work --credentials=node, needs a NAMESPACE and admin.json",
-        "node watch alpha, --reader NAME",
         "xds status --admin admin.json, --reader NAME",
         "cluster report-leader 1 --admin admin.json, needs --credentials",
-        "node watch --jsno, '''--jsno'' (see --help)'"
+        "node watch --jsno, did you mean '--json'? (see --help)"
     })
     void aUsageError_saysWhatTheCommandNeeds(String command, String hint) {
         assertThat(usageError(command.split(" "))).contains(hint);
     }
 
     @Test
+    @Tag("lint")
     void everyDuration_needsAUnit() {
         List<OptionSpec> durations = subcommandsOf(Main.commandLine())
                 .flatMap(command -> command.getCommandSpec().options().stream())
@@ -94,12 +110,92 @@ class HelpTest {
         });
     }
 
+    @Test
+    void everyCommand_showsTheSameHelp_howeverItIsRequested() {
+        assertThat(List.of(output(""), output("help"))).containsOnly(output("--help"));
+        assertThat(subcommandsOf(Main.commandLine())).allSatisfy(command -> {
+            String name = nameOf(command);
+            String help = output(name + " --help");
+            assertThat(help).startsWith("Usage: rollcall " + name);
+            assertThat(output("help " + name)).isEqualTo(help);
+            if (!command.getSubcommands().isEmpty()) {
+                assertThat(List.of(output(name), output(name + " help"))).containsOnly(help);
+            }
+        });
+    }
+
+    @Test
+    void everyGroup_suggestsItsMistypedCommands() {
+        assertThat(subcommandsOf(Main.commandLine()))
+                .allSatisfy(command -> assertThat(usageError((nameOf(command) + "x").split(" ")))
+                        .contains("did you mean '" + command.getCommandName() + "'?"));
+    }
+
+    @Test
+    void theVersion_isACommandAndAnOption() {
+        assertThat(List.of(output("version"), output("--version")))
+                .containsOnly("rollcall " + Version.current() + "\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "status, --check --wait --admin --json --credentials --target --cacert --help",
+        "node list, --state --format --admin --credentials --server-name --help",
+        "run, --address --credentials --token-file --help"
+    })
+    void help_listsTheCommonOptionsFirst(String command, String options) {
+        assertThat(output("help " + command).lines().filter(line -> line.matches("  (-h,|   ) --.*")))
+                .map(line -> line.substring(6).split("[ =]", 2)[0])
+                .containsSubsequence(options.split(" "));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "node list --state re, ready revoked",
+        "api-token create ci --role o, operator",
+        "namespace create alpha --bootstrap-policy w, when-empty",
+        "namespace configure alpha --bootstrap-policy o, once",
+        "help st, status"
+    })
+    void bash_completesFixedChoices(String typed, String expected, @TempDir Path dir) throws IOException {
+        Path script = Files.writeString(dir.resolve("completion"), output("completion"));
+
+        assertThat(BashCompletion.complete(script, "rollcall " + typed)).containsExactly(expected.split(" "));
+    }
+
+    @Test
+    void anInternalError_namesItsRootCause() {
+        Exception failure =
+                new CompletionException("wrapped", new ExceptionInInitializerError(new IOException("no entropy")));
+        StringWriter err = new StringWriter();
+        CommandLine line = Main.commandLine("version").setErr(new PrintWriter(err));
+
+        assertThat(new ErrorHandler().handleExecutionException(failure, line, line.parseArgs("version")))
+                .isEqualTo(ExitCode.INTERNAL_ERROR);
+        assertThat(err.toString())
+                .hasLineCount(1)
+                .containsSubsequence(
+                        "internal error: ", "caused by java.io.IOException: no entropy at ", "HelpTest.java");
+    }
+
+    private static String nameOf(CommandLine command) {
+        return command.getCommandSpec().qualifiedName().replace("rollcall ", "");
+    }
+
+    private static String output(String command) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int exitCode = Main.run(
+                new PrintWriter(out), new PrintWriter(err), command.isEmpty() ? new String[0] : command.split(" "));
+        assertThat(err.toString()).isEmpty();
+        assertThat(exitCode).isZero();
+        return out.toString();
+    }
+
     private static String usageError(String... arguments) {
         StringWriter err = new StringWriter();
-        CommandLine line = Main.commandLine()
-                .setErr(new PrintWriter(err))
-                .setParameterExceptionHandler(new ErrorHandler(arguments));
-        assertThat(line.execute(arguments)).isEqualTo(ExitCode.USAGE);
+        assertThat(Main.run(new PrintWriter(new StringWriter()), new PrintWriter(err), arguments))
+                .isEqualTo(ExitCode.USAGE);
         return err.toString();
     }
 

@@ -6,6 +6,7 @@ import io.rollcall.client.internal.concurrent.Backoff;
 import io.rollcall.client.internal.concurrent.Callbacks;
 import io.rollcall.client.internal.concurrent.SessionScheduler;
 import io.rollcall.client.internal.concurrent.SystemScheduler;
+import io.rollcall.text.RootCause;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -184,7 +185,7 @@ public final class Renewer implements Renewal {
             recordFailure(e);
         } catch (RuntimeException e) {
             log.error("Unexpected error in the renewal of the credentials", e);
-            recordFailure(new CredentialsException("internal error: " + e, e));
+            recordFailure(new CredentialsException("internal error: " + RootCause.describe(e), e));
         } finally {
             if (request != null) {
                 synchronized (this) {

@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
         description = {
             "Prints a completion script for bash and zsh.",
             "",
-            "The same script works in both shells. It completes commands and options, including the settings of"
+            "The same script works in both shells. It completes commands, options and fixed values, including the settings of"
                     + " 'serve'. To load it in every shell, add the example to ~/.bashrc or ~/.zshrc."
         },
         exitCodeList = "0:success",

@@ -9,6 +9,7 @@ import io.rollcall.server.base.config.SettingGroup;
 import io.rollcall.server.base.system.UserPath;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -163,7 +164,8 @@ final class ConfigOptions {
                 defaultValue == null ? " Required." : defaultValue.isEmpty() ? "" : " Default: " + defaultValue + ".";
         OptionSpec option = OptionSpec.builder("--" + setting.name())
                 .type(String.class)
-                .paramLabel(setting.valueLabel())
+                .paramLabel(label(setting))
+                .completionCandidates(setting.choices().isEmpty() ? null : setting.choices())
                 .arity(setting.isFlag() ? "0..1" : "1")
                 .fallbackValue(setting.isFlag() ? "true" : "")
                 .description(setting.help() + defaultHint)
@@ -171,5 +173,15 @@ final class ConfigOptions {
                 .build();
         settings.put(setting.name(), option);
         return option;
+    }
+
+    /**
+     * Returns the placeholder for an option's value. picocli's completion script stores an option's choices under that
+     * placeholder, so options with different choices need different ones, such as LEVEL for {@code --log-level}.
+     */
+    private static String label(Setting<?> setting) {
+        return setting.choices().isEmpty() || setting.isFlag()
+                ? setting.valueLabel()
+                : setting.name().replaceFirst(".*-", "").toUpperCase(Locale.ROOT);
     }
 }

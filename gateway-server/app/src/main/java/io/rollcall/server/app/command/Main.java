@@ -1,5 +1,6 @@
 package io.rollcall.server.app.command;
 
+import io.rollcall.process.Terminal;
 import io.rollcall.server.access.transport.NettyDiagnostics;
 import io.rollcall.server.access.transport.TlsDefaults;
 import io.rollcall.server.app.Gateway;
@@ -19,10 +20,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.TypeConversionException;
@@ -37,7 +41,7 @@ import picocli.CommandLine.TypeConversionException;
         description = {
             "Runs and maintains a Rollcall gateway.",
             "",
-            "Rollcall is a multi-tenant gateway for node discovery. Run 'rollcall-gateway COMMAND --help' for a"
+            "Rollcall is a multi-tenant gateway for node discovery. Run 'rollcall-gateway help COMMAND' for a"
                     + " command's options. To query a running gateway, use the client, 'rollcall'."
         },
         optionListHeading = "%nOptions:%n",
@@ -74,6 +78,7 @@ public final class Main {
         COMMANDS.put("audit", AuditCommand.class);
         COMMANDS.put("reset-admin-password", ResetAdminPasswordCommand.class);
         COMMANDS.put("reset-admin-token", ResetAdminTokenCommand.class);
+        COMMANDS.put("help", HelpCommand.class);
         COMMANDS.put("completion", CompletionCommand.class);
         COMMANDS.put("version", VersionCommand.class);
     }
@@ -119,6 +124,7 @@ public final class Main {
             configureJvm();
             exitCode = execute(
                     commandLine(commands, () -> Optional.of(DefaultPaths.ofThisProcess()))
+                            .setColorScheme(Help.defaultColorScheme(Terminal.allowsColor() ? Ansi.ON : Ansi.OFF))
                             .setOut(out)
                             .setErr(err),
                     arguments);
@@ -151,6 +157,10 @@ public final class Main {
         return commandLine(COMMANDS.values(), Optional::empty);
     }
 
+    static Set<String> commandNames() {
+        return COMMANDS.keySet();
+    }
+
     /** Applies process-wide settings. Must be called before any Netty or TLS class is loaded. */
     static void configureJvm() {
         // Use the root locale, because some libraries convert case with the default locale. In a Turkish locale, for
@@ -166,7 +176,7 @@ public final class Main {
      */
     private static Collection<Class<?>> commandsFor(String... arguments) {
         Class<?> named = arguments.length == 0 ? null : COMMANDS.get(arguments[0]);
-        return named == null ? COMMANDS.values() : List.of(named);
+        return named == null || named == HelpCommand.class ? COMMANDS.values() : List.of(named);
     }
 
     private static CommandLine commandLine(Collection<?> commands, Supplier<Optional<DefaultPaths>> defaultPaths) {
@@ -177,6 +187,7 @@ public final class Main {
         // By default, picocli would replace an argument such as "@ops" with the content of the file "ops".
         return line.setExpandAtFiles(false)
                 .setOverwrittenOptionsAllowed(true)
+                .setColorScheme(Help.defaultColorScheme(Ansi.OFF))
                 .setUsageHelpWidth(HELP_WIDTH)
                 .setUsageHelpLongOptionsMaxWidth(OPTION_COLUMN_WIDTH)
                 .setParameterExceptionHandler(new UsageErrorHandler())

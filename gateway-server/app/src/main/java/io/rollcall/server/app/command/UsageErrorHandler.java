@@ -1,6 +1,6 @@
 package io.rollcall.server.app.command;
 
-import io.rollcall.server.base.config.NearestName;
+import io.rollcall.text.NearestName;
 import io.rollcall.text.PastedSecrets;
 import io.rollcall.text.Printable;
 import java.util.LinkedHashSet;
@@ -17,7 +17,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** Reports an invalid command line briefly, and suggests a correction. */
 final class UsageErrorHandler implements IParameterExceptionHandler {
     /** Maps words that users often try as a subcommand to the argument that the error message suggests instead. */
-    private static final Map<String, String> REPLACEMENTS = Map.of("help", "--help", "run", "serve", "start", "serve");
+    private static final Map<String, String> REPLACEMENTS = Map.of("run", "serve", "start", "serve");
 
     @Override
     public int handleParseException(ParameterException error, String[] arguments) {
@@ -27,10 +27,24 @@ final class UsageErrorHandler implements IParameterExceptionHandler {
         List<String> unmatched = error instanceof UnmatchedArgumentException unknown
                 ? unknown.getUnmatched().stream().map(secrets::mask).toList()
                 : List.of();
+        boolean isGroup = !spec.subcommands().isEmpty();
+        boolean isAlone =
+                (Main.NAME + " " + String.join(" ", arguments)).strip().equals(spec.qualifiedName());
+        if (isGroup && (isAlone || unmatched.equals(List.of("help")))) {
+            line.usage(line.getOut());
+            // Without any argument, still fail. A service whose command lacks "serve" must not appear to have
+            // succeeded.
+            if (arguments.length > 0) {
+                return ExitCode.OK;
+            }
+        }
         String message;
-        if (spec.userObject() instanceof Subcommand command) {
-            message = command.failureMessage(
-                    unmatched.isEmpty() ? secrets.maskQuoted(describe(error)) : describeUnknown(unmatched, spec));
+        if (!isGroup) {
+            String reason =
+                    unmatched.isEmpty() ? secrets.maskQuoted(describe(error)) : describeUnknown(unmatched, spec);
+            message = spec.userObject() instanceof Subcommand command
+                    ? command.failureMessage(reason)
+                    : spec.qualifiedName() + ": " + reason;
         } else {
             message = spec.qualifiedName() + ": " + describeMissingCommand(unmatched, spec) + "\nThe commands are "
                     + String.join(", ", spec.subcommands().keySet()) + ". See '" + spec.qualifiedName() + " --help'.";

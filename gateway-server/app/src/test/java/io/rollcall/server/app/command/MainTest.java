@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.process.Version;
 import io.rollcall.server.base.config.Setting;
-import java.io.BufferedReader;
+import io.rollcall.testing.BashCompletion;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,12 +67,14 @@ class MainTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            ""                              | to start a gateway, run 'rollcall-gateway serve
             --config gateway.yaml           | to start a gateway, run 'rollcall-gateway serve
             --config gateway.yaml serve     | the first argument must be a command
             bakup x                         | bakup: unknown command; did you mean 'backup'?
             start                           | start: unknown command; use 'serve' instead
-            audit                           | The commands are verify, export. See 'rollcall-gateway audit --help'.
+            audit frobnicate                | The commands are verify, export. See 'rollcall-gateway audit --help'.
+            help bakup                      | bakup: unknown command; did you mean 'backup'?
+            help audit verfy                | did you mean 'verify'?
+            help serve now                  | now: unexpected argument
             audit verfy                     | did you mean 'verify'?
             audit verify                    | rollcall-gateway audit verify: Missing required parameter: 'LOG'
             audit verify nowhere            | LOG: 'nowhere' (the path does not exist
@@ -84,12 +85,22 @@ class MainTest {
             adopt-restore --config nowhere  | nowhere
             """)
     void invalidArguments_getAShortError(String arguments, String expected) {
-        CommandResult result = run((Object[]) (arguments.isEmpty() ? new String[0] : arguments.split(" ")));
+        CommandResult result = run((Object[]) arguments.split(" "));
 
         assertThat(result.exit()).isEqualTo(2);
         assertThat(result.out()).isEmpty();
         assertThat(result.err()).contains(expected);
         assertThat(result.err().lines()).hasSizeLessThan(4);
+    }
+
+    @Test
+    void withoutACommand_theHelpIsShown_butTheProgramItselfFails() {
+        assertThat(List.of(run("audit"), run("audit", "help"))).containsOnly(run("audit", "--help"));
+
+        CommandResult alone = run();
+        assertThat(alone.out()).isEqualTo(run("--help").out());
+        assertThat(alone.err()).contains("to start a gateway, run 'rollcall-gateway serve");
+        assertThat(alone.exit()).isEqualTo(2);
     }
 
     @Test
@@ -108,6 +119,9 @@ class MainTest {
             CommandResult help = run(arguments.subList(1, arguments.size()).toArray());
 
             assertThat(help.exit()).isZero();
+            arguments.set(0, "help");
+            assertThat(run(arguments.subList(0, arguments.size() - 1).toArray()))
+                    .isEqualTo(help);
             assertThat(help.out())
                     .contains("Usage: " + command.getCommandSpec().qualifiedName(), "Exit codes:", "Examples:");
             assertThat(command.getCommandSpec().usageMessage().description()).isNotEmpty();
@@ -137,22 +151,21 @@ class MainTest {
         assertThat(complete(script, "audit v")).containsExactly("verify");
         assertThat(complete(script, "audit verify --hea")).containsExactly("--head");
         assertThat(complete(script, "serve --node-t")).containsExactly("--node-timeout");
+        assertThat(complete(script, "serve --log-level w")).containsExactly("warn");
+        assertThat(Setting.all())
+                .filteredOn(setting -> setting.help().contains("One of:"))
+                .hasSizeGreaterThan(5)
+                .noneMatch(setting -> setting.choices().isEmpty());
+        for (Setting<?> setting : Setting.all()) {
+            if (setting.hasOption() && !setting.choices().isEmpty()) {
+                assertThat(complete(script, "serve --" + setting.name() + " "))
+                        .as(setting.name())
+                        .isEqualTo(setting.choices());
+            }
+        }
     }
 
     private static List<String> complete(Path script, String typed) throws IOException {
-        String commands = """
-                source "$0"
-                compopt() { :; } # The built-in command fails unless a user has pressed Tab.
-                COMP_WORDS=(rollcall-gateway $1) COMP_LINE="rollcall-gateway $1"
-                COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
-                $(complete -p rollcall-gateway | sed 's/.*-F \\([^ ]*\\).*/\\1/')
-                printf '%s\\n' "${COMPREPLY[@]}"
-                """;
-        Process bash = new ProcessBuilder("bash", "-c", commands, script.toString(), typed)
-                .redirectErrorStream(true)
-                .start();
-        try (BufferedReader output = bash.inputReader(StandardCharsets.UTF_8)) {
-            return output.lines().toList();
-        }
+        return BashCompletion.complete(script, "rollcall-gateway " + typed);
     }
 }

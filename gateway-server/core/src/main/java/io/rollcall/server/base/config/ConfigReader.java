@@ -6,6 +6,7 @@ import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.system.OpenFiles;
 import io.rollcall.server.base.system.Problems;
 import io.rollcall.text.Durations;
+import io.rollcall.text.NearestName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -65,7 +66,7 @@ public final class ConfigReader {
     private GatewayConfig read() {
         List<String> knownKeys = new ArrayList<>(Setting.names());
         knownKeys.add(NAMESPACES);
-        NearestName.rejectUnknownKeys(file.root(), "", knownKeys, problems);
+        rejectUnknownKeys(file.root(), "", knownKeys, problems);
         Setting.all().forEach(this::read);
         useIssuedCertificates();
         fitConnectionsToOpenFiles();
@@ -355,6 +356,15 @@ public final class ConfigReader {
             boolean mayBeSecret = setting.isSecretFile() || setting.equals(Setting.ADMIN_TOKEN_SHA256);
             String shown = mayBeSecret ? "invalid value" : "'" + text + "'";
             problems.add(setting.name() + ": " + shown + " (" + e.getMessage() + ")");
+        }
+    }
+
+    /** Reports each key of a YAML mapping that is not among the known ones. */
+    static void rejectUnknownKeys(JsonNode mapping, String keyPrefix, List<String> known, Problems problems) {
+        for (Map.Entry<String, JsonNode> entry : mapping.properties()) {
+            if (!known.contains(entry.getKey())) {
+                problems.add(keyPrefix + entry.getKey() + ": unknown key" + NearestName.hint(entry.getKey(), known));
+            }
         }
     }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import io.rollcall.server.base.config.NamespaceKey.Part;
+import io.rollcall.text.NearestName;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

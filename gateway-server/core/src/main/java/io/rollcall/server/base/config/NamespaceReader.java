@@ -70,7 +70,7 @@ final class NamespaceReader {
     Optional<NamespaceDocument> settings(@Nullable NamespaceKind kind) {
         List<String> known =
                 NamespaceKey.all().stream().<String>map(NamespaceKey::name).toList();
-        NearestName.rejectUnknownKeys(section, keyPrefix, known, problems);
+        ConfigReader.rejectUnknownKeys(section, keyPrefix, known, problems);
         for (NamespaceKey<?> key : NamespaceKey.all()) {
             if (kind != null && has(key) && !key.existsIn(kind)) {
                 report(key, (kind == NamespaceKind.MANAGED ? "not allowed" : "allowed only") + " with 'managed: true'");

@@ -37,6 +37,8 @@ public final class Setting<T> {
 
     private static final String BOOLEAN = "BOOL";
     private static final String DURATION = "DURATION";
+    private static final List<String> LOG_LEVELS = List.of("error", "warn", "info", "debug", "trace");
+    private static final List<String> PORT_NAMES = List.of("node", "console", "enroll");
 
     /** All settings. The constructor adds each of the setting constants below to this list. */
     private static final List<Setting<?>> DECLARED = new ArrayList<>();
@@ -61,8 +63,9 @@ public final class Setting<T> {
                     "log-level",
                     "info",
                     (text, directory) -> logLevel(text),
-                    "Minimum severity of the messages to log. One of: error, warn, info, debug, trace.",
+                    "Minimum severity of the messages to log. One of: " + String.join(", ", LOG_LEVELS) + ".",
                     "TEXT")
+            .withChoices(LOG_LEVELS)
             .reloadable();
     public static final Setting<String> LOG_FORMAT = oneOf(
             "log-format",
@@ -94,11 +97,12 @@ public final class Setting<T> {
             "Comma-separated IP addresses or CIDR ranges of load balancers whose connections start with a"
                     + " PROXY protocol header.");
     public static final Setting<List<String>> PROXY_PROTOCOL_PORTS = listOf(
-            "proxy-protocol-ports",
-            "node",
-            port -> oneOf(port, List.of("node", "console", "enroll")),
-            "Comma-separated ports to which proxy-protocol-from applies: node, console and enroll. List a port only if"
-                    + " the load balancers add a header to every client connection that they forward to it.");
+                    "proxy-protocol-ports",
+                    "node",
+                    port -> oneOf(port, PORT_NAMES),
+                    "Comma-separated ports to which proxy-protocol-from applies: node, console and enroll. List a port only if"
+                            + " the load balancers add a header to every client connection that they forward to it.")
+            .withChoices(PORT_NAMES);
 
     // TLS and authentication
 
@@ -542,6 +546,9 @@ public final class Setting<T> {
      */
     private String range = "";
 
+    /** Only {@link #withChoices} assigns this field, during class initialization. */
+    private List<String> choices = List.of();
+
     private Setting(String name, @Nullable String defaultValue, Parser<T> parser, String help, String valueLabel) {
 
         this.name = name;
@@ -578,6 +585,16 @@ public final class Setting<T> {
      */
     String range() {
         return range;
+    }
+
+    private Setting<T> withChoices(List<String> values) {
+        choices = values;
+        return this;
+    }
+
+    /** Returns the values that a shell offers as completions, or an empty list if the values are not a fixed set. */
+    public List<String> choices() {
+        return choices;
     }
 
     boolean isClusterWide() {
@@ -646,16 +663,18 @@ public final class Setting<T> {
     }
 
     private static Setting<Boolean> flag(String name, String help) {
-        return new Setting<>(name, "false", (text, directory) -> flag(text), help, BOOLEAN);
+        return new Setting<>(name, "false", (text, directory) -> flag(text), help, BOOLEAN)
+                .withChoices(List.of("true", "false"));
     }
 
     private static Setting<String> oneOf(String name, String defaultValue, List<String> choices, String help) {
         return new Setting<>(
-                name,
-                defaultValue,
-                (text, directory) -> oneOf(text, choices),
-                help + " One of: " + String.join(", ", choices) + ".",
-                "TEXT");
+                        name,
+                        defaultValue,
+                        (text, directory) -> oneOf(text, choices),
+                        help + " One of: " + String.join(", ", choices) + ".",
+                        "TEXT")
+                .withChoices(choices);
     }
 
     private static <A> List<A> list(String text, Function<String, A> parser) {
@@ -771,7 +790,7 @@ public final class Setting<T> {
         return switch (level) {
             case "critical" -> "error";
             case "warning" -> "warn";
-            default -> oneOf(level, List.of("error", "warn", "info", "debug", "trace"));
+            default -> oneOf(level, LOG_LEVELS);
         };
     }
 

@@ -1,16 +1,14 @@
 package io.rollcall.server.base.threads;
 
 import io.rollcall.file.FileErrors;
+import io.rollcall.text.RootCause;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
-import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Describes the failure that ends a program, in one message without a stack trace. */
 public final class Program {
-    private static final int MAX_CAUSE_DEPTH = 8;
 
     private Program() {}
 
@@ -31,10 +29,7 @@ public final class Program {
         if (failure instanceof OutOfMemoryError) {
             return oneLine("out of memory (" + message + "); increase the heap size (-Xmx)");
         }
-        Throwable root = rootCause(failure);
-        return oneLine("unexpected " + failure
-                + (root == failure ? "" : ", caused by " + root)
-                + location(root)
+        return oneLine("unexpected " + RootCause.describe(failure)
                 + "; this is a bug or a broken installation, please report it");
     }
 
@@ -47,17 +42,6 @@ public final class Program {
         Class<?> type = thrown.getClass();
         return thrown instanceof IllegalArgumentException
                 && (type == IllegalArgumentException.class || type.getName().startsWith("io.rollcall."));
-    }
-
-    private static Throwable rootCause(Throwable thrown) {
-        return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
-                .limit(MAX_CAUSE_DEPTH + 1)
-                .reduce(thrown, (outer, inner) -> inner);
-    }
-
-    private static String location(Throwable thrown) {
-        StackTraceElement[] trace = thrown.getStackTrace();
-        return trace.length == 0 ? "" : " at " + trace[0];
     }
 
     private static String oneLine(String text) {
