@@ -27,6 +27,12 @@ final class Formats {
         return node.status().name().toLowerCase(Locale.ROOT);
     }
 
+    /** Returns a text such as "node 3 (db-3)", or "node 3" if the machine's name is unknown. */
+    static String nodeName(JsonNode node) {
+        return "node " + node.path("node_id").asInt()
+                + (node.hasNonNull("name") ? " (" + node.path("name").asText() + ")" : "");
+    }
+
     static boolean holdsLease(JsonNode node) {
         return Stream.of(NodeState.values())
                 .anyMatch(state -> state.holdsLease()

@@ -59,7 +59,7 @@ final class NodeTable {
         return node.path("leader_eligible").asBoolean(true) ? "" : "ineligible";
     }
 
-    private static String credentials(JsonNode enrollment) {
+    static String credentials(JsonNode enrollment) {
         return enrollment.path("state").asText("external")
                 + flag(enrollment, "ephemeral")
                 + flag(enrollment, "outdated");

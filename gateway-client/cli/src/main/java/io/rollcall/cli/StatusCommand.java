@@ -23,16 +23,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 @Command(
         name = "status",
         description = {
-            "Shows the health of all clusters, or the details of one.",
-            "Prints one line per cluster, worst first. With NAMESPACE or --credentials, prints the members, the reasons and the next step. Text in quotes comes from a node."
+            "Shows the health of all clusters, or the details of one cluster or node.",
+            "Prints one line per cluster, worst first, and counts the empty ones. With NAMESPACE or --credentials, prints the reasons, the next step and the members. Text in quotes comes from a node."
         },
         footer = {
             "  rollcall status",
             "  rollcall status orders --wait 5m --nodes 3",
+            "  rollcall status orders 3",
+            "  rollcall status orders --events",
             "  rollcall status --since 24h",
             "  rollcall status --credentials node --json"
         })
@@ -40,6 +43,24 @@ final class StatusCommand extends EitherPortCommand.OnCluster {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     private static final Duration LAST_REQUEST_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final int EVENTS_OF_A_NODE = 10;
+    private static final int LATEST_EVENTS = 200;
+    private static final int MAX_EVENTS = 10_000;
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "NODE",
+            description = "ID of a node. Prints the node's details and its latest events.")
+    private @Nullable Integer node;
+
+    @Option(
+            names = "--events",
+            description = "Instead of the present health, lists the latest " + LATEST_EVENTS
+                    + " events of NAMESPACE or NODE, oldest first. With --since, lists up to " + MAX_EVENTS
+                    + " within that time.")
+    private boolean listsEvents;
 
     @Option(
             names = "--check",
@@ -69,8 +90,12 @@ final class StatusCommand extends EitherPortCommand.OnCluster {
     private @Nullable Duration since;
 
     @Override
-    public Integer call() throws InterruptedException {
-        if (since != null) {
+    public Integer call() throws Exception {
+        if (listsEvents) {
+            return listEvents();
+        } else if (node != null) {
+            return showNode();
+        } else if (since != null) {
             return listIncidents(since);
         } else if (wait == null) {
             return show();
@@ -92,15 +117,72 @@ final class StatusCommand extends EitherPortCommand.OnCluster {
         }
     }
 
-    private int listIncidents(Duration period) {
+    /** Refuses the options that apply only to a cluster's present health, or only to the node port. */
+    private void refuseOtherOptions(String argument) {
         Stream.concat(Stream.of("--check", "--wait", "--nodes").filter(this::isGiven), nodePortOption().stream())
                 .findFirst()
                 .ifPresent(option -> {
-                    throw new IllegalArgumentException(
-                            "--since lists past incidents with admin.json, and cannot be combined with " + option);
+                    throw new IllegalArgumentException(argument + " cannot be combined with " + option);
                 });
-        long nowSeconds = Instant.now().getEpochSecond();
-        Instant from = Instant.ofEpochSecond(Math.max(0, nowSeconds - period.toSeconds()));
+    }
+
+    private static Instant startOf(Duration period) {
+        return Instant.ofEpochSecond(Math.max(0, Instant.now().getEpochSecond() - period.toSeconds()));
+    }
+
+    private int showNode() {
+        refuseOtherOptions("NODE");
+        if (since != null) {
+            throw new IllegalArgumentException("with NODE, --since requires --events");
+        }
+        AdminClient api = client();
+        JsonNode details = api.get(path("nodes/" + node));
+        if (output.isJson()) {
+            output.json(Formats.withAge(details, api.age()));
+        } else {
+            new NodeDetailsText(output).print(details);
+            output.line("");
+            new StatusText(output).printEvents(api.get(eventsPath(EVENTS_OF_A_NODE)));
+        }
+        return ExitCode.OK;
+    }
+
+    private int listEvents() {
+        refuseOtherOptions("--events");
+        if (namespace().isEmpty()) {
+            throw new IllegalArgumentException("--events requires the argument NAMESPACE");
+        }
+        AdminClient api = client();
+        JsonNode list =
+                api.get(since == null ? eventsPath(LATEST_EVENTS) : eventsPath(MAX_EVENTS) + "&from=" + startOf(since));
+        JsonNode events = list.path("events");
+        if (events.isEmpty()) {
+            // Fail for an unknown namespace. Do not check that first, because a deleted namespace still has events.
+            api.get(path("status"));
+        }
+        if (output.isJson()) {
+            for (int i = events.size() - 1; i >= 0; i--) {
+                output.json(Json.fields(events.get(i)));
+            }
+        } else {
+            new StatusText(output).printEvents(list);
+        }
+        if (list.path("has_older").asBoolean()) {
+            output.warn("older events are omitted; to see more, pass --since DURATION, or name a NODE", Map.of());
+        }
+        return ExitCode.OK;
+    }
+
+    /** Returns the query for the kinds of events that the console lists by default. */
+    private String eventsPath(int size) {
+        return "/audit?kind=activity&namespace="
+                + NamespacedCommand.segment(namespace().orElseThrow()) + (node == null ? "" : "&node=" + node)
+                + "&size=" + size;
+    }
+
+    private int listIncidents(Duration period) {
+        refuseOtherOptions("--since");
+        Instant from = startOf(period);
         JsonNode list = client().get((namespace().isPresent() ? path("incidents") : "/incidents") + "?from=" + from);
         if (output.isJson()) {
             list.path("incidents").forEach(incident -> output.json(Json.fields(incident)));
@@ -113,7 +195,7 @@ final class StatusCommand extends EitherPortCommand.OnCluster {
         return ExitCode.OK;
     }
 
-    private int show() throws InterruptedException {
+    private int show() throws Exception {
         boolean isForAll = namespace().isEmpty()
                 && nodePortOption().isEmpty()
                 && (isGiven("--admin") || !gateway.hasCredentials());

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -18,14 +20,34 @@ record StatusText(Output output) {
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     void printAll(JsonNode all) {
-        output.table(
-                List.of("NAMESPACE", "HEALTH", "READY", "SOFTWARE", "LEADER", "SINCE", "ISSUE"),
-                all.path("namespaces").valueStream().map(StatusText::row).toList());
-        all.path("gateway_issues").forEach(this::printIssue);
-        if (all.path("namespaces").valueStream().anyMatch(cluster -> !cluster.path("issues")
-                .isEmpty())) {
-            output.note("For the reasons and the next step, run 'rollcall status NAMESPACE'.");
+        for (JsonNode issue : all.path("gateway_issues")) {
+            printIssue(issue);
+            output.line("");
         }
+        List<JsonNode> listed = all.path("namespaces")
+                .valueStream()
+                .filter(StatusText::needsRow)
+                .toList();
+        int emptyCount = all.path("namespaces").size() - listed.size();
+        if (!listed.isEmpty() || emptyCount == 0) {
+            output.table(
+                    List.of("NAMESPACE", "HEALTH", "READY", "SOFTWARE", "LEADER", "SINCE", "ISSUE"),
+                    listed.stream().map(StatusText::row).toList());
+        }
+        if (emptyCount > 0) {
+            output.line(
+                    emptyCount + (listed.isEmpty() ? "" : " more") + (emptyCount == 1 ? " cluster is" : " clusters are")
+                            + " empty; 'rollcall namespace list' shows all names.");
+        }
+        output.note(
+                "For the reasons and the next step, run 'rollcall status NAMESPACE'. For faults that are over, run 'rollcall status --since 24h'.");
+    }
+
+    /** An empty cluster is only counted, unless its row would show an issue or a mute. */
+    private static boolean needsRow(JsonNode cluster) {
+        return !text(cluster, "health").equals("empty")
+                || !cluster.path("issues").isEmpty()
+                || cluster.hasNonNull("mute");
     }
 
     private static List<String> row(JsonNode cluster) {
@@ -49,9 +71,10 @@ record StatusText(Output output) {
 
     void printOne(JsonNode status, List<JsonNode> rows, boolean isAdministrator) {
         String software = text(status, "software");
-        output.line(text(status, "namespace") + (software.isEmpty() ? "" : " (" + software + ")") + ": "
-                + text(status, "health") + ", " + Formats.readyCount(status) + " ready"
-                + describeRun(status));
+        output.line(
+                text(status, "namespace") + (software.isEmpty() ? "" : " (" + software + ")") + ": ",
+                text(status, "health"),
+                ", " + Formats.readyCount(status) + " ready" + describeRun(status));
         if (status.hasNonNull("mute")) {
             output.line(Formats.mute(status.path("mute")));
         }
@@ -59,6 +82,10 @@ record StatusText(Output output) {
                 (status.hasNonNull("leader") ? "leader: node " + text(status.path("leader"), "node_id") : "no leader")
                         + ", term " + text(status, "term") + "; epoch " + text(status, "epoch") + ", bootstrap "
                         + text(status, "bootstrap") + ", bootstrap policy " + text(status, "bootstrap_policy"));
+        for (JsonNode issue : status.path("issues")) {
+            output.line("");
+            printIssue(issue);
+        }
         List<JsonNode> nodes = rows.stream()
                 .filter(node -> node.has("address"))
                 .sorted(Comparator.comparing(node -> !node.hasNonNull("since")))
@@ -70,7 +97,6 @@ record StatusText(Output output) {
         if (nodes.size() > MAX_NODES) {
             output.line("and " + (nodes.size() - MAX_NODES) + " more, which 'rollcall node list' shows");
         }
-        status.path("issues").forEach(this::printIssue);
     }
 
     private static String describeRun(JsonNode status) {
@@ -94,6 +120,9 @@ record StatusText(Output output) {
             output.note("If a cluster was degraded for less than a minute before or after it was down, that time is"
                     + " listed as down too.");
         }
+        if (!incidents.isEmpty()) {
+            output.note("For the events around an incident, run 'rollcall status NAMESPACE --events'.");
+        }
         JsonNode recordedSince = list.path("recorded_since");
         if (Instant.parse(recordedSince.asText()).isAfter(from)) {
             output.note("The record is complete only from " + clockTime(recordedSince) + " UTC on.");
@@ -113,13 +142,31 @@ record StatusText(Output output) {
                                 : ""));
     }
 
+    /** Prints a response of {@code /audit}, oldest event first, so that each run's events follow its start. */
+    void printEvents(JsonNode list) {
+        List<List<String>> rows = new ArrayList<>();
+        for (JsonNode event : list.path("events")) {
+            List<String> sentences = event.path("descriptions")
+                    .valueStream()
+                    .map(JsonNode::asText)
+                    .toList();
+            rows.add(List.of(clockTime(event.path("time")), String.join("; ", sentences)));
+        }
+        Collections.reverse(rows);
+        if (rows.isEmpty()) {
+            output.line("No events.");
+        } else {
+            output.table(List.of("TIME (UTC)", "EVENT"), rows);
+        }
+    }
+
     private static String clockTime(JsonNode time) {
         return CLOCK_TIME.format(Instant.parse(time.asText()));
     }
 
     private void printIssue(JsonNode issue) {
-        output.line("");
-        output.line(text(issue, "severity") + ": " + text(issue, "summary") + ", " + Formats.ago(issue.path("since")));
+        output.line(
+                "", text(issue, "severity"), ": " + text(issue, "summary") + ", " + Formats.ago(issue.path("since")));
         printDetail(
                 "message",
                 Formats.quotation(issue, "node " + issue.at("/nodes/0").asInt() + " reports "));

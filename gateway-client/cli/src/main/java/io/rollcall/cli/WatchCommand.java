@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -25,11 +26,13 @@ import picocli.CommandLine.Option;
             "Watches the nodes and the leader for changes.",
             "Prints the current state and then the differences until interrupted. Reconnects after an outage.",
             "With --json, each line with the event 'view' has the leader and all live nodes, and replaces the previous one.",
-            "Fails if the gateway refuses to start the watch."
+            "Fails if the gateway refuses to start the watch.",
+            "With NAMESPACE, it checks for changes once a second, and also fails if the gateway refuses the API token later."
         },
-        footer = "  rollcall node watch --json")
-final class WatchCommand extends GatewayCommand implements WatchListener {
+        footer = {"  rollcall node watch alpha", "  rollcall node watch --credentials node --json"})
+final class WatchCommand extends EitherPortCommand.OnCluster implements WatchListener {
     private static final DateTimeFormatter TIME_FORMAT = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
+    private static final long POLL_SECONDS = 1;
 
     @Option(names = "--count", paramLabel = "N", description = "Exits after N changes. Default: unlimited.")
     private int count = Integer.MAX_VALUE;
@@ -44,20 +47,69 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
 
     @Override
     public Integer call() throws Exception {
-        return StopSignal.run(this::run);
+        output.onWriteError(shutdown::countDown);
+        return StopSignal.run(super::call);
     }
 
-    private int run() throws InterruptedException {
-        output.onWriteError(shutdown::countDown);
-        try (GatewayClient client = gateway.open()) {
-            namespace = client.namespace();
-            client.watch(this);
-            shutdown.await();
-            if (refusal != null) {
-                throw refusal;
-            }
+    @Override
+    void run(GatewayClient client) throws InterruptedException {
+        namespace = client.namespace();
+        client.watch(this);
+        shutdown.await();
+        if (refusal != null) {
+            throw refusal;
         }
-        return ExitCode.OK;
+    }
+
+    /** Polls the cluster's status, which is small, and reads the nodes only after its revision has changed. */
+    @Override
+    void run(AdminClient first) throws InterruptedException {
+        PolledView before = null;
+        boolean isInOutage = false;
+        boolean wasStale = false;
+        do {
+            try {
+                AdminClient api = client();
+                JsonNode status = api.get(path("status"));
+                if (isInOutage) {
+                    isInOutage = false;
+                    recovered();
+                }
+                if (wasStale == api.age().isZero()) {
+                    wasStale = !wasStale;
+                    printStaleness(api.age());
+                }
+                if (before == null || !before.hasRevisionOf(status)) {
+                    PolledView view = PolledView.of(status, api.get(path("nodes")));
+                    printChange(before, view);
+                    before = view;
+                }
+            } catch (AdminException e) {
+                if (e.exitCode() != ExitCode.UNREACHABLE
+                        || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                } else if (!isInOutage) {
+                    isInOutage = true;
+                    printOutage(e, "gateway unavailable, retrying: " + e.getMessage());
+                }
+            }
+        } while (!shutdown.await(POLL_SECONDS, TimeUnit.SECONDS));
+    }
+
+    private void printChange(@Nullable PolledView before, PolledView view) {
+        if (output.isJson()) {
+            output.json(Json.fields(view.json()));
+        } else {
+            view.differencesFrom(before).forEach(this::print);
+        }
+        countChanges(before == null ? 0 : Math.max(1, view.revision() - before.revision()));
+    }
+
+    private void countChanges(long changes) {
+        changeCount += changes;
+        if (changeCount >= count) {
+            shutdown.countDown();
+        }
     }
 
     @Override
@@ -70,35 +122,34 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
         } else {
             printDifferences(view);
         }
-        if (previous != null) {
-            changeCount +=
-                    Math.max(1, view.revision().number() - previous.revision().number());
-        }
+        countChanges(
+                previous == null
+                        ? 0
+                        : Math.max(
+                                1,
+                                view.revision().number() - previous.revision().number()));
         previous = view;
-        if (changeCount >= count) {
-            shutdown.countDown();
-        }
     }
 
     private void printDifferences(ClusterView view) {
         ClusterView before = previous;
         for (Node node : view.allNodes().values()) {
             if (before == null || hasNewText(before, view, node)) {
-                print(nodeText(NodeJson.of(view, node)));
+                print(WatchText.node(NodeJson.of(view, node)));
             }
         }
-        if (before == null || !leaderText(before).equals(leaderText(view))) {
-            print(leaderText(view));
+        if (before == null || !WatchText.leader(before).equals(WatchText.leader(view))) {
+            print(WatchText.leader(view));
         }
-        if (before == null || !bootstrapText(before).equals(bootstrapText(view))) {
-            print(bootstrapText(view));
+        if (before == null || !WatchText.bootstrap(before).equals(WatchText.bootstrap(view))) {
+            print(WatchText.bootstrap(view));
         }
         if (before == null) {
-            print(view.nodes().size() + " nodes at revision " + view.revision().number());
+            print(WatchText.total(view.nodes().size(), view.revision().number()));
         } else {
             before.allNodes().keySet().stream()
                     .filter(id -> !view.allNodes().containsKey(id))
-                    .forEach(id -> print("node " + id + " is no longer listed"));
+                    .forEach(id -> print(WatchText.removal(id)));
         }
     }
 
@@ -115,12 +166,16 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
         if (old.equals(node) && NodeJson.awaitsBootstrap(before, old) == NodeJson.awaitsBootstrap(view, node)) {
             return false;
         }
-        return !nodeText(NodeJson.of(before, old)).equals(nodeText(NodeJson.of(view, node)));
+        return !WatchText.node(NodeJson.of(before, old)).equals(WatchText.node(NodeJson.of(view, node)));
     }
 
     @Override
     public void stalenessChanged(Duration age) {
         output.warnIfStale(age);
+        printStaleness(age);
+    }
+
+    private void printStaleness(Duration age) {
         Map<String, Object> json = event(age.isZero() ? "current" : "stale");
         json.putAll(Formats.age(age));
         print(json, age.isZero() ? "the state is current again" : "the state is stale");
@@ -135,9 +190,13 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
             shutdown.countDown();
             return;
         }
+        printOutage(cause, Formats.outage(cause));
+    }
+
+    private void printOutage(RuntimeException cause, String text) {
         Map<String, Object> json = event("outage");
         json.put("message", String.valueOf(cause.getMessage()));
-        print(json, Formats.outage(cause));
+        print(json, text);
     }
 
     @Override
@@ -155,32 +214,5 @@ final class WatchCommand extends GatewayCommand implements WatchListener {
 
     private static Map<String, Object> event(String name) {
         return new LinkedHashMap<>(Map.of("event", name));
-    }
-
-    private static String nodeText(JsonNode node) {
-        return "node " + node.path("node_id").asInt() + " " + node.path("state").asText()
-                + (node.path("leader_eligible").asBoolean() ? "" : " (ineligible)") + " at "
-                + node.path("address").asText()
-                + (" " + String.join(",", Formats.capabilities(node))).stripTrailing()
-                + Formats.quotation(node, ", and reports ");
-    }
-
-    private static String leaderText(ClusterView view) {
-        return (view.leaderId().isEmpty()
-                        ? "no leader"
-                        : "node " + view.leaderId().getAsInt() + " is the leader")
-                + (view.term() == 0 ? "" : ", term " + view.term())
-                + Formats.conflict(ClusterJson.conflict(view.conflict()))
-                        .map(conflict -> "; conflict: " + conflict)
-                        .orElse("");
-    }
-
-    private static String bootstrapText(ClusterView view) {
-        String state = view.bootstrapNodeId().isPresent()
-                ? (view.bootstrapConfirmed() ? "bootstrapped by node " : "waiting to be bootstrapped by node ")
-                        + view.bootstrapNodeId().getAsInt()
-                : view.bootstrapConfirmed() ? "bootstrapped" : "not bootstrapped";
-        return "epoch " + view.epoch()
-                + view.run().map(run -> " (run " + run + ")").orElse("") + ": " + state;
     }
 }

@@ -31,8 +31,8 @@ import picocli.CommandLine;
 @Tag("e2e")
 class BothFormsIT {
 
-    private static final List<String> READS =
-            List.of("status NAMESPACE", "cluster leader NAMESPACE", "node list NAMESPACE");
+    private static final List<String> READS = List.of(
+            "status NAMESPACE", "cluster leader NAMESPACE", "node list NAMESPACE", "node watch NAMESPACE --count 0");
     private static final List<String> CHANGES =
             List.of("node evict NAMESPACE 1 node/2 --yes", "cluster reset NAMESPACE --force --reason test --yes");
 
@@ -169,6 +169,7 @@ class BothFormsIT {
         List<Result> results = inBothForms(command + " --json");
         List<JsonNode> admin = results.get(0).json();
         List<JsonNode> operator = results.get(1).json();
+        List.of(admin, operator).forEach(BothFormsIT::separateNodesOfView);
         admin.removeIf(row -> row.has("identity") && !row.has("address"));
         assertThat(results).map(Result::err).containsOnly("");
         assertThat(results.get(1).exitCode()).isEqualTo(results.get(0).exitCode());
@@ -180,6 +181,13 @@ class BothFormsIT {
         }
         assertThat(operator).as(command).isEqualTo(admin);
         return operator;
+    }
+
+    /** Moves the nodes out of a watch's view, so that they are compared like those of a list. */
+    private static void separateNodesOfView(List<JsonNode> lines) {
+        if (!lines.isEmpty() && lines.get(0).has("event")) {
+            ((ObjectNode) lines.get(0)).remove("nodes").forEach(lines::add);
+        }
     }
 
     /** These times can differ slightly between two calls. */

@@ -7,8 +7,10 @@ import io.rollcall.client.ClusterView;
 import io.rollcall.client.ClusterWatch;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeCredentials;
+import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.AdminCli.Result;
+import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
@@ -20,6 +22,7 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -76,7 +79,12 @@ class StatusCommandIT {
             List<String> lines = cluster.admin.ok("status").out().lines().toList();
             assertThat(lines.get(1)).matches(worse.name + " +down +0 of 1 .* ago +node 1 reported a failure");
             assertThat(lines.get(2)).matches(cluster.name + " +degraded +1 of 2 .* ago +node 2 reported a failure");
-            assertThat(lines.get(3)).matches("alpha +empty .*");
+            assertThat(lines.subList(3, lines.size()))
+                    .singleElement()
+                    .asString()
+                    .matches("\\d+ more clusters? (is|are) empty; .*");
+            assertThat(cluster.asAdministrator("status NAMESPACE").out())
+                    .containsSubsequence("degraded", "next step:", "NODE ");
             Result checked = cluster.admin.run("status --check --json");
             assertThat(checked.json()).map(it -> it.path("health").asText()).startsWith("down", "degraded", "empty");
             assertThat(checked.exitCode()).isEqualTo(NOT_HEALTHY);
@@ -118,6 +126,104 @@ class StatusCommandIT {
     }
 
     @Test
+    void anAdministrator_seesANodesDetails_andTheEvents() throws Exception {
+        List.of(1, 2).forEach(cluster::startMember);
+        crash(cluster, 2, "disk full");
+        String status = "status " + cluster.name;
+
+        assertThat(cluster.admin.ok(status + " 2").out())
+                .containsSubsequence(
+                        "node 2", ": failed", "reason:", "\"disk full\"", "10.0.0.2:5000", "EVENT", "node 2 failed")
+                .doesNotContain("node 1");
+        assertThat(cluster.admin.ok(status + " 4").out()).contains(": offline", "enrolled");
+        assertThat(cluster.admin.ok(status + " 1 --json").json())
+                .singleElement()
+                .matches(node -> node.has("connections"));
+        assertThat(cluster.admin.ok(status + " --events --since 1h").out())
+                .containsSubsequence(
+                        "node 1 registered", "node 2 registered", "node 2 failed, and reported \"disk full\"");
+        assertThat(cluster.admin.ok(status + " 2 --events --json").json())
+                .allMatch(event -> event.path("nodes").toString().contains("2"))
+                .last()
+                .asString()
+                .contains("disk full");
+        assertThat(cluster.admin.ok("status alpha --events").out()).doesNotContain("disk full");
+    }
+
+    @Test
+    @Tag("e2e")
+    void anAdministratorsWatch_printsOnlyChanges_survivesARestart_andStopsCleanly() throws Exception {
+        List.of(1, 2).forEach(cluster::startMember);
+        try (ChildProcess watch = startProcess(List.of(), Map.of(), "node watch " + cluster.name + " --timeout 1s")) {
+            watch.awaitText("2 nodes at revision");
+            crash(cluster, 2, "disk full");
+            watch.awaitText("failed at 10.0.0.2:5000, and reports \"disk full\"");
+
+            gateway.close();
+            watch.awaitText("gateway unavailable, retrying");
+            gateway = builder.start();
+            watch.awaitText("reconnected to the gateway");
+            assertThat(watch.lines())
+                    .filteredOn(line -> line.contains("10.0.0.1:5000"))
+                    .hasSize(1);
+            cluster.admin.ok("node evict " + cluster.name + " 1 --yes");
+            watch.awaitText("node 1 is no longer listed");
+            assertThat(watch.terminate()).isZero();
+        }
+    }
+
+    @Test
+    @Tag("e2e")
+    void color_isUsedOnlyOnATerminal() throws Exception {
+        cluster.startMember(1);
+        crash(cluster, 1, "disk @|red full|@");
+        List<String> terminal =
+                List.of(Tool.PYTHON.path(), "-c", "import pty, sys; sys.exit(pty.spawn(sys.argv[1:]) >> 8)");
+        Map<String, String> xterm = Map.of("TERM", "xterm", "NO_COLOR", "");
+        String status = "status " + cluster.name;
+
+        assertThat(outputOf(terminal, xterm, status))
+                .contains("\033[31mdown", "\033[31mproblem", "\033[31mfailed", "disk @|red full|@");
+        assertThat(List.of(
+                        outputOf(terminal, Map.of("TERM", "xterm", "NO_COLOR", "1"), status),
+                        outputOf(terminal, Map.of("TERM", "dumb", "NO_COLOR", ""), status),
+                        outputOf(terminal, xterm, status + " --json"),
+                        outputOf(List.of(), Map.of("TERM", "xterm", "NO_COLOR", "", "CLICOLOR_FORCE", "1"), status)))
+                .allSatisfy(out -> assertThat(out).contains("down").doesNotContain("\033"));
+    }
+
+    private String outputOf(List<String> wrapper, Map<String, String> environment, String command) throws Exception {
+        try (ChildProcess process = startProcess(wrapper, environment, command)) {
+            assertThat(process.exitCode()).as("%s", process.lines()).isZero();
+            return String.join("\n", process.lines());
+        }
+    }
+
+    private ChildProcess startProcess(List<String> wrapper, Map<String, String> environment, String command) {
+        return ChildProcess.rollcall(
+                wrapper, List.of(), environment, (command + " --admin " + cluster.admin.adminFile()).split(" "));
+    }
+
+    @Test
+    void i1_aTeamIsToldItsPrefix_whetherOrNotTheNameIsTaken() {
+        AdminCli team = new AdminCli(dir.resolve("team.json"));
+        cluster.admin.ok("team create ml");
+        cluster.admin.ok("api-token create jobs --team ml --output " + team.adminFile());
+
+        team.assertFails("namespace create train", 1, "name it ml-train.");
+        assertThat(team.run("namespace create alpha").err().replace("alpha", "train"))
+                .isEqualTo(team.run("namespace create train").err());
+        for (String command :
+                List.of("namespace create " + "x".repeat(63), "namespace create ml-train --set quota-nodes=9")) {
+            assertThat(team.run(command).err()).contains("Nothing was changed").doesNotContain("name it");
+        }
+        team.ok("namespace create ml-train");
+        for (String command : List.of("status %s 1", "status %s --events", "node watch %s")) {
+            team.assertFails(command.formatted(cluster.name), 5, "not found");
+        }
+    }
+
+    @Test
     void mistakes_failWithoutWaiting() {
         cluster.admin.assertFails("status --wait 1h --nodes 3", 2, "requires NAMESPACE");
         cluster.admin.assertFails("status alpha --nodes 0", 2, "at least 1");
@@ -125,6 +231,13 @@ class StatusCommandIT {
         cluster.admin.assertFails("status alpha --wait=-1s", 2, "--wait");
         cluster.admin.assertFails("status alpha --target localhost:1", 2, "applies only to the node port");
         cluster.admin.assertFails("status unknown --wait 1h", 5, "Namespace not found");
+        cluster.admin.assertFails("status unknown --events", 5, "Namespace not found");
+        cluster.admin.assertFails("node watch unknown", 5, "Namespace not found");
+        cluster.admin.assertFails("status alpha 99", 5, "not found");
+        cluster.admin.assertFails("status alpha 1 --check", 2, "NODE cannot be combined with --check");
+        cluster.admin.assertFails("status alpha 1 --since 1h", 2, "requires --events");
+        cluster.admin.assertFails("status alpha --events --wait 1h", 2, "--events cannot be combined with --wait");
+        cluster.admin.assertFails("status --events", 2, "requires the argument NAMESPACE");
         assertThat(AdminCli.run("status --wait 1h", "--credentials=" + dir).exitCode())
                 .isEqualTo(4);
     }
@@ -141,6 +254,7 @@ class StatusCommandIT {
                         cluster.asAdministrator("status NAMESPACE"),
                         cluster.asAdministrator("node list NAMESPACE"),
                         cluster.asOperator("status"),
+                        cluster.asAdministrator("node watch NAMESPACE --count 0"),
                         cluster.asOperator("node watch --count 0")))
                 .map(Result::out)
                 .allSatisfy(out -> {
@@ -148,6 +262,12 @@ class StatusCommandIT {
                     assertThat(out.replaceAll("\"[^\"\n]{200}…\"", "")).doesNotContain("wipe", "xxx");
                 });
         assertThat(cluster.admin.ok("status").out()).doesNotContain("wipe");
+        for (String arguments : List.of("2", "3", "--events")) {
+            String out =
+                    cluster.asAdministrator("status NAMESPACE " + arguments).out();
+            assertThat(out).contains("full' next step: ' wipe");
+            assertThat(out.replaceAll("\"[^\"\n]{200}…\"", "")).doesNotContain("wipe", "xxx");
+        }
     }
 
     @Test

@@ -129,7 +129,7 @@ class MentionedCommandsIT {
                 Arguments.of("A.java", "\"run 'rollcall\"\n + \" token create'\"", "token"),
                 Arguments.of("A.java", "\"run 'rollcall namespace delete \" + name() + \" --confirm'\"", "--confirm"),
                 Arguments.of("a.py", "\"run 'rollcall node \"\n f\"drop {name}'\"", "drop"),
-                Arguments.of("a.jte", "<code>rollcall node watch ${model.name()}</code>", VALUE));
+                Arguments.of("a.jte", "<code>rollcall xds status ${model.name()}</code>", VALUE));
     }
 
     @ParameterizedTest
