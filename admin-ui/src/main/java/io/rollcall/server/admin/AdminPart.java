@@ -216,7 +216,9 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                                 + token.end().truncatedTo(ChronoUnit.SECONDS))
                         .orElse(""),
                 "the programs that use it will then be refused",
-                "repeat its 'rollcall api-token create' command, or create a new token on the Tokens page and revoke this one while keeping its credentials; for the admin.json from 'init', run 'rollcall-gateway reset-admin-token'");
+                "repeat the command that created it, or create a new token on the Tokens page and revoke this one while"
+                        + " keeping its credentials; for the admin.json from 'init', run"
+                        + " 'rollcall-gateway reset-admin-token'");
     }
 
     private MetricsEndpoint metricsEndpoint(

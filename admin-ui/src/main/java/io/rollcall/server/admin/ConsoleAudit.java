@@ -81,7 +81,7 @@ public record ConsoleAudit(Audit audit, Clock clock) {
         TOO_MANY_ATTEMPTS,
         /** The gateway is checking too many passwords. */
         TOO_BUSY,
-        /** The API token is unknown or has expired. */
+        /** The API token is unknown, has expired or was revoked. */
         UNKNOWN_TOKEN,
         /** The OIDC sign-in failed, or its response cannot be trusted. */
         OIDC_REFUSED,

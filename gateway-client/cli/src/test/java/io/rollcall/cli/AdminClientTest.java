@@ -157,7 +157,7 @@ class AdminClientTest {
                     429 Retry-After: 7, 429 Retry-After: 9          | 7   | remaining 9 s, pass a longer --timeout
                     429 Retry-After: soon                           |     | No.
                     429                                             |     | No.
-                    429 Retry-After: 1~WWW-Authenticate: Bearer     |     | is unknown or has expired
+                    429 Retry-After: 1~WWW-Authenticate: Bearer     |     | is unknown, has expired or was revoked
                     503 Retry-After: 1                              |     | No.
                     201 Content-Length: 99                          |     | may have been applied
                     """)

@@ -432,7 +432,7 @@ class AdminApiIT {
         AdminCli.create(dir, "https://" + gateway.target(), ca, TOKEN).assertFails(list, 3, "console");
         AdminCli.create(dir, "https://" + gateway.enrollAddress(), ca, TOKEN)
                 .assertFails(list, 5, "this is the enrollment port");
-        AdminCli.create(dir, url, ca, "rollcall_old").assertFails(list, 4, "is unknown or has expired");
+        AdminCli.create(dir, url, ca, "rollcall_old").assertFails(list, 4, "is unknown, has expired or was revoked");
         AdminCli viewer = AdminCli.create(
                 dir, url, ca, api.withNewToken("reads", "viewer", name).token());
         viewer.ok(list);

@@ -199,7 +199,7 @@ class ApplyIT {
                                 .start();
                         MemberChannel bystander = node(second, 4)) {
                     TenantFiles.write(files.crl, crl(4, List.of(1, 2, 3)));
-                    watch.awaitText("is unknown or has expired");
+                    watch.awaitText("is unknown, has expired or was revoked");
                     assertThat(isAdmitted(second, 3)).isTrue();
                     TenantFiles.write(cli.adminFile(), valid);
                     await().pollInterval(Duration.ofMillis(500)).until(() -> !isAdmitted(second, 3));
