@@ -279,9 +279,10 @@ final class AdminClient {
         if (status == 502 || status == 504) { // A proxy may have forwarded the request before the gateway failed.
             return noResponse(isChange, "a proxy returned HTTP status " + status);
         }
-        return unreachable(file.url() + " returned HTTP status " + status
+        String message = file.url() + " returned HTTP status " + status
                 + " without a response of the administration API; " + checkUrl()
-                + (status < 404 ? ", and that no sign-in proxy intercepts the requests for /api/" : ""));
+                + (status < 404 ? ", and that no sign-in proxy intercepts the requests for /api/" : "");
+        return status < 500 ? AdminException.wrongServer(message) : unreachable(message);
     }
 
     /** Explains why no connection was established. The request has not been sent. */

@@ -12,7 +12,7 @@ final class GroupedCommandList implements IHelpSectionRenderer {
      */
     private static final Map<String, String> HEADINGS = Map.of(
             "enroll", "Run a node:",
-            "status", "Inspect and operate a cluster (NAMESPACE uses admin.json, --credentials the node port):",
+            "status", "Inspect and operate a cluster (name its NAMESPACE, or pass --credentials):",
             "namespace", "Administer the gateway, with admin.json:",
             "help", "Get help, and set up the shell:");
 

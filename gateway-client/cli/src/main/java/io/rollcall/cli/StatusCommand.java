@@ -153,8 +153,8 @@ final class StatusCommand extends EitherPortCommand.OnCluster {
             throw new IllegalArgumentException("--events requires the argument NAMESPACE");
         }
         AdminClient api = client();
-        JsonNode list =
-                api.get(since == null ? eventsPath(LATEST_EVENTS) : eventsPath(MAX_EVENTS) + "&from=" + startOf(since));
+        Instant from = since == null ? null : startOf(since);
+        JsonNode list = api.get(from == null ? eventsPath(LATEST_EVENTS) : eventsPath(MAX_EVENTS) + "&from=" + from);
         JsonNode events = list.path("events");
         if (events.isEmpty()) {
             // Fail for an unknown namespace. Do not check that first, because a deleted namespace still has events.
@@ -165,10 +165,15 @@ final class StatusCommand extends EitherPortCommand.OnCluster {
                 output.json(Json.fields(events.get(i)));
             }
         } else {
-            new StatusText(output).printEvents(list);
+            StatusText text = new StatusText(output);
+            text.printEvents(list);
+            if (from != null || events.isEmpty()) {
+                text.printStartOfRecord(list.path("since"), from == null ? Instant.EPOCH : from);
+            }
         }
         if (list.path("has_older").asBoolean()) {
-            output.warn("older events are omitted; to see more, pass --since DURATION, or name a NODE", Map.of());
+            String remedy = from == null ? "pass --since DURATION" : "use the console's Events page";
+            output.warn("older events are omitted; to see more, " + remedy, Map.of());
         }
         return ExitCode.OK;
     }

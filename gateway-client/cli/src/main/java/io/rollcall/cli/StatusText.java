@@ -123,9 +123,13 @@ record StatusText(Output output) {
         if (!incidents.isEmpty()) {
             output.note("For the events around an incident, run 'rollcall status NAMESPACE --events'.");
         }
-        JsonNode recordedSince = list.path("recorded_since");
-        if (Instant.parse(recordedSince.asText()).isAfter(from)) {
-            output.note("The record is complete only from " + clockTime(recordedSince) + " UTC on.");
+        printStartOfRecord(list.path("recorded_since"), from);
+    }
+
+    /** Prints a note if the gateway has not kept, or has not searched, all records back to {@code from}. */
+    void printStartOfRecord(JsonNode start, Instant from) {
+        if (start.isTextual() && Instant.parse(start.asText()).isAfter(from)) {
+            output.note("The record is complete only from " + clockTime(start) + " UTC on.");
         }
     }
 

@@ -85,8 +85,7 @@ final class WatchCommand extends EitherPortCommand.OnCluster implements WatchLis
                     before = view;
                 }
             } catch (AdminException e) {
-                if (e.exitCode() != ExitCode.UNREACHABLE
-                        || Thread.currentThread().isInterrupted()) {
+                if (!e.isOutage() || Thread.currentThread().isInterrupted()) {
                     throw e;
                 } else if (!isInOutage) {
                     isInOutage = true;

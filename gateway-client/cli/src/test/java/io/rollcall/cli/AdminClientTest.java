@@ -149,6 +149,30 @@ class AdminClientTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"302, false", "403, false", "404, false", "502, true", "503, true"})
+    void aResponseOfAnotherServer_isAnOutageOnlyIfItReportsAServerError(int status, boolean isOutage) throws Exception {
+        CertificateAuthority ca =
+                CertificateAuthority.selfSigned(CertificateSpec.authority("CN=CA"), Clock.systemUTC());
+        try (ServerSocket server = tlsServer(ca.certificate(CertificateSpec.server("CN=gateway")))
+                .createServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            FutureTask<Void> response = new FutureTask<>(() -> {
+                respond(server, status + " X\r\n\r\n<html></html>");
+                return null;
+            });
+            new Thread(response).start();
+            String url = "https://127.0.0.1:" + server.getLocalPort();
+            AdminFile file = new AdminFile(
+                    Path.of("admin.json"), url, List.of(ca.credential().certificate()), null, "token");
+            AdminClient client = new AdminClient(file, TIMEOUT, delay -> {}, () -> 0, output());
+
+            assertThatThrownBy(() -> client.send("POST", "/namespaces", Map.of()))
+                    .isInstanceOfSatisfying(
+                            AdminException.class, e -> assertThat(e.isOutage()).isEqualTo(isOutage));
+            response.get();
+        }
+    }
+
     /** Each row lists the server's responses to one change. A response is a status with an optional header. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.namespace;
 
+import io.rollcall.server.admin.node.NodeOrder;
 import io.rollcall.server.admin.node.NodeSelection;
 import io.rollcall.server.admin.view.FoldedEvents;
 import io.rollcall.server.admin.view.GatewayView;
@@ -119,12 +120,12 @@ public record NamespaceModel(
     /** Returns the API path that lists all nodes matching the current filter, without pagination. */
     public String jsonPath() {
         return "/api/v1/namespaces/" + summary().name() + "/nodes"
-                + nodes.query().onPage(1).queryString();
+                + nodes.query().onPage(1).queryString(NodeOrder.NODE);
     }
 
     public String csvPath() {
         return "/api/v1/namespaces/" + summary().name() + "/nodes.csv"
-                + nodes.query().onPage(1).queryString();
+                + nodes.query().onPage(1).queryString(NodeOrder.NODE);
     }
 
     ApiEquivalent api() {

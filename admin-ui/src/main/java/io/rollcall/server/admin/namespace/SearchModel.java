@@ -51,7 +51,7 @@ public record SearchModel(String text, List<String> namespaces, List<Machine> ma
     }
 
     public String path(int otherPage) {
-        return "/search" + new QueryString().with("q", text).with("page", Integer.toString(otherPage));
+        return "/search" + new QueryString().with("machine", text).with("page", Integer.toString(otherPage));
     }
 
     public String namespacesPath() {

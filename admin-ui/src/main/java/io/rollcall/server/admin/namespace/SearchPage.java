@@ -21,7 +21,8 @@ import java.util.regex.Pattern;
  * Serves {@code /search?q=…}, which lists the machines and namespaces that match a text, or all of the user's machines
  * if there is no text. The page does not refresh itself, because each rendering scans all of the user's nodes.
  *
- * <p>The following texts redirect to another page, unless a machine has exactly that name:
+ * <p>The following texts redirect to another page. A machine may have such a name too, so links to machines use {@code
+ * /search?machine=…}, which never redirects.
  *
  * <ul>
  *   <li>A namespace's name, such as {@code alpha}, leads to that namespace.
@@ -38,16 +39,16 @@ public record SearchPage(Pages pages) {
 
     private void search(Context ctx) {
         Parameters parameters = new Parameters(ctx);
-        String text = parameters.text("q").toLowerCase(Locale.ROOT);
+        String machine = parameters.text("machine");
+        String text = (machine.isEmpty() ? parameters.text("q") : machine).toLowerCase(Locale.ROOT);
         int page = parameters.number("page", 1, 1, Integer.MAX_VALUE);
         AdminFacade facade = Viewer.of(ctx).facade();
-        List<Machine> machines = Machines.matching(facade, text);
-        Optional<String> target = target(facade, text);
-        if (target.isPresent()
-                && machines.stream().noneMatch(machine -> machine.name().equals(text))) {
+        Optional<String> target = machine.isEmpty() ? target(facade, text) : Optional.empty();
+        if (target.isPresent()) {
             ctx.redirect(target.get(), HttpStatus.SEE_OTHER);
             return;
         }
+        List<Machine> machines = Machines.matching(facade, text);
         List<String> namespaces = facade.summaries().stream()
                 .map(NamespaceSummary::name)
                 .filter(name -> !text.isEmpty() && name.contains(text))

@@ -1,6 +1,7 @@
 package io.rollcall.server.admin.node;
 
 import com.google.common.base.CharMatcher;
+import io.rollcall.net.Host;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
@@ -58,9 +59,10 @@ public final class Machines {
 
     /**
      * @param teamId empty for the namespaces without a team
-     * @param podUid distinguishes pods, whose names are unique only within one Kubernetes namespace; otherwise empty
+     * @param qualifier distinguishes unrelated machines with the same name. It is a pod's UID, or the namespace for a
+     *     loopback address, and otherwise empty
      */
-    private record Key(String teamId, String name, String podUid) {}
+    private record Key(String teamId, String name, String qualifier) {}
 
     private Machines() {}
 
@@ -87,22 +89,22 @@ public final class Machines {
         String teamId = facade.record(cluster.name()).map(NamespaceRecord::team).orElse("");
         Map<Integer, EnrolledIdentity> enrolled = new HashMap<>();
         for (EnrolledIdentity identity : facade.identities().all(cluster.name())) {
-            if (identity.revocation() == null) {
-                identity.name().nodeId().ifPresent(id -> enrolled.put(id, identity));
-            }
+            identity.name().nodeId().ifPresent(id -> enrolled.put(id, identity));
         }
         Stream<Node> known = cluster.cluster().nodes().map(node -> new Node(cluster, node.id(), Optional.of(node)));
-        Stream<Node> onlyEnrolled = enrolled.keySet().stream()
+        Stream<Node> onlyEnrolled = enrolled.entrySet().stream()
+                .filter(entry -> entry.getValue().revocation() == null)
+                .map(Map.Entry::getKey)
                 .filter(id -> cluster.cluster().node(id).isEmpty())
                 .map(id -> new Node(cluster, id, Optional.empty()));
         Stream.concat(known, onlyEnrolled).forEach(node -> {
             Optional<EnrolledIdentity> identity = Optional.ofNullable(enrolled.get(node.id()));
             String name = identity.map(EnrolledIdentity::machineName).orElseGet(() -> host(node.address()));
-            String podUid = identity.map(EnrolledIdentity::pod)
+            String qualifier = identity.map(EnrolledIdentity::pod)
                     .map(EnrolledIdentity.Pod::uid)
-                    .orElse("");
+                    .orElseGet(() -> Host.isLoopback(name) ? cluster.name() : "");
             if (!name.isEmpty()) {
-                groups.computeIfAbsent(new Key(teamId, lowerCase(name), podUid), key -> new ArrayList<>())
+                groups.computeIfAbsent(new Key(teamId, lowerCase(name), qualifier), key -> new ArrayList<>())
                         .add(node);
             }
         });
@@ -115,8 +117,8 @@ public final class Machines {
         return new Machine(name, team, nodes.stream().sorted(NODE_ORDER).toList());
     }
 
-    /** Removes the port, and the brackets around an IPv6 address. */
-    private static String host(String address) {
+    /** Returns a node's address without its port, and without the brackets around an IPv6 address. */
+    public static String host(String address) {
         return CharMatcher.anyOf("[]").trimFrom(address.substring(0, Math.max(0, address.lastIndexOf(':'))));
     }
 

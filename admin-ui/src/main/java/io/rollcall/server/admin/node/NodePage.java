@@ -53,13 +53,13 @@ public record NodePage(Pages pages, boolean isClustered, Clock clock) {
         AdminFacade facade = viewer.facade();
         EventQuery nodeEvents =
                 EventQuery.newest(MAX_EVENTS).inNamespace(namespace).aboutNode(id);
-        FoldedEvents events = facade.events().folded(nodeEvents.ofKinds(EventKind.ACTIVITY));
+        FoldedEvents events = facade.events().foldedWithEpochs(nodeEvents.ofKinds(EventKind.ACTIVITY));
         Optional<NodeReport> report = facade.nodes().report(namespace, id);
         Optional<ManagedNamespace> managed = facade.managed(namespace);
         Optional<NodeRow> row = facade.nodes().row(namespace, IdentityName.node(id));
         if (row.isEmpty() && events.rows().isEmpty()) {
             // The only events of a node that has never been admitted are its refusals.
-            events = facade.events().folded(nodeEvents);
+            events = facade.events().foldedWithEpochs(nodeEvents);
             if (events.rows().isEmpty()) {
                 throw noSuchNode();
             }

@@ -53,11 +53,16 @@ public record NodeTableQuery(NodeFilter filter, NodeOrder order, boolean descend
      * defaults of a namespace's page.
      */
     public String queryString() {
+        return queryString(NodeOrder.STATE);
+    }
+
+    /** Returns the query string for a route whose default order is {@code defaultOrder}. */
+    public String queryString(NodeOrder defaultOrder) {
         return new QueryString()
                 .with("state", filter.state().map(Parameters::enumValue).orElse(""))
                 .with("capability", filter.capability())
                 .with("text", filter.text())
-                .with("order", order == NodeOrder.STATE && !descending ? "" : Parameters.enumValue(order))
+                .with("order", order == defaultOrder && !descending ? "" : Parameters.enumValue(order))
                 .with("descending", descending ? "true" : "")
                 .with("page", page == 1 ? "" : Integer.toString(page))
                 .with("size", size == DEFAULT_PAGE_SIZE ? "" : Integer.toString(size))

@@ -1,6 +1,7 @@
 package io.rollcall.server.admin.overview;
 
 import io.rollcall.net.Host;
+import io.rollcall.server.admin.node.Machines;
 import io.rollcall.server.admin.view.IssueRow;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.AdminFacade;
@@ -92,11 +93,11 @@ final class SilentMachines {
         if (namespace.cluster().machine(node.id()).pod().isPresent()) {
             return Optional.empty();
         }
-        String host = node.address().replaceFirst("^\\[?(.*?)]?:\\d+$", "$1");
         return facade.identities()
                 .find(namespace.name(), IdentityName.node(node.id()))
                 .map(EnrolledIdentity::machineName)
-                .or(() -> Optional.of(host).filter(it -> !it.isEmpty() && !Host.isLoopback(it)));
+                .or(() ->
+                        Optional.of(Machines.host(node.address())).filter(it -> !it.isEmpty() && !Host.isLoopback(it)));
     }
 
     /** Returns one row for each machine with several silent nodes, and one for each cluster's other silent nodes. */
@@ -146,7 +147,7 @@ final class SilentMachines {
                 Formats.number(nodes.size()) + " nodes on this machine stopped sending heartbeats",
                 Collections.min(
                         nodes.stream().map(node -> node.health().since()).toList()),
-                "each listed cluster lacks these nodes, unless the machine has only lost the gateway",
+                "the listed clusters have lost these nodes, unless only the machine's connection to the gateway is broken",
                 "check the machine and its network path to the gateway; start a node only if it has stopped, because"
                         + " running nodes reconnect; if the machine is lost, follow the advice on each cluster's page",
                 "",

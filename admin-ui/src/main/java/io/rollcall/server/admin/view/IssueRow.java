@@ -46,7 +46,7 @@ public record IssueRow(Issue issue, List<NamespaceSummary> namespaces, Optional<
     public Action action() {
         if (machine.isPresent()) {
             return new Action(
-                    "View the machine", "/search?q=" + URLEncoder.encode(machine.get(), StandardCharsets.UTF_8));
+                    "View the machine", "/search?machine=" + URLEncoder.encode(machine.get(), StandardCharsets.UTF_8));
         }
         String scope =
                 namespaces.size() == 1 ? "/namespaces/" + namespaces.get(0).name() : "";

@@ -57,7 +57,10 @@ class FleetPagesTest {
                         "teamless: node 2 (db-7)",
                         "alpha beta: 2 nodes on this machine");
         assertThat(fixture.signedIn().get("/").body())
-                .contains("href=\"/search?q=db-7\"", "href=\"/search?q=10.0.0.2\"", "href=\"/search?q=%3Cgpu%261%3E\"")
+                .contains(
+                        "href=\"/search?machine=db-7\"",
+                        "href=\"/search?machine=10.0.0.2\"",
+                        "href=\"/search?machine=%3Cgpu%261%3E\"")
                 .doesNotContain("<gpu");
         assertThat(silentNodes(fixture.signedIn("vera", "viewer", "ml-b", "beta")))
                 .containsExactlyInAnyOrder("ml-b: node 2 (DB-7)", "beta: node 2");

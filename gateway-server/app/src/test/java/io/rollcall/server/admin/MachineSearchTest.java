@@ -88,20 +88,28 @@ class MachineSearchTest extends GatewayConsoleTest {
 
         assertThat(found(admin, "?q=10.")).hasSize(100).endsWith("10.0.0.200: alpha/200");
         assertThat(admin.get("/search?q=10.").body())
-                .contains("2 nodes in 2 clusters, 1 on this page", "href=\"/search?q=10.&amp;page=2\"");
+                .contains("2 nodes in 2 clusters, 1 on this page", "href=\"/search?machine=10.&amp;page=2\"");
         assertThat(found(admin, "?page=2")).containsExactly("10.0.0.200: beta/200");
         assertThat(found(admin, "?page=2147483647")).containsExactly("10.0.0.200: beta/200");
     }
 
     @Test
-    void aMachineThatIsNamedLikeANamespace_isListedBesideIt() throws IOException {
+    void aMachineThatIsNamedLikeANamespace_canBeListed_andLeavesTheShortcutToThatNamespace() throws IOException {
         Browser admin = fixture.signedIn();
-        assertThat(admin.get("/search?q=beta").statusCode()).isEqualTo(303);
 
         advertise("alpha", 1, "beta");
 
-        assertThat(found(admin, "?q=beta")).containsExactly("beta: alpha/1");
-        assertThat(admin.get("/search?q=beta").body()).contains("href=\"/namespaces/beta\"");
+        assertThat(admin.get("/search?q=beta").statusCode()).isEqualTo(303);
+        assertThat(found(admin, "?machine=beta")).containsExactly("beta: alpha/1");
+        assertThat(admin.get("/search?machine=beta").body()).contains("href=\"/namespaces/beta\"");
+    }
+
+    @Test
+    void aLoopbackAddress_isADifferentMachineInEachNamespace() throws IOException {
+        advertise("alpha", 1, "127.0.0.1");
+        advertise("beta", 1, "127.0.0.1");
+
+        assertThat(found(fixture.signedIn(), "?q=127.")).containsExactly("127.0.0.1: alpha/1", "127.0.0.1: beta/1");
     }
 
     /** The machine of node N has the name host-N. */

@@ -83,6 +83,7 @@ public final class SampleFleet {
         startRun(SWEEP, FAILED_RUN);
         passMinutes(3);
         stop(SWEEP, 3, CAUSE + ". Tried to allocate 2.00 GiB");
+        fixture.gateway.advanceWallClock(Duration.ofSeconds(2));
         List.of(1, 2, 4).forEach(id -> stop(SWEEP, id, "NCCL error: remote process exited"));
         passMinutes(3);
         CLUSTERS_OF_DEAD_MACHINE.forEach(

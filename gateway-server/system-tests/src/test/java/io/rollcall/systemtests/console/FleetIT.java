@@ -60,7 +60,10 @@ class FleetIT extends ChromiumIT {
         assertThat(machine.locator(".affected a").allTextContents())
                 .containsExactlyInAnyOrderElementsOf(SampleFleet.CLUSTERS_OF_DEAD_MACHINE);
 
-        // The failed run needs one click, and its cause a second one.
+        // The overview quotes the first failure, and not the errors that it caused on the other nodes.
+        assertThat(issues).containsText(SampleFleet.CAUSE);
+
+        // The failed run needs one click, and its events a second one.
         linkTo(issues, "/namespaces/" + SampleFleet.SWEEP).click();
         assertThat(page.getByTestId("run")).hasText("Run " + SampleFleet.FAILED_RUN);
         linkTo(page.locator(".tabs"), "/namespaces/" + SampleFleet.SWEEP + "/events")

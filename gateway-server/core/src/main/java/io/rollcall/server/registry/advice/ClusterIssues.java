@@ -140,6 +140,10 @@ public record ClusterIssues(
                                 + (reason == Reason.REJOINING ? " rejoining" : " still joining");
                 };
         NodeAdvice advice = adviceFor(ids);
+        // One crash often makes the other nodes fail too, so the first failure is the most likely to name the cause.
+        List<NodeHealth> cited = reason == Reason.REPORTED_FAILURE
+                ? nodes.stream().sorted(Comparator.comparing(NodeHealth::since)).toList()
+                : nodes;
         return new Issue(
                 severity(),
                 reason.code(),
@@ -151,8 +155,8 @@ public record ClusterIssues(
                         + (cluster.hasLostQuorum() ? advice.orderOfRepair() : "")
                         + Issue.listing(ids),
                 (mayPredateRecovery(reason) ? advice.forOutdatedMember() + "; " : "") + lastResort(reason, advice),
-                ids,
-                nodes.get(0).message());
+                cited.stream().map(NodeHealth::id).toList(),
+                cited.get(0).message());
     }
 
     private NodeAdvice adviceFor(List<Integer> ids) {
