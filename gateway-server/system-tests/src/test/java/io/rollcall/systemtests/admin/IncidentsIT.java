@@ -67,13 +67,15 @@ class IncidentsIT {
             assertThat(Duration.between(time(gap, "start"), time(gap, "end"))).isGreaterThan(Duration.ofMinutes(59));
             ConsoleHttp console = new ConsoleHttp(gateway);
             console.signIn("admin", gateway.consolePassword());
-            for (String page : List.of("/", "/namespaces/" + name)) {
-                assertThat(console.page(page))
-                        .containsPattern(
-                                "(?s)<li data-health=\"down\">.*node 1.* reported a failure.*&lt;b&gt;disk full.*"
-                                        + "<li data-health=\"unknown\">.*no gateway was running");
-            }
-            assertThat(console.page("/")).contains("Nothing was recorded before");
+            String gapItem = "(?s)<li data-health=\"unknown\">.*no gateway was running";
+            assertThat(console.page("/namespaces/" + name))
+                    .containsPattern("(?s)<li data-health=\"down\">.*node 1.* reported a failure.*&lt;b&gt;disk full.*"
+                            + gapItem);
+            // The overview lists an ongoing incident under "Needs attention" instead.
+            assertThat(console.page("/"))
+                    .containsPattern(gapItem)
+                    .doesNotContain("<li data-health=\"down\">")
+                    .contains("&lt;b&gt;disk full", "Nothing was recorded before");
             assertThat(console.page("/namespaces/" + name)).containsPattern("<rect class=\"unknown\" x=\"9\\d");
         }
     }
