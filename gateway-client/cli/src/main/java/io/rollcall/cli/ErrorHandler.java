@@ -74,7 +74,9 @@ final class ErrorHandler implements IParameterExceptionHandler, IExecutionExcept
         return fail(line, message + hint + " (see --help)", ExitCode.USAGE);
     }
 
-    /** Suggests a command for a misspelled name, or for a name that lacks its group, such as "watch" for "node watch". */
+    /**
+     * Suggests a command for a misspelled name, or for a name that lacks its group, such as "watch" for "node watch".
+     */
     private static String commandHint(CommandLine group, String unknown) {
         Map<String, CommandLine> commands = group.getSubcommands();
         List<String> nested = commands.values().stream()

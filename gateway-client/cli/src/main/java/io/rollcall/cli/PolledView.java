@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster as {@code rollcall node watch} reads it from the administration API. The nodes are read after the status, so
- * they may be newer. In that case, the next poll finds a new revision, and reads both again.
+ * A cluster as {@code rollcall node watch} reads it from the administration API. The nodes are read after the status,
+ * so they may be newer. In that case, the next poll finds a new revision, and reads both again.
  *
  * @param status an object of the schema {@code Status}
  * @param nodes the registered nodes by ID, in the schema {@code Node}

@@ -173,8 +173,8 @@ public final class ApiTokens {
     }
 
     /**
-     * Returns whether a token ended so long ago that its record can go. An OIDC user's token goes as soon as it
-     * expires. Such a user needs a new token every day, and the expired ones would clutter the list.
+     * Returns whether a token has been unusable for so long that its record can be deleted. An OIDC user's token is
+     * deleted as soon as it expires. Such a user needs a new token every day, and expired ones would clutter the list.
      */
     private boolean isPastRetention(ApiToken token) {
         Duration retention;

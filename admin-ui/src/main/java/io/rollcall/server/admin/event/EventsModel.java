@@ -43,7 +43,9 @@ public record EventsModel(
         return page.rows().stream().anyMatch(row -> row.newest().origin() != EventOrigin.AUDIT_LOG);
     }
 
-    /** Returns the rows in groups. A namespace's tab has one group per epoch, and the list of all events a single group. */
+    /**
+     * Returns the rows in groups. A namespace's tab has one group per epoch, and the list of all events a single group.
+     */
     public List<List<FoldedEvents.Row>> groups() {
         return isTab ? page.byEpoch() : List.of(page.rows());
     }

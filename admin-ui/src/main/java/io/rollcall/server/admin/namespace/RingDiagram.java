@@ -11,8 +11,8 @@ import java.util.Optional;
 
 /**
  * The diagram of a small namespace. The nodes are on a ring, clockwise in id order from the top. No lines connect
- * them, because the gateway knows nothing about the network between them. Lengths are in SVG user units, with the origin at the center of
- * the ring.
+ * them, because the gateway knows nothing about the network between them. Lengths are in SVG user units, with the
+ * origin at the center of the ring.
  *
  * @param leader the leader, or empty if there is none
  * @param radius the radius of a node's marker

@@ -54,7 +54,9 @@ final class SilentMachines {
         }
     }
 
-    /** Takes an issue of one of the user's namespaces if it is about silent nodes. Returns whether it took the issue. */
+    /**
+     * Takes an issue of one of the user's namespaces if it is about silent nodes. Returns whether it took the issue.
+     */
     boolean offer(AdminFacade facade, NamespaceSummary namespace, Issue issue) {
         if (!issue.cause().equals(CAUSE) || hasRefusedNodes(namespace)) {
             return false;
@@ -82,7 +84,8 @@ final class SilentMachines {
     /** A node that the gateway refuses is silent too, but its machine is running. */
     private static boolean hasRefusedNodes(NamespaceSummary namespace) {
         return namespace.issues().stream()
-                .anyMatch(issue -> issue.cause().equals("refused") && !issue.isRefusalOfStrangers(namespace.cluster()));
+                .anyMatch(issue ->
+                        issue.cause().equals("refused") && !issue.isRefusalOfUnknownCallers(namespace.cluster()));
     }
 
     /**

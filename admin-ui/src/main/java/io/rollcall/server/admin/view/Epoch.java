@@ -20,8 +20,8 @@ import java.util.stream.Stream;
  */
 public record Epoch(long number, Optional<String> run, Optional<Instant> start) {
     /**
-     * Assigns events to epochs. Only a change to the registry records its epoch, so any other event belongs to the epoch
-     * of the last change before it in its namespace. The result omits the events that precede all changes.
+     * Assigns events to epochs. Only a change to the registry records its epoch, so any other event belongs to the
+     * epoch of the last change before it in its namespace. The result omits the events that precede all changes.
      */
     static Map<EventId, Epoch> ofEach(Stream<GatewayEvent> events) {
         Set<GatewayEvent> sorted =

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 
 /**
  * A page of events in which an event and its repeats share one row. Repeats need not be adjacent, because a node that
- * keeps restarting causes several events in turn. Events of different epochs never share a row. The rows are ordered by their newest events. For example, the four
- * events on the left become the two rows on the right:
+ * keeps restarting causes several events in turn. Events of different epochs never share a row. The rows are ordered by
+ * their newest events. For example, the four events on the left become the two rows on the right:
  *
  * <pre>
  *   04:03 node 2 failed

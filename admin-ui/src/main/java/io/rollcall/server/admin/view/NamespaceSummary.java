@@ -79,8 +79,9 @@ public record NamespaceSummary(
     /** Returns the issues that need attention, most severe first. */
     public List<Issue> unmutedIssues() {
         return issues.stream()
-                .filter(issue ->
-                        !areFaultsMuted || !MUTED_CAUSES.contains(issue.cause()) || issue.isRefusalOfStrangers(cluster))
+                .filter(issue -> !areFaultsMuted
+                        || !MUTED_CAUSES.contains(issue.cause())
+                        || issue.isRefusalOfUnknownCallers(cluster))
                 .toList();
     }
 

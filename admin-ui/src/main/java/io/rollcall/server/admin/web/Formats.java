@@ -124,7 +124,7 @@ public final class Formats {
                 : LONG_NAME.matcher(name).replaceFirst("$1…$2");
     }
 
-    /** Like {@link #shortName}, but for a label of 12 characters. The domain of a longer name is dropped first. */
+    /** Shortens a name to 12 characters. Unlike {@link #shortName}, it drops the domain of a longer name first. */
     public static String diagramName(String name) {
         return name.replaceFirst("^(?=.{13})([^.]*[^.0-9][^.]*)\\..*", "$1")
                 .replaceFirst("^(.{4}).{2,}(.{7})$", "$1…$2");

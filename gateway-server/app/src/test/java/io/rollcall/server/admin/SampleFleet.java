@@ -55,8 +55,8 @@ public final class SampleFleet {
     }
 
     /**
-     * Creates 150 namespaces in five teams, with half an hour of history. One cluster has 200 nodes, a machine with nodes
-     * in four clusters has died, and the last run of a sweep has crashed.
+     * Creates 150 namespaces in five teams, with half an hour of history. One cluster has 200 nodes, a machine with
+     * nodes in four clusters has died, and the last run of a sweep has crashed.
      */
     public void populate() {
         fixture.gateway.advanceWallClock(Duration.ofMinutes(-30));

@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -146,14 +147,15 @@ class SignedInClientsTest extends GatewayConsoleTest {
 
     /** Gives the namespace alpha the given number of nodes, each with {@code kilobytes} of metadata. */
     private void fillAlpha(int nodes, int kilobytes) {
-        Map<String, String> metadata = IntStream.range(0, kilobytes)
+        // The nodes' metadata must differ, because a page hides a column whose rows are all the same.
+        IntFunction<Map<String, String>> metadata = id -> IntStream.range(0, kilobytes)
                 .boxed()
-                .collect(Collectors.toUnmodifiableMap(key -> "k" + key, key -> "x".repeat(1_000)));
+                .collect(Collectors.toUnmodifiableMap(key -> "k" + key, key -> "%04d".formatted(id) + "x".repeat(996)));
         fixture.register(
                 "alpha",
                 1,
                 IntStream.rangeClosed(1, nodes)
-                        .mapToObj(id -> TestNode.node(id, metadata))
+                        .mapToObj(id -> TestNode.node(id, metadata.apply(id)))
                         .toList());
     }
 

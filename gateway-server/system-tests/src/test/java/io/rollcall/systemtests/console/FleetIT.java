@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that the console stays clear with the 150 namespaces of {@link SampleFleet}. To explore that fleet yourself, pass
- * {@code -Drollcall.fleetMinutes=10}. The gateway then keeps running for that long, and {@code target/fleet.txt}
+ * Tests that the console stays clear with the 150 namespaces of {@link SampleFleet}. To explore that fleet yourself,
+ * pass {@code -Drollcall.fleetMinutes=10}. The gateway then keeps running for that long, and {@code target/fleet.txt}
  * explains how to sign in.
  */
 @Tag("long")

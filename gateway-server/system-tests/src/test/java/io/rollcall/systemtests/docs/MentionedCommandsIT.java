@@ -189,7 +189,9 @@ class MentionedCommandsIT {
         return "[\\n`}" + closingQuote + (isInString ? "\"" : "") + "]| 2>";
     }
 
-    /** A command's name alone may omit required arguments, and so may a name with one option that the text discusses. */
+    /**
+     * A command's name alone may omit required arguments, and so may a name with one option that the text discusses.
+     */
     private Optional<String> problemOf(List<String> words) {
         CommandLine command = programs.get(words.get(0));
         int next = 1;

@@ -89,7 +89,8 @@ class JavaClientIT {
             try (RunningGateway gateway = start.call();
                     GatewayClient observer = newObserver(gateway)) {
                 awaitMember.accept(node, observer);
-                assertThat(node.registrations()).hasSize(store.equals("memory") ? 2 : 1);
+                // The listener runs on its own thread, so it may learn of a registration after the first heartbeat.
+                await().untilAsserted(() -> assertThat(node.registrations()).hasSize(store.equals("memory") ? 2 : 1));
                 assertThat(node.registrations().subList(1, node.registrations().size()))
                         .noneMatch(registration -> registration.bootstrap());
                 await().until(() -> node.session().disconnectedSince().isEmpty());

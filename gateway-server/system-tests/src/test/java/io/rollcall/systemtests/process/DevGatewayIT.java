@@ -55,7 +55,7 @@ class DevGatewayIT {
             String token = admin.ok("join-token create gamma").out().strip();
             String register = "ROLLCALL_JOIN_TOKEN=" + token + " exec rollcall register";
             try (ChildProcess user = shell(home, commands.replace("rollcall register", register))) {
-                user.awaitText("gamma");
+                user.awaitText("3 clusters are empty"); // The third is gamma, from the first start.
                 admin.ok("status alpha --wait 1m --nodes 1");
                 admin.ok("node evict alpha 2 --yes");
                 admin.ok("cluster reset alpha --force --reason test --yes");

@@ -95,7 +95,7 @@ public final class NamespaceIssues {
     public List<Issue> causesOf(NamespaceName name, ClusterHealth cluster) {
         return ofCluster(name, cluster, views.clock().instant()).stream()
                 .filter(issue -> !issue.cause().equals(DuplicateAddresses.CAUSE))
-                .filter(issue -> !issue.isRefusalOfStrangers(cluster))
+                .filter(issue -> !issue.isRefusalOfUnknownCallers(cluster))
                 .map(issue -> diagnoser.names().addTo(issue, name.value()))
                 .toList();
     }

@@ -290,7 +290,9 @@ final class EventDescriber {
                         .anyMatch(field -> record.contains(field + ",") || record.contains(field + "}"));
     }
 
-    /** Returns whether an audit record may change the bootstrap state. Like {@link #mayConcern}, it reads only the text. */
+    /**
+     * Returns whether an audit record may change the bootstrap state. Like {@link #mayConcern}, it reads only the text.
+     */
     static boolean mayChangeEpoch(String record) {
         return record.contains("\"confirmed\":");
     }

@@ -73,7 +73,7 @@ public record Issue(
     }
 
     /** Returns whether the issue is about refused callers that the cluster does not know, and so does not miss. */
-    public boolean isRefusalOfStrangers(ClusterHealth cluster) {
+    public boolean isRefusalOfUnknownCallers(ClusterHealth cluster) {
         return cause.equals("refused")
                 && nodes.stream().allMatch(id -> cluster.node(id).isEmpty());
     }
