@@ -45,7 +45,7 @@ class NodePagesIT extends ChromiumIT {
         page.context().grantPermissions(List.of("clipboard-read", "clipboard-write"));
         page.locator("#filter-state").selectOption("ready");
         Locator link = page.locator("#api a");
-        assertThat(link).hasText("/api/v1/namespaces/vision-train/nodes?state=ready");
+        assertThat(link).hasText("/api/v1/namespaces/vision-train/nodes?state=ready&order=state");
         assertThat(link).isHidden();
 
         page.locator("#api summary").press("Enter");
