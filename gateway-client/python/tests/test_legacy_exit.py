@@ -135,6 +135,22 @@ class ExitTest(GatewayCase):
                 self.assertEqual(outcome, self.outcome())
             eventually(self.is_port_closed, "the processes have exited")
 
+    def test_h2_a_helper_of_multiprocessing_that_is_still_starting_is_not_taken_for_a_server(self):
+        # Linux reports an empty command line for a moment after a child has started, so repeat the start.
+        program = """
+import os, signal
+from multiprocessing.util import spawnv_passfds
+from rollcall.legacy._own_server import has_child_process
+for _ in range(200):
+    helper = ["sh", "-c", "kill -STOP $$", "from multiprocessing.resource_tracker import main"]
+    pid = spawnv_passfds(b"/bin/sh", helper, [])
+    print(has_child_process())
+    os.kill(pid, signal.SIGKILL)
+    os.waitpid(pid, 0)
+"""
+        answers = subprocess.check_output([sys.executable, "-c", program], text=True, timeout=TIMEOUT)
+        self.assertEqual({"False"}, set(answers.split()))
+
     def is_port_closed(self):
         with socket.socket() as probe:
             return probe.connect_ex(("127.0.0.1", self.port)) != 0

@@ -4,6 +4,7 @@ import contextlib
 import os
 import socket
 import threading
+import time
 from pathlib import Path
 from typing import AbstractSet, Callable, List, Set
 
@@ -13,6 +14,7 @@ from rollcall.v1 import gateway_pb2 as pb
 # A thread that is blocked in accept() keeps its socket open until a connection wakes it. Each probe wakes one thread.
 _MAX_PROBES = 64
 _STANDARD_STREAMS = (0, 1, 2)
+_EXEC_SECONDS = 0.5
 
 _replacements: List[socket.socket] = []  # Keeps these sockets open until the process ends.
 _disconnected_ports: Set[int] = set()
@@ -27,11 +29,22 @@ def has_child_process() -> bool:
         return False
     try:
         children = [pid for file in Path("/proc/self/task").glob("*/children") for pid in file.read_text().split()]
-        commands = [Path("/proc", pid, "cmdline").read_bytes() for pid in children]
+        commands = [_command_line(pid) for pid in children]
     except OSError:
         return True
     # Once a program has used multiprocessing, this helper runs until the program has exited.
     return not commands or any(b"from multiprocessing.resource_tracker import main" not in each for each in commands)
+
+
+def _command_line(pid: str) -> bytes:
+    """Returns a child's command line, which Linux reports as empty until the child's exec() has finished.
+
+    The call that starts a child can return earlier, because exec() closes the pipe on which that call waits first.
+    """
+    deadline = time.monotonic() + _EXEC_SECONDS
+    while not (command := Path("/proc", pid, "cmdline").read_bytes()) and time.monotonic() < deadline:
+        time.sleep(0.005)
+    return command
 
 
 def stop_serving(ports: AbstractSet[int], address: pb.ProbeTarget) -> bool:
