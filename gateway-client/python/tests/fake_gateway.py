@@ -85,6 +85,8 @@ class FakeGateway(grpc.GenericRpcHandler):
         elif name == "Heartbeat":
             ended, self.ended = self.ended, None
             reply.status, reply.ended = ("acknowledged", 0) if ended is None else ("not_found", ended)
+            if request.enrollment_version and ended is None:
+                reply.renewal_addresses.extend(self.renewal_addresses)
         return reply
 
     def _keep_alive(self, requests, context):

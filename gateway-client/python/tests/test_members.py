@@ -264,7 +264,8 @@ class MemberTest(GatewayCase):
             eventually(lambda: 1 not in member.view.nodes, "the removal in the view")
             return registration
 
-        with mock.patch.multiple(SessionLoop, _send_registration=register_and_remove, _jittered=lambda *_: 3600):
+        no_heartbeats = mock.patch("rollcall._internal.session.grid.delay", return_value=3600)
+        with mock.patch.object(SessionLoop, "_send_registration", register_and_remove), no_heartbeats:
             # The removal of a bootstrap node would end the epoch, which triggers a heartbeat anyway.
             created.set_result(self.client(1, self.gateway.target).join("10.0.0.1", 5000, leader_eligible=False))
             eventually(lambda: created.result().state is SessionState.EVICTED, "the end of the session")

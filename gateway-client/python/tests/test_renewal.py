@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import math
 import os
 import threading
 import time
@@ -235,6 +236,45 @@ class RenewalTest(FakeEnrollmentCase):
         eventually(lambda: any(isinstance(each, pb.WatchNodesRequest) for each in moved.requests), "the moved watch")
         eventually(lambda: pb.HealthCheckRequest(enrollment_version="2") in moved.requests, "the report")
         self.assertEqual("1", self.server.claims[1]["installed_version"])
+
+    def session_without_checks(self):
+        """Returns a client and its session. Neither sends anything unless the test tells it to."""
+        self.gateway.lease = 864_000
+        self.enroll()
+        client = self.client()
+        session = client.register("10.0.0.1", 5000)
+        eventually(lambda: any(isinstance(each, pb.HeartbeatRequest) for each in self.gateway.requests), "a heartbeat")
+        eventually(lambda: client._update_check._due_at != math.inf, "the schedule of the check")
+        return client, session
+
+    @mock.patch("rollcall._internal.enrollment.update_check._INTERVAL", (86_400, 86_400))
+    @mock.patch("rollcall._internal.enrollment.update_check._REPORT_DELAY", 86_400)
+    def test_a_heartbeat_carries_the_check_but_not_the_report_of_a_renewal(self):
+        client, session = self.session_without_checks()
+        self.server.fields, self.gateway.renewal_addresses = {"version": "2"}, [self.server.target]
+        session._loop.heartbeat()
+        self.assertEqual("", self.gateway.requests[-1].enrollment_version, "the check is not due yet")
+
+        with mock.patch("rollcall._internal.enrollment.update_check._MAX_LEAD", math.inf):
+            session._loop.heartbeat()
+            eventually(lambda: client._renewal.state().version == "2", "the renewal")
+            for _ in range(10):
+                session._loop.heartbeat()
+
+        self.assertNotIn(pb.HealthCheckRequest, map(type, self.gateway.requests))
+        versions = [each.enrollment_version for each in self.gateway.requests if isinstance(each, pb.HeartbeatRequest)]
+        self.assertEqual(["1"], list(filter(None, versions)))
+
+    @mock.patch("rollcall._internal.enrollment.update_check._INTERVAL", (86_400, 86_400))
+    def test_a_heartbeat_carries_no_check_if_the_directory_is_read_only_or_unreadable(self):
+        client, _ = self.session_without_checks()
+        with mock.patch("rollcall._internal.enrollment.update_check._MAX_LEAD", math.inf):
+            self.assertIsNone(client._update_check.within(3600))
+            self.assertEqual("1", client._update_check.within(86_400).version)
+            with mock.patch.object(client._renewal, "is_possible", return_value=False):
+                self.assertIsNone(client._update_check.within(86_400))
+            with mock.patch.object(client._renewal, "state", side_effect=OSError("the disk has failed")):
+                self.assertIsNone(client._update_check.within(86_400))
 
     def test_a_client_follows_the_addresses_that_another_process_has_fetched(self):
         self.enroll()

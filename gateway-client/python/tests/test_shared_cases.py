@@ -32,6 +32,7 @@ from rollcall._description import NodeDescription
 from rollcall._internal.connection.calls import GET_STATS
 from rollcall._internal.connection.freshness import SearchSchedule
 from rollcall._internal.connection.route import AdvertisedAddress
+from rollcall._internal.session import grid
 from rollcall._internal.session.details import Details
 from rollcall._internal.session.session_loop import SessionLoop
 from rollcall._internal.watch.watch import WatchStream
@@ -322,6 +323,27 @@ class SharedCasesTest(unittest.TestCase):
         self.assertTrue(float(minimum) <= wait.call_args.args[0] <= float(maximum), wait.call_args)
         self.assertEqual(float(lease), session.registration.node_timeout)
         self.assertEqual(gateway.serves_streams, gateway.streamed_heartbeats > 0)
+
+    @cases("heartbeat-grid")
+    def test_t3_wall_clock_only_chooses_among_the_delays_within_the_jitter(self, interval, clock, expected):
+        delays = {grid.delay(float(interval), float(clock)) for _ in range(200)}
+        self.assertTrue(0.9 * float(interval) <= min(delays) and max(delays) <= 1.1 * float(interval), delays)
+        if expected == "any":
+            self.assertGreater(len(delays), 100)
+        else:
+            self.assertEqual(list(map(float, expected.split())), sorted(round(delay, 3) for delay in delays))
+
+    @cases("confirmed-views")
+    def test_r2_heartbeat_confirms_an_idle_view(self, revision, state_age, confirms):
+        gateway = self.gateway()
+        gateway.state = {"revision": 1, "epoch": 2}
+        client = self.client(gateway.target)
+        session, watch = _register_without_thread(client), client.watch()
+        eventually(lambda: watch.view, "the snapshot")
+        gateway.state.update(revision=1 if revision == "same" else 2, state_age_ms=int(state_age) * 1000)
+        before = time.monotonic()
+        session._loop._step()
+        self.assertEqual(confirms == "true", watch.age < time.monotonic() - before)
 
     def test_heartbeat_follows_each_registration_and_update_immediately(self):
         gateway = self.gateway()

@@ -1,4 +1,4 @@
-"""The gateways and the nodes of one build, for restarts.py and crowd.py."""
+"""The gateways and the nodes of one build, for restarts.py, crowd.py and quiet.py."""
 
 import contextlib
 import json
@@ -67,6 +67,10 @@ class Process(subprocess.Popen):
 
     def cpu_seconds(self):
         return time.clock_gettime(~self.pid << 3 | 2)  # The clock ID that clock_getcpuclockid(3) would return.
+
+    def resident_mebibytes(self):
+        pages = int(Path(f"/proc/{self.pid}/statm").read_text().split()[1])
+        return pages * os.sysconf("SC_PAGE_SIZE") / 2**20
 
     def limit_cpu(self, share):
         """Limits the process's CPU time, by pausing it whenever it has used its allowance for the current period.

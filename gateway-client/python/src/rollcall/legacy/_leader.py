@@ -133,7 +133,7 @@ class LeaderReporter:
             if self._claim is claim:
                 self._claim = successor
 
-    def _on_revision(self, revision: Revision) -> None:
+    def _on_revision(self, revision: Revision, _reply: object) -> None:
         self._seen = revision
         self.observe(revision, None, 0)
         self._worker.wake()

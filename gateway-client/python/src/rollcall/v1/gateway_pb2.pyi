@@ -220,15 +220,17 @@ class HealthCheckResponse(_message.Message):
     def __init__(self, status: _Optional[str] = ..., timestamp: _Optional[float] = ..., version: _Optional[str] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ..., state_age_ms: _Optional[int] = ..., renewal_addresses: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class HeartbeatRequest(_message.Message):
-    __slots__ = ["incarnation", "node_id"]
+    __slots__ = ["enrollment_version", "incarnation", "node_id"]
+    ENROLLMENT_VERSION_FIELD_NUMBER: _ClassVar[int]
     INCARNATION_FIELD_NUMBER: _ClassVar[int]
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    enrollment_version: str
     incarnation: int
     node_id: int
-    def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ...) -> None: ...
+    def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., enrollment_version: _Optional[str] = ...) -> None: ...
 
 class HeartbeatResponse(_message.Message):
-    __slots__ = ["branch", "ended", "epoch", "heartbeat_interval_ms", "node_timeout_ms", "registry_id", "registry_version", "revision", "status"]
+    __slots__ = ["branch", "ended", "epoch", "heartbeat_interval_ms", "node_timeout_ms", "registry_id", "registry_version", "renewal_addresses", "revision", "state_age_ms", "status"]
     BRANCH_FIELD_NUMBER: _ClassVar[int]
     ENDED_FIELD_NUMBER: _ClassVar[int]
     EPOCH_FIELD_NUMBER: _ClassVar[int]
@@ -236,7 +238,9 @@ class HeartbeatResponse(_message.Message):
     NODE_TIMEOUT_MS_FIELD_NUMBER: _ClassVar[int]
     REGISTRY_ID_FIELD_NUMBER: _ClassVar[int]
     REGISTRY_VERSION_FIELD_NUMBER: _ClassVar[int]
+    RENEWAL_ADDRESSES_FIELD_NUMBER: _ClassVar[int]
     REVISION_FIELD_NUMBER: _ClassVar[int]
+    STATE_AGE_MS_FIELD_NUMBER: _ClassVar[int]
     STATUS_FIELD_NUMBER: _ClassVar[int]
     branch: int
     ended: SessionEnd
@@ -245,9 +249,11 @@ class HeartbeatResponse(_message.Message):
     node_timeout_ms: int
     registry_id: str
     registry_version: int
+    renewal_addresses: _containers.RepeatedScalarFieldContainer[str]
     revision: int
+    state_age_ms: int
     status: str
-    def __init__(self, status: _Optional[str] = ..., registry_version: _Optional[int] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., ended: _Optional[_Union[SessionEnd, str]] = ..., branch: _Optional[int] = ..., heartbeat_interval_ms: _Optional[int] = ..., node_timeout_ms: _Optional[int] = ...) -> None: ...
+    def __init__(self, status: _Optional[str] = ..., registry_version: _Optional[int] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., ended: _Optional[_Union[SessionEnd, str]] = ..., branch: _Optional[int] = ..., heartbeat_interval_ms: _Optional[int] = ..., node_timeout_ms: _Optional[int] = ..., state_age_ms: _Optional[int] = ..., renewal_addresses: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class IssueSummary(_message.Message):
     __slots__ = ["cause", "consequence", "last_resort", "message", "nodes", "remedy", "severity", "since", "summary"]

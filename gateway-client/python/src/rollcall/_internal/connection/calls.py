@@ -5,7 +5,7 @@ import logging
 import queue
 import threading
 import time
-from typing import Any, Callable, Iterator, List, Optional, Set, Tuple
+from typing import Any, Callable, Iterator, List, NamedTuple, Optional, Sequence, Set, Tuple
 
 import grpc
 
@@ -63,6 +63,21 @@ REPORT_READY = Method("ReportReady", pb.ReportReadyResponse)
 REQUEST_EPOCH = Method("RequestEpoch", pb.RequestEpochResponse)
 
 
+ReplyObserver = Callable[[Revision, Any], None]
+"""Receives the namespace revision that a reply carries, and the reply itself."""
+
+
+class DueCheck(NamedTuple):
+    """A check for changed gateway addresses and CAs that a heartbeat can carry, so that it needs no call of its own.
+
+    ``version`` is the heartbeat's ``enrollment_version``. ``on_answer`` receives the acknowledgment's
+    ``renewal_addresses``, and does not block. If it is never called, the check remains due.
+    """
+
+    version: str
+    on_answer: Callable[[Sequence[str]], None]
+
+
 class Attempts:
     """The attempts of one unary call, each at a different address."""
 
@@ -108,20 +123,19 @@ class Calls:
         self._renewal = renewal
         self.timeout = timeout
         self.position = ReadPosition()
+        self.check_due_within: Callable[[float], Optional[DueCheck]] = lambda seconds: None
+        """Returns the next update check if it falls due within the given seconds. Never raises."""
         self._failing_since: Optional[float] = None
         self._lock = threading.Lock()
-        self._observers: List[Callable[[Revision], None]] = []
+        self._observers: List[ReplyObserver] = []
         connections.set_health_check(self._is_healthy)
 
-    def add_observer(self, observer: Callable[[Revision], None]) -> None:
-        """Registers a callback that is invoked for every reply, with the namespace revision that the reply carries.
-
-        The callback runs on the thread that received the reply.
-        """
+    def add_observer(self, observer: ReplyObserver) -> None:
+        """Registers a callback that is invoked for every reply, on the thread that received the reply."""
         with self._lock:
             self._observers.append(observer)
 
-    def remove_observer(self, observer: Callable[[Revision], None]) -> None:
+    def remove_observer(self, observer: ReplyObserver) -> None:
         with self._lock:
             self._observers.remove(observer)
 
@@ -245,7 +259,7 @@ class Calls:
                 previous.registry_id,
             )
         for observer in observers:
-            observer(revision)
+            observer(revision, reply)
 
     def record_failure(
         self, connection: Connection, error: grpc.RpcError, timeout: float = _STREAM_RENEWAL_TIMEOUT

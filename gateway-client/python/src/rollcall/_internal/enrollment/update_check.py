@@ -1,11 +1,15 @@
 """Renews an enrolled directory early when the gateways' addresses or CAs have changed."""
 
 import logging
+import math
+import queue
 import threading
+import time
+from typing import Callable, Optional, Sequence
 
 from rollcall._errors import GatewayError
 from rollcall._internal.concurrent.backoff import jitter
-from rollcall._internal.connection.calls import HEALTH_CHECK, Calls
+from rollcall._internal.connection.calls import HEALTH_CHECK, Calls, DueCheck
 from rollcall._internal.connection.diagnosis import accepts_connections
 from rollcall._internal.connection.hosts import address_list
 from rollcall.v1 import gateway_pb2 as pb
@@ -14,6 +18,9 @@ from .renewal import Renewal
 
 _log = logging.getLogger("rollcall")
 _INTERVAL = (30.0, 45.0)
+# How many seconds earlier than planned a heartbeat may carry a check. Without this limit, a node with a long heartbeat
+# interval would check in each of its extra heartbeats, such as those that follow its updates.
+_MAX_LEAD = 20.0
 # The seconds to wait after a renewal before telling the gateway that the new addresses and CAs are installed. That
 # report can advance a CA rotation, so other processes that read the directory must have time to reload it first.
 _REPORT_DELAY = 15.0
@@ -32,6 +39,9 @@ class UpdateCheck:
     Each check sends the version of the addresses and CAs that the directory holds. If that version is outdated, the
     check renews the directory's credentials, which also fetches the current addresses and CAs.
 
+    If the client has a session, the last heartbeat before a check falls due carries that check. If no such heartbeat is
+    acknowledged in time, the check makes a call of its own.
+
     A check causes at most one renewal. The intervals between checks are random, so that the nodes do not all renew at
     once. The checks run on a background thread until the given :class:`Renewal` is closed.
     """
@@ -42,24 +52,59 @@ class UpdateCheck:
         self._timeouts = 0
         self._missed_checks = 0
         self._next_renewal = _FIRST_RENEWAL
+        # The time.monotonic value at which the next check falls due. It is infinite while no heartbeat may carry the
+        # check, which is the case while a check is in progress, and during _REPORT_DELAY.
+        self._due_at = math.inf
+        self._tasks: "queue.SimpleQueue[Callable[[], bool]]" = queue.SimpleQueue()
         self._thread = threading.Thread(target=self._run, name="rollcall-update-check", daemon=True)
         self._thread.start()
+        calls.check_due_within = self.within
+
+    def within(self, seconds: float) -> Optional[DueCheck]:
+        """Returns the next check if it falls due within the given time. Any thread may call this method."""
+        try:
+            if self._due_at - time.monotonic() > min(seconds, _MAX_LEAD) or not self._renewal.is_possible():
+                return None
+            version = self._renewal.state().version
+        except Exception as e:  # pylint: disable=broad-except
+            # The heartbeat must not fail. The check's own call meets the same error, and warns about it.
+            _log.debug("Cannot read the version of the gateways' addresses and CAs for a heartbeat: %s", e)
+            return None
+        return DueCheck(version, lambda addresses: self._on_heartbeat_answer(version, addresses))
+
+    def _on_heartbeat_answer(self, version: str, addresses: Sequence[str]) -> None:
+        self._due_at = math.inf
+        self._tasks.put(lambda: self._apply_answer(version, addresses))
 
     def _run(self) -> None:
-        delay = jitter.uniform(*_INTERVAL)
-        while not self._renewal.closed.wait(delay):
-            delay = jitter.uniform(*_INTERVAL)
+        has_changed = False
+        while True:
+            task = self._next_task(has_changed)
+            if self._renewal.closed.is_set():
+                return
             try:
-                if self._renewal.is_possible() and self.check():
-                    delay = _REPORT_DELAY
+                has_changed = task()
             except Exception as e:  # pylint: disable=broad-except
+                has_changed = False
                 # Do not warn about an unreachable gateway, because sessions and watches report an outage themselves.
                 is_expected = self._missed_checks or self._timeouts or self._renewal.closed.is_set()
                 level = logging.DEBUG if is_expected else logging.WARNING
                 _log.log(level, "Cannot fetch the gateways' current addresses and CAs; will retry: %s", e)
 
+    def _next_task(self, has_changed: bool) -> Callable[[], bool]:
+        """Waits until a heartbeat has brought an answer, or until the check must make a call of its own."""
+        delay = _REPORT_DELAY if has_changed else jitter.uniform(*_INTERVAL)
+        if not has_changed:
+            self._due_at = time.monotonic() + delay
+        try:
+            return self._tasks.get(timeout=delay)
+        except queue.Empty:
+            return lambda: self._renewal.is_possible() and self.check()
+        finally:
+            self._due_at = math.inf
+
     def check(self) -> bool:
-        """Performs one check, and renews the credentials if necessary.
+        """Performs one check as a call of its own, and renews the credentials if necessary.
 
         Returns True if the directory now has new addresses or CAs. The caller then runs the next check early, to tell
         the gateway that they are installed.
@@ -76,10 +121,13 @@ class UpdateCheck:
             self._renewal.renew_now()
             self._next_renewal = self._missed_checks + _RENEWAL_INTERVAL
             return False
+        return self._apply_answer(version, reply.renewal_addresses)
+
+    def _apply_answer(self, reported_version: str, addresses: Sequence[str]) -> bool:
         self._timeouts, self._missed_checks, self._next_renewal = 0, 0, _FIRST_RENEWAL
-        if reply.renewal_addresses:
-            self._renewal.renew_now(address_list(list(reply.renewal_addresses)))
-        return self._renewal.state().version != version
+        if addresses:
+            self._renewal.renew_now(address_list(list(addresses)))
+        return self._renewal.state().version != reported_version
 
     def _count_failure(self, failure: GatewayError) -> bool:
         """Counts a failed check, and returns whether enough have failed that a renewal should be tried."""
@@ -99,5 +147,6 @@ class UpdateCheck:
 
         The caller must first close the :class:`Renewal` and the connections, which cancels a check in flight.
         """
+        self._tasks.put(lambda: False)  # Any task wakes the thread, which then finds the renewal closed.
         if self._thread is not threading.current_thread():
             self._thread.join()

@@ -154,7 +154,7 @@ class HeartbeatSender:
         self._previous_token = token
         if self._stream is not None and (has_changed or (token is not None and token.expires_soon())):
             try:
-                self._call(request, timeout)
+                self._call(pb.HeartbeatRequest(node_id=request.node_id, incarnation=request.incarnation), timeout)
             except (GatewayError, CredentialsError) as e:
                 # A refusal of this extra heartbeat is not fatal, because the stream works for as long as the token with
                 # which it was opened is valid.

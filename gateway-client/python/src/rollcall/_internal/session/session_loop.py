@@ -17,6 +17,7 @@ from rollcall._internal.connection.calls import HEARTBEAT, REGISTER_NODE, REMOVE
 from rollcall._model import Registration, Revision
 from rollcall.v1 import gateway_pb2 as pb
 
+from . import grid
 from .details import Details, refuses_details
 from .heartbeats import HeartbeatSender
 from .session_events import SessionListener, SessionNotifier, SessionState, describe_end
@@ -410,7 +411,9 @@ class SessionLoop:
     def _send_heartbeat(self) -> bool:
         self._is_heartbeat_due = False
         accepted_at = self._details.accepted_at
-        reply = self._heartbeats.send(self._heartbeat_request(), self._call_timeout())
+        # Let this heartbeat carry the update check if the next one could be too late for it.
+        check = self._calls.check_due_within(grid.max_delay(self.heartbeat_interval))
+        reply = self._heartbeats.send(self._heartbeat_request(check.version if check else ""), self._call_timeout())
         self._on_response()
         if reply.status != "acknowledged":
             if not self._end_if_final(reply.ended):
@@ -426,6 +429,8 @@ class SessionLoop:
             self._register_again(has_lost_lease=False)
         else:
             self._awaits_first_heartbeat = False
+            if check:
+                check.on_answer(reply.renewal_addresses)
             if self._details.on_heartbeat(Revision._of(reply), accepted_at):
                 # The reply suggests that the gateway has lost an update of the node's details, so send them again, at a
                 # limited rate. If gateways with different histories answer in turn, every reply could suggest a lost
@@ -542,8 +547,8 @@ class SessionLoop:
         self._renew_incarnation()
         return self._send_registration(timeout, self.incarnation)
 
-    def _heartbeat_request(self) -> pb.HeartbeatRequest:
-        return pb.HeartbeatRequest(node_id=self.node_id, incarnation=self.incarnation)
+    def _heartbeat_request(self, version: str = "") -> pb.HeartbeatRequest:
+        return pb.HeartbeatRequest(node_id=self.node_id, incarnation=self.incarnation, enrollment_version=version)
 
     def _on_registered(self, registration: Registration) -> None:
         self._connected_since = time.monotonic()
@@ -575,9 +580,9 @@ class SessionLoop:
             has_epoch_ended = self._seen_epochs.get(known.registry_id, 0) > known.epoch
             self._seen_epochs.clear()
             is_due = self._is_heartbeat_due or has_epoch_ended
-            self._schedule(0.0 if is_due else self._jittered(self.heartbeat_interval))
+            self._schedule(0.0 if is_due else grid.delay(self.heartbeat_interval, time.time()))
 
-    def _on_revision(self, revision: Revision) -> None:
+    def _on_revision(self, revision: Revision, _reply: object) -> None:
         """Handles the revision from any reply. Schedules an immediate heartbeat if a new epoch has begun (B5)."""
         self.latest_revision = revision
         with self._wake:
@@ -649,11 +654,6 @@ class SessionLoop:
         The timeout is at most about one heartbeat interval, so that a call that hangs does not delay the next attempt.
         """
         return min(self._calls.timeout, max(_MIN_CALL_TIMEOUT, self.heartbeat_interval))
-
-    @staticmethod
-    def _jittered(interval: float) -> float:
-        """Adds up to 10% of jitter, so that nodes that started together do not send heartbeats in lockstep."""
-        return interval * jitter.uniform(0.9, 1.1)
 
 
 def _may_have_been_applied(error: BaseException) -> bool:

@@ -251,7 +251,7 @@ class WatchStream:
         self._reads = reads
         self._on_change = on_change
         self._on_node = on_node
-        self._thread = threading.Thread(target=self._follow, name="rollcall-watch", daemon=True)
+        self._thread = threading.Thread(target=self._run, name="rollcall-watch", daemon=True)
         self._closed = threading.Event()
         self._lock = threading.RLock()  # Guards the fields below. A signal handler may call close() while it is held.
         self._stream: Any = None
@@ -313,6 +313,26 @@ class WatchStream:
             for watch in self._watches:
                 watch._receive(status)
         self._on_change()
+
+    def _on_reply(self, revision: Revision, reply: Any) -> None:
+        """Counts the reply to a heartbeat as a confirmation of the view if both have the same revision.
+
+        The gateway sends no progress notifications to an idle watch while it acknowledges the client's heartbeats.
+        """
+        if not isinstance(reply, pb.HeartbeatResponse) or reply.state_age_ms:
+            return
+        with self._lock:
+            if self.status.view is not None and self.status.view.revision == revision:
+                self.status = self.status._replace(confirmed_at=time.monotonic())
+                for watch in self._watches:
+                    watch._status = self.status  # Only the age has changed, so there is no event to wake anyone for.
+
+    def _run(self) -> None:
+        self._calls.add_observer(self._on_reply)
+        try:
+            self._follow()
+        finally:
+            self._calls.remove_observer(self._on_reply)
 
     def _follow(self) -> None:
         failures = 0

@@ -4,6 +4,7 @@ import io.grpc.ClientInterceptor;
 import io.rollcall.client.internal.connection.CallLimits;
 import io.rollcall.client.internal.connection.ChannelPool;
 import io.rollcall.client.internal.connection.Dialer;
+import io.rollcall.client.internal.connection.GatewayChannel;
 import io.rollcall.client.internal.connection.GuardedInterceptor;
 import io.rollcall.client.internal.connection.PlaintextDialer;
 import io.rollcall.client.internal.connection.Target;
@@ -375,7 +376,8 @@ public final class GatewayClientBuilder {
         Supplier<PeerTls> peerTls =
                 () -> PeerTls.read(files.certificate(), () -> dialers.get().tls());
         GatewayClient client = new GatewayClient(identity, pool, limits, renewer::close, peerTls);
-        renewer.checkForUpdates(state -> UpdateCheck.report(client, state));
+        UpdateCheck updates = renewer.checkForUpdates(state -> UpdateCheck.report(client, state));
+        GatewayChannel.contextOf(client.channel()).setUpdateChecks(updates);
         return client;
     }
 

@@ -4,8 +4,11 @@ import static io.rollcall.client.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.client.internal.connection.GatewayChannel;
+import io.rollcall.client.internal.connection.RetryingCalls;
 import io.rollcall.client.legacy.DiscoverySession;
 import io.rollcall.client.testing.FakeGateway;
+import io.rollcall.v1.HeartbeatResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
@@ -267,6 +270,27 @@ class ClusterWatchTest {
         assertThat(watch.age().orElseThrow()).isGreaterThanOrEqualTo(hour);
         assertThat(watch.view()).isPresent();
         watch.close();
+    }
+
+    @ParameterizedTest
+    @SharedCases("confirmed-views")
+    void r2_heartbeat_confirmsAnIdleView(String revision, int stateAge, boolean confirms) {
+        ClusterWatch watch = watch();
+        Revision seen = watch.view().orElseThrow().revision();
+        HeartbeatResponse reply = HeartbeatResponse.newBuilder()
+                .setRegistryId(seen.registryId())
+                .setEpoch(seen.epoch())
+                .setBranch(seen.branch())
+                .setRevision(seen.number() + (revision.equals("same") ? 0 : 1))
+                .setStateAgeMs(stateAge * 1000L)
+                .build();
+        Duration hour = Duration.ofHours(1);
+        scheduler.skip(hour);
+
+        RetryingCalls calls = GatewayChannel.callsOf(client.channel());
+        calls.recordResponse(calls.preferred(), reply);
+
+        assertThat(watch.age().orElseThrow().compareTo(hour) < 0).isEqualTo(confirms);
     }
 
     /** Verifies that a session registers again when a watch on the same client receives a higher epoch (B5). */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Status;
 import io.rollcall.client.internal.connection.ClientContext;
+import io.rollcall.client.internal.connection.DueCheck;
 import io.rollcall.client.internal.connection.GatewayChannel;
 import io.rollcall.client.internal.session.HeartbeatSender;
 import io.rollcall.client.internal.session.LegacySession;
@@ -132,6 +133,27 @@ class NodeSessionTest {
         scheduler.runNext();
         assertThat(gateway.heartbeatCount(7)).isEqualTo(number);
         assertThat(scheduler.delay()).isGreaterThanOrEqualTo(Duration.ofSeconds(9));
+    }
+
+    @Test
+    void updateCheck_isAnsweredOnlyByAnAcknowledgedHeartbeat() {
+        List<Duration> lookaheads = new ArrayList<>();
+        List<List<String>> answers = new ArrayList<>();
+        GatewayChannel.contextOf(client.channel()).setUpdateChecks(time -> {
+            lookaheads.add(time);
+            return Optional.of(new DueCheck("1", answers::add));
+        });
+        register();
+        gateway.fail();
+        scheduler.runNext();
+        gateway.recover();
+        gateway.expire(7);
+        scheduler.runNext();
+        assertThat(answers).isEmpty();
+
+        scheduler.runNext();
+        assertThat(answers).hasSize(1);
+        assertThat(lookaheads).containsOnly(Duration.ofSeconds(11));
     }
 
     @Test

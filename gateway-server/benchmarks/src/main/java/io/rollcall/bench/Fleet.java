@@ -15,12 +15,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Nodes that are registered with a gateway or with etcd, and that send their heartbeats on streams. */
 final class Fleet implements Closeable {
-    private static final long INTERVAL_MILLIS = 5_000;
+    static final Duration INTERVAL = Duration.ofSeconds(5);
+
+    /** The client libraries send their heartbeats at multiples of this time. */
+    private static final Duration GRID = Duration.ofMillis(250);
+
     private static final Duration MAX_RECOVERY_TIME = Duration.ofMinutes(5);
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final Map<Integer, Long> acknowledgedAt = new ConcurrentHashMap<>();
     private volatile @Nullable IOException lostSession;
+    private volatile boolean isOnGrid;
     private final Nodes nodes;
     private final String method;
     private final Load.Requests heartbeats;
@@ -73,12 +78,27 @@ final class Fleet implements Closeable {
      * Returns the same future.
      */
     ListenableFuture<?> keepAliveAfter(ListenableFuture<?> registration, int node) {
-        // Spread the nodes' heartbeats evenly over the interval. If they arrived in one burst, the server would need
-        // less CPU time per heartbeat, and the result would be too favorable.
         Runnable first = () -> sendHeartbeat(node, openStream(node));
-        registration.addListener(
-                () -> timer.schedule(first, node * INTERVAL_MILLIS / size(), TimeUnit.MILLISECONDS), timer);
+        registration.addListener(() -> scheduleInTurn(node, Duration.ZERO, first), timer);
         return registration;
+    }
+
+    /**
+     * Chooses when the nodes send their next heartbeats. On the grid, they do so together, like clients whose clocks
+     * agree. By default, they are evenly spaced, like clients whose clocks differ, which costs a server more.
+     */
+    void setOnGrid(boolean value) {
+        isOnGrid = value;
+    }
+
+    /** Runs the task at the node's place in the interval, but not before the minimum delay has passed. */
+    private void scheduleInTurn(int node, Duration minimum, Runnable task) {
+        long place = node * INTERVAL.toNanos() / size();
+        if (isOnGrid) {
+            place -= place % GRID.toNanos();
+        }
+        long wait = Math.floorMod(place - System.nanoTime() - minimum.toNanos(), INTERVAL.toNanos());
+        timer.schedule(task, minimum.toNanos() + wait, TimeUnit.NANOSECONDS);
     }
 
     private void sendHeartbeat(int node, HeartbeatStream current) {
@@ -89,7 +109,7 @@ final class Fleet implements Closeable {
             } else if (failure instanceof IOException notAcknowledged) {
                 lostSession = notAcknowledged;
             }
-            timer.schedule(() -> sendHeartbeat(node, stream), INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+            scheduleInTurn(node, INTERVAL.dividedBy(2), () -> sendHeartbeat(node, stream));
         });
     }
 

@@ -89,6 +89,7 @@ public final class Main {
             case "starts" -> new StartupBenchmark(testbed).measure();
             case "connections" -> new ConnectionBenchmark(testbed).measure();
             case "memory" -> new MemoryBenchmark(testbed).measure();
+            case "fleet" -> new FleetBenchmark(testbed).measure();
             case "scale" -> new ScaleBenchmark(testbed).measure();
             case "limit" -> LimitBenchmark.measure(testbed);
             case "failover" ->

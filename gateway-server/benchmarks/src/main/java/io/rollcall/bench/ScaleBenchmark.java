@@ -5,18 +5,16 @@ import io.rollcall.bench.Comparison.Samples;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Measures a gateway with 10,000 connected nodes, and how the nodes reconnect after the gateway is killed with SIGKILL
- * and restarted. The benchmark fails if any node's lease expires.
+ * Measures how 10,000 nodes reconnect after their gateway is killed with SIGKILL and restarted. The
+ * benchmark fails if any node's lease expires.
  */
 record ScaleBenchmark(Testbed testbed) {
     private static final int NODES = 10_000;
     private static final int ROUNDS = 2;
-    private static final Duration RUN_TIME = Duration.ofSeconds(20);
 
     void measure() throws Exception {
         Comparison comparison = new Comparison();
@@ -34,8 +32,7 @@ record ScaleBenchmark(Testbed testbed) {
             Nodes nodes = new Nodes(testbed.certs(), port, NODES);
             Fleet fleet = closer.register(Fleet.ofGateway(nodes));
             nodes.register((channel, id) -> fleet.keepAliveAfter(nodes.register(id), id - 1));
-            samples.add("CPU, % of a core", first.cpuPercentDuring(RUN_TIME));
-            samples.add("resident memory, MiB", first.residentMebibytes());
+            fleet.awaitAcknowledgments(System.nanoTime());
 
             first.kill();
             long killedAt = System.nanoTime();

@@ -33,10 +33,12 @@ import io.rollcall.server.registry.SplitDetector;
 import io.rollcall.server.registry.liveness.LeaseRenewer;
 import io.rollcall.server.registry.liveness.Leases;
 import io.rollcall.server.tenant.TenantPart;
+import io.rollcall.server.tenant.enroll.Rollout;
 import io.rollcall.v1.GatewayServiceGrpc;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * Binds each method of the gRPC service to the class that implements it. RegisterNode, GetNodes and WatchNodes reply
@@ -75,13 +77,13 @@ public final class GatewayService implements BindableService {
                 registry, renewer, settings, quotas, lostBranches, threads.lists, lists, envelope, clock, startedAt);
         this.recovery = new RecoveryService(registry, tenants.state(), envelope, clock);
         this.leader = new LeaderService(registry, nodes.claims(), splits, messages, envelope, threads.lists, clock);
-        HeartbeatMessages replies = new HeartbeatMessages(registry, nodes.duplicates(), envelope);
+        Optional<Rollout> rollout = tenants.enrollment().rollout();
+        HeartbeatMessages replies = new HeartbeatMessages(registry, nodes.duplicates(), rollout, envelope);
         this.heartbeats =
                 new HeartbeatService(renewer, forwarding.noOwnerRetry(), replies, registry.freshness(), threads.lists);
         this.watch = new WatchService(
                 registry, nodes.feed(), lostBranches, lists, new ChangeMessages(messages, ticker), envelope);
-        this.health =
-                new HealthService(registry, readiness, tenants.enrollment().rollout(), envelope, clock);
+        this.health = new HealthService(registry, readiness, rollout, envelope, clock);
     }
 
     public LeaseRenewer renewer() {

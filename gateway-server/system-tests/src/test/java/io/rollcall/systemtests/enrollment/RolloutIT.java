@@ -5,11 +5,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.rollcall.client.ClusterMember;
+import io.rollcall.client.ClusterWatch;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayClientBuilder;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.NodeCredentials;
+import io.rollcall.client.NodeDescription;
+import io.rollcall.client.NodeSession;
+import io.rollcall.client.SessionState;
+import io.rollcall.client.internal.connection.DueCheck;
+import io.rollcall.client.internal.connection.GatewayChannel;
 import io.rollcall.client.internal.enrollment.Enrollment;
+import io.rollcall.client.internal.enrollment.EnrollmentState;
 import io.rollcall.net.HostPort;
 import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.base.config.NodeIdRange;
@@ -25,6 +41,8 @@ import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.v1.HealthCheckRequest;
+import io.rollcall.v1.HealthCheckResponse;
+import io.rollcall.v1.HeartbeatResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +52,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -184,6 +206,83 @@ class RolloutIT {
             report(node, "an invented version");
             assertThat(outdated()).containsExactly("node/2");
         }
+    }
+
+    @Test
+    void aHeartbeat_carriesTheSameReportAsAHealthCheck() throws Exception {
+        Enrollment enrollment = enrollDirectory();
+        EnrollmentState old = enrollment.state().orElseThrow();
+        enroll(namespace); // This node stays offline, so that the rotation does not advance.
+        admin.admin().namespaces().rotateCa(ADMIN, namespace, false);
+        String current = enroll(namespace).field("version");
+
+        try (GatewayClient client = builder().build()) {
+            assertThat(reportInHeartbeat(client, old.version())).isEqualTo(old.enrollAddresses());
+            assertThat(outdated()).containsExactly("node/1", "node/2");
+            assertThat(reportInHeartbeat(client, current)).isEmpty();
+            assertThat(outdated()).containsExactly("node/2");
+        }
+    }
+
+    private static List<String> reportInHeartbeat(GatewayClient client, String version) throws Exception {
+        CompletableFuture<List<String>> answer = new CompletableFuture<>();
+        GatewayChannel.contextOf(client.channel())
+                .setUpdateChecks(time -> Optional.of(new DueCheck(version, answer::complete)));
+        try (NodeSession session = client.register(NodeDescription.of("127.0.0.1", 7000))) {
+            assertThat(session.state()).isEqualTo(SessionState.REGISTERED);
+            return answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aQuietMember_exchangesOnlyHeartbeats_andLearnsOfANewCaFromThem() throws Exception {
+        Enrollment enrollment = enrollDirectory();
+        String enrolled = enrollment.state().orElseThrow().version();
+        List<Object> replies = new CopyOnWriteArrayList<>();
+        try (GatewayClient client =
+                        builder().intercept(recordingReplies(replies)).build();
+                ClusterMember member = client.join(NodeDescription.of("127.0.0.1", 7000))) {
+            member.start(start -> {});
+            ClusterWatch watch = client.watch();
+            await().until(() -> watch.view().isPresent());
+            await().during(Duration.ofSeconds(2)).until(() -> member.view().equals(watch.view()));
+            replies.clear();
+
+            // The period is longer than the longest interval of the update check, and than two of the progress notice.
+            await().during(Duration.ofSeconds(50))
+                    .atMost(Duration.ofSeconds(90))
+                    .failFast(() -> watch.age().orElseThrow().toSeconds() > 20)
+                    .until(() -> replies.stream().allMatch(HeartbeatResponse.class::isInstance));
+
+            admin.admin().namespaces().rotateCa(ADMIN, namespace, false);
+            await().atMost(Duration.ofSeconds(90))
+                    .until(() -> !enrollment.state().orElseThrow().version().equals(enrolled));
+            assertThat(replies).noneMatch(HealthCheckResponse.class::isInstance);
+        }
+    }
+
+    private static ClientInterceptor recordingReplies(List<Object> replies) {
+        return new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+                    @Override
+                    public void start(Listener<R> listener, Metadata headers) {
+                        super.start(
+                                new SimpleForwardingClientCallListener<>(listener) {
+                                    @Override
+                                    public void onMessage(R reply) {
+                                        replies.add(reply);
+                                        super.onMessage(reply);
+                                    }
+                                },
+                                headers);
+                    }
+                };
+            }
+        };
     }
 
     @Test

@@ -56,20 +56,34 @@ public final class SystemScheduler implements SessionScheduler {
         }
     }
 
-    private synchronized void onDue(long taskGeneration, Runnable task) {
-        if (isClosed || taskGeneration != generation) {
+    private void onDue(long taskGeneration, Runnable task) {
+        // Start the worker without holding the lock. The worker would otherwise wake up only to wait for it.
+        if (!markDue(taskGeneration, task)) {
             return;
         }
+        try {
+            SharedThreads.INSTANCE.execute(this::runDueTasks);
+        } catch (OutOfMemoryError e) {
+            log.warn("Cannot create a thread for a session or watch; retrying in 1 s: {}", e.getMessage());
+            retryLater(taskGeneration, task);
+        }
+    }
+
+    /** Makes the task the next one to run, unless it has been replaced. Returns whether a worker must be started. */
+    private synchronized boolean markDue(long taskGeneration, Runnable task) {
+        if (isClosed || taskGeneration != generation) {
+            return false;
+        }
         due = task;
-        if (!isBusy) {
-            isBusy = true;
-            try {
-                SharedThreads.INSTANCE.execute(this::runDueTasks);
-            } catch (OutOfMemoryError e) {
-                markIdle();
-                log.warn("Cannot create a thread for a session or watch; retrying in 1 s: {}", e.getMessage());
-                schedule(Duration.ofSeconds(1), task);
-            }
+        boolean needsWorker = !isBusy;
+        isBusy = true;
+        return needsWorker;
+    }
+
+    private synchronized void retryLater(long taskGeneration, Runnable task) {
+        markIdle();
+        if (taskGeneration == generation) {
+            schedule(Duration.ofSeconds(1), task);
         }
     }
 

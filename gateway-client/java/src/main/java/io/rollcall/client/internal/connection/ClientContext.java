@@ -3,6 +3,7 @@ package io.rollcall.client.internal.connection;
 import io.rollcall.client.NodeSession;
 import io.rollcall.client.internal.credentials.SpiffeId;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
@@ -14,6 +15,7 @@ public final class ClientContext {
     private final RetryingCalls calls;
     private final SpiffeId identity;
     private final List<NodeSession> sessions = new CopyOnWriteArrayList<>();
+    private volatile DueCheck.Source updateChecks = time -> Optional.empty();
     private volatile String failure = "";
 
     public ClientContext(RetryingCalls calls, SpiffeId identity) {
@@ -34,6 +36,15 @@ public final class ClientContext {
         return identity.nodeId()
                 .orElseThrow(() -> new IllegalStateException(
                         identity.uri() + " is not a node; this operation requires a node certificate"));
+    }
+
+    /** Returns the source of the checks that heartbeats carry. It has none unless the client renews its credentials. */
+    public DueCheck.Source updateChecks() {
+        return updateChecks;
+    }
+
+    public void setUpdateChecks(DueCheck.Source source) {
+        updateChecks = source;
     }
 
     public void closeWithClient(NodeSession session) {

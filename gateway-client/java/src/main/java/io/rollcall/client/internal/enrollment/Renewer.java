@@ -156,8 +156,10 @@ public final class Renewer implements Renewal {
      *     {@link UpdateCheck#report} does. It returns the addresses at which to renew now, or an empty list if no
      *     renewal is needed.
      */
-    public void checkForUpdates(Function<EnrollmentState, List<String>> gateway) {
-        new UpdateCheck(directory, isWritable, gateway, this::renewEarly, checks, random).schedule();
+    public UpdateCheck checkForUpdates(Function<EnrollmentState, List<String>> gateway) {
+        UpdateCheck check = new UpdateCheck(directory, isWritable, gateway, this::renewEarly, checks, random);
+        check.start();
+        return check;
     }
 
     private void renewEarly(List<String> addresses) {

@@ -5,6 +5,7 @@ import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.internal.concurrent.SessionScheduler;
 import io.rollcall.client.internal.connection.ConnectionFault;
+import io.rollcall.client.internal.connection.DueCheck;
 import io.rollcall.client.internal.connection.Failures;
 import io.rollcall.client.internal.connection.GatewayChannel;
 import io.rollcall.client.internal.connection.RetryingCalls;
@@ -13,6 +14,8 @@ import io.rollcall.v1.HealthCheckRequest;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -27,13 +30,23 @@ import org.slf4j.LoggerFactory;
  * renews the credentials early, because a renewal also fetches the current addresses and CAs. Each check renews at most
  * once. The {@link Renewer} then finds the new files as if another process had written them.
  *
- * <p>The intervals are random, so that the nodes do not all renew at once. Runs on its scheduler only.
+ * <p>If the client has a session, the last heartbeat before a check falls due carries that check. If no such heartbeat
+ * is acknowledged in time, the check makes a call of its own.
+ *
+ * <p>The intervals are random, so that the nodes do not all renew at once. {@link #within} may be called from any
+ * thread, and everything else runs on the scheduler.
  */
-public final class UpdateCheck {
+public final class UpdateCheck implements DueCheck.Source {
 
     private static final Logger log = LoggerFactory.getLogger(UpdateCheck.class);
     private static final long MIN_INTERVAL_MILLIS = 30_000;
     static final long MAX_INTERVAL_MILLIS = 45_000;
+
+    /**
+     * How much earlier than planned a heartbeat may carry a check. Without this limit, a node with a long heartbeat
+     * interval would check in each of its extra heartbeats, such as those that follow its updates.
+     */
+    private static final Duration MAX_LEAD = Duration.ofSeconds(20);
 
     /**
      * How long to wait after a renewal before reporting that the new CAs are installed. The report can let a CA
@@ -64,12 +77,21 @@ public final class UpdateCheck {
     private final SessionScheduler scheduler;
     private final RandomGenerator random;
 
+    /**
+     * When the next check falls due, as a {@link SessionScheduler#nanoTime} value. Empty while no heartbeat may carry
+     * the check, which is the case while a check is in progress, and during the {@link #REPORT_DELAY}.
+     */
+    private volatile OptionalLong dueAt = OptionalLong.empty();
+
+    /** The latest result of {@code isWritable}, which is too expensive to call for each check in a heartbeat. */
+    private volatile boolean wasWritable;
+
     private int timeouts;
     private int missedChecks;
     private int nextRenewal = FIRST_RENEWAL;
 
     /**
-     * Creates the check, which does not run until {@link #schedule} is called.
+     * Creates the check, which does not run until {@link #start} is called.
      *
      * @param isWritable returns whether this process may write to the credentials directory. Calling it costs many
      *     system calls.
@@ -119,15 +141,52 @@ public final class UpdateCheck {
         }
     }
 
-    void schedule() {
-        scheduler.schedule(Duration.ofMillis(random.nextLong(MIN_INTERVAL_MILLIS, MAX_INTERVAL_MILLIS)), this::run);
+    void start() {
+        checkWritable();
+        dueAt = scheduleNext();
     }
 
-    private void run() {
-        schedule();
+    @Override
+    public Optional<DueCheck> within(Duration time) {
+        OptionalLong next = dueAt;
+        if (!wasWritable
+                || next.isEmpty()
+                || next.getAsLong() - scheduler.nanoTime() > Math.min(time.toNanos(), MAX_LEAD.toNanos())) {
+            return Optional.empty();
+        }
         try {
-            if (isWritable.getAsBoolean()) {
-                check(directory.get());
+            String version = directory.get().version();
+            return Optional.of(new DueCheck(version, addresses -> onHeartbeatAnswer(version, addresses)));
+        } catch (RuntimeException e) {
+            // The heartbeat must not fail. The check's own call meets the same error, and warns about it.
+            log.debug("Cannot read the version of the gateways' addresses and CAs for a heartbeat", e);
+            return Optional.empty();
+        }
+    }
+
+    private void onHeartbeatAnswer(String version, List<String> addresses) {
+        dueAt = OptionalLong.empty();
+        scheduler.schedule(Duration.ZERO, () -> run(() -> applyAnswer(version, addresses)));
+    }
+
+    private OptionalLong scheduleNext() {
+        Duration delay = Duration.ofMillis(random.nextLong(MIN_INTERVAL_MILLIS, MAX_INTERVAL_MILLIS));
+        scheduler.schedule(delay, () -> run(this::call));
+        return OptionalLong.of(scheduler.nanoTime() + delay.toNanos());
+    }
+
+    /**
+     * Runs one check, and schedules the next.
+     *
+     * @param check returns whether the directory now has new addresses or CAs
+     */
+    private void run(BooleanSupplier check) {
+        dueAt = OptionalLong.empty();
+        OptionalLong next = scheduleNext();
+        try {
+            if (check.getAsBoolean()) {
+                scheduler.schedule(REPORT_DELAY, () -> run(this::call));
+                return;
             }
         } catch (RuntimeException e) {
             // Log no warning if the gateway is unreachable, because the client's sessions and watches already log the
@@ -138,6 +197,7 @@ public final class UpdateCheck {
                 log.warn("Cannot fetch the gateways' current addresses and CAs; will retry: {}", e.getMessage());
             }
         }
+        dueAt = next;
     }
 
     /** Counts a failed check, and returns whether enough have failed to try a renewal. */
@@ -150,7 +210,16 @@ public final class UpdateCheck {
         return ++timeouts % TIMEOUTS_PER_RENEWAL == 0;
     }
 
-    private void check(EnrollmentState state) {
+    private boolean checkWritable() {
+        wasWritable = isWritable.getAsBoolean();
+        return wasWritable;
+    }
+
+    private boolean call() {
+        if (!checkWritable()) {
+            return false;
+        }
+        EnrollmentState state = directory.get();
         List<String> addresses;
         try {
             addresses = gateway.apply(state);
@@ -163,16 +232,18 @@ public final class UpdateCheck {
             }
             renewal.accept(List.of());
             nextRenewal = missedChecks + RENEWAL_INTERVAL;
-            return;
+            return false;
         }
+        return applyAnswer(state.version(), addresses);
+    }
+
+    private boolean applyAnswer(String reportedVersion, List<String> addresses) {
         timeouts = 0;
         missedChecks = 0;
         nextRenewal = FIRST_RENEWAL;
-        if (!addresses.isEmpty()) {
+        if (!addresses.isEmpty() && checkWritable()) {
             renewal.accept(addresses);
         }
-        if (!directory.get().version().equals(state.version())) {
-            scheduler.schedule(REPORT_DELAY, this::run);
-        }
+        return !directory.get().version().equals(reportedVersion);
     }
 }

@@ -84,10 +84,14 @@ public final class HeartbeatSender {
             unaryCallsLeft.decrementAndGet();
             return sendUnary(request, timeout);
         }
-        presentTokenIfNeeded(request, timeout);
+        // Look up the channel before each heartbeat, because the channel is replaced when the credentials change.
+        ServerChannel server = calls.preferred();
+        if (presentTokenIfNeeded(server, request, timeout)) {
+            server = calls.preferred(); // The call may have failed over to another gateway.
+        }
         GatewayException failure;
         try {
-            return sendOnStream(request, timeout);
+            return sendOnStream(server, request, timeout);
         } catch (GatewayException e) {
             if (Failures.hasCode(e, Status.Code.DEADLINE_EXCEEDED)
                     || e.retryAfter().isPresent() // The gateway requested a delay, so do not retry now.
@@ -106,38 +110,39 @@ public final class HeartbeatSender {
      * Sends an additional unary heartbeat if the token has changed or expires soon. The gateway raises an alarm about
      * nodes that keep using a token that is about to expire. A stream sends the token only when it is opened, so
      * without this call the gateway would see neither a renewed token nor the continued use of the old one.
+     *
+     * @return whether a call was made
      */
-    private void presentTokenIfNeeded(HeartbeatRequest request, Duration timeout) {
-        Optional<Validity> token =
-                calls.preferred().token() instanceof BearerToken bearer ? bearer.validity() : Optional.empty();
+    private boolean presentTokenIfNeeded(ServerChannel server, HeartbeatRequest request, Duration timeout) {
+        Optional<Validity> token = server.token() instanceof BearerToken bearer ? bearer.validity() : Optional.empty();
         Optional<Validity> presented = previousToken;
         boolean hasChanged = !token.equals(presented);
         boolean expiresSoon = token.isPresent() && token.get().expiresSoon(Instant.now());
         previousToken = token;
-        if (stream != null && (hasChanged || expiresSoon)) {
-            try {
-                sendUnary(request, timeout);
-            } catch (GatewayException e) {
-                // A refusal of this extra heartbeat is not fatal, because the stream works for as long as the token
-                // with which it was opened is valid.
-                if (Failures.hasCode(e, Status.Code.RESOURCE_EXHAUSTED)) {
-                    previousToken = presented; // The next heartbeat presents the token again.
-                } else if (!Failures.hasCode(e, Status.Code.UNAUTHENTICATED)) {
-                    throw e;
-                } else if (hasChanged) {
-                    log.warn("The new token cannot be used: {}", e.getMessage());
-                }
+        if (stream == null || !(hasChanged || expiresSoon)) {
+            return false;
+        }
+        try {
+            sendUnary(request.toBuilder().clearEnrollmentVersion().build(), timeout);
+        } catch (GatewayException e) {
+            // A refusal of this extra heartbeat is not fatal, because the stream works for as long as the token with
+            // which it was opened is valid.
+            if (Failures.hasCode(e, Status.Code.RESOURCE_EXHAUSTED)) {
+                previousToken = presented; // The next heartbeat presents the token again.
+            } else if (!Failures.hasCode(e, Status.Code.UNAUTHENTICATED)) {
+                throw e;
+            } else if (hasChanged) {
+                log.warn("The new token cannot be used: {}", e.getMessage());
             }
         }
+        return true;
     }
 
     private HeartbeatResponse sendUnary(HeartbeatRequest request, Duration timeout) {
         return calls.call(GatewayServiceGrpc.getHeartbeatMethod(), request, timeout);
     }
 
-    private HeartbeatResponse sendOnStream(HeartbeatRequest request, Duration timeout) {
-        // Look up the channel before each heartbeat, because the channel is replaced when the credentials change.
-        ServerChannel server = calls.preferred();
+    private HeartbeatResponse sendOnStream(ServerChannel server, HeartbeatRequest request, Duration timeout) {
         HeartbeatStream current = stream;
         if (current == null || !current.isOpenOn(server)) {
             close();

@@ -13,6 +13,7 @@ import io.rollcall.client.internal.concurrent.Backoff;
 import io.rollcall.client.internal.concurrent.LongBackoff;
 import io.rollcall.client.internal.concurrent.SessionScheduler;
 import io.rollcall.client.internal.connection.ClientContext;
+import io.rollcall.client.internal.connection.DueCheck;
 import io.rollcall.client.internal.connection.Failures;
 import io.rollcall.client.internal.connection.Replies;
 import io.rollcall.client.internal.connection.RetryingCalls;
@@ -202,7 +203,6 @@ public final class SessionLoop {
                 isLockedOut = true;
                 end(SessionState.EVICTED);
             } else if (!state.isTerminal()) {
-
                 notifier.recordFailure(e);
                 applyRetryDelay(e);
                 if (Failures.needsIntervention(e)) {
@@ -295,7 +295,12 @@ public final class SessionLoop {
 
     private void sendHeartbeat() {
         isHeartbeatDue = false;
-        HeartbeatResponse reply = heartbeats.send(heartbeatRequest(), deadline());
+        // Let this heartbeat carry the update check if the next one could be too late for it.
+        Optional<DueCheck> check = client.updateChecks().within(HeartbeatGrid.maxDelay(interval()));
+        HeartbeatRequest request = heartbeatRequest()
+                .setEnrollmentVersion(check.map(DueCheck::version).orElse(""))
+                .build();
+        HeartbeatResponse reply = heartbeats.send(request, deadline());
         recordResponse();
         Registration latest = Replies.withTiming(current(), reply);
         registration = latest;
@@ -305,6 +310,7 @@ public final class SessionLoop {
             registerAgain();
         } else {
             awaitsFirstHeartbeat = false;
+            check.ifPresent(sent -> sent.onAnswer().accept(reply.getRenewalAddressesList()));
             updates.onHeartbeat(Replies.revision(reply), latest.revision());
             if (updates.dueIn().filter(Duration::isZero).isPresent()) {
                 sendUpdate();
@@ -499,7 +505,8 @@ public final class SessionLoop {
      * any other reason, the node registers with a new incarnation.
      */
     private Registration resolveInDoubt(GatewayException refusal, Duration timeout, NodeDescription details) {
-        HeartbeatResponse reply = calls.call(GatewayServiceGrpc.getHeartbeatMethod(), heartbeatRequest(), deadline());
+        HeartbeatResponse reply = calls.call(
+                GatewayServiceGrpc.getHeartbeatMethod(), heartbeatRequest().build(), deadline());
         SessionEnd cause = reply.getEnded();
         if ((cause == SessionEnd.SESSION_END_REPLACED && !options.isExclusive())
                 || cause == SessionEnd.SESSION_END_REMOVED
@@ -535,11 +542,8 @@ public final class SessionLoop {
                 .build();
     }
 
-    private HeartbeatRequest heartbeatRequest() {
-        return HeartbeatRequest.newBuilder()
-                .setNodeId(nodeId)
-                .setIncarnation(incarnation)
-                .build();
+    private HeartbeatRequest.Builder heartbeatRequest() {
+        return HeartbeatRequest.newBuilder().setNodeId(nodeId).setIncarnation(incarnation);
     }
 
     private void onRegistered(Registration newRegistration) {
@@ -569,7 +573,9 @@ public final class SessionLoop {
     private synchronized void scheduleHeartbeat() {
         Revision seen = lastSeen;
         lastSeen = null;
-        Duration delay = isHeartbeatDue || (seen != null && hasEpochEnded(seen)) ? Duration.ZERO : jittered(interval());
+        Duration delay = isHeartbeatDue || (seen != null && hasEpochEnded(seen))
+                ? Duration.ZERO
+                : HeartbeatGrid.delay(interval(), Instant.now(), random);
         scheduleStep(updates.dueIn().filter(due -> due.compareTo(delay) < 0).orElse(delay));
     }
 
@@ -751,14 +757,6 @@ public final class SessionLoop {
     private Duration deadline() {
         Duration interval = interval();
         return interval.compareTo(MIN_DEADLINE) > 0 ? interval : MIN_DEADLINE;
-    }
-
-    /**
-     * Randomly varies the interval by up to 10%, so that nodes that started together do not keep sending heartbeats at
-     * the same moment.
-     */
-    private Duration jittered(Duration interval) {
-        return Duration.ofNanos(Math.round(interval.toNanos() * (0.9 + random.nextDouble() / 5)));
     }
 
     private long freshIncarnation() {

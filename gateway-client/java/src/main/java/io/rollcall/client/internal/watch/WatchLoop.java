@@ -1,5 +1,6 @@
 package io.rollcall.client.internal.watch;
 
+import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.GatewayException;
@@ -12,8 +13,10 @@ import io.rollcall.client.internal.concurrent.LongBackoff;
 import io.rollcall.client.internal.concurrent.SessionScheduler;
 import io.rollcall.client.internal.connection.Failures;
 import io.rollcall.client.internal.connection.GatewayState;
+import io.rollcall.client.internal.connection.ReplyObserver;
 import io.rollcall.client.internal.connection.RetryingCalls;
 import io.rollcall.v1.GatewayServiceGrpc;
+import io.rollcall.v1.HeartbeatResponse;
 import io.rollcall.v1.WatchNodesResponse;
 import java.time.Duration;
 import java.util.List;
@@ -41,6 +44,7 @@ public final class WatchLoop {
     private final Backoff backoff;
     private final LongBackoff longBackoff;
     private final ViewAssembler assembler;
+    private final ReplyObserver heartbeats = this::onReply;
     private volatile boolean isClosed;
     /** When the view was last known to be current, as a {@link SessionScheduler#nanoTime} value. */
     private volatile long confirmedAt;
@@ -75,6 +79,7 @@ public final class WatchLoop {
     }
 
     public void start() {
+        calls.addObserver(heartbeats);
         scheduler.schedule(Duration.ZERO, this::runStream);
     }
 
@@ -166,6 +171,20 @@ public final class WatchLoop {
         }
     }
 
+    /**
+     * Counts the reply to a heartbeat as a confirmation of the view if both have the same revision. The gateway sends no
+     * progress notifications to an idle watch while it acknowledges the client's heartbeats.
+     */
+    private void onReply(Revision revision, Message reply) {
+        ClusterView view = assembler.unfilteredView();
+        if (reply instanceof HeartbeatResponse heartbeat
+                && heartbeat.getStateAgeMs() == 0
+                && view != null
+                && view.revision().equals(revision)) {
+            confirmedAt = scheduler.nanoTime();
+        }
+    }
+
     private void reportOutage(GatewayException cause) {
         GatewayException previous = outage;
         outage = cause;
@@ -231,6 +250,7 @@ public final class WatchLoop {
     /** Stops the stream, and keeps the last view. May be called repeatedly, and from a listener. */
     public void close() {
         isClosed = true;
+        calls.removeObserver(heartbeats);
         scheduler.close();
         subscriptions.forEach(subscription -> subscription.afterEvent.run());
     }

@@ -9,11 +9,13 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.rollcall.client.CredentialsException;
 import io.rollcall.client.EnrollmentException;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.ManualScheduler;
 import io.rollcall.client.NodeCredentials;
+import io.rollcall.client.internal.connection.DueCheck;
 import io.rollcall.client.internal.connection.Failures;
 import io.rollcall.testing.TestPorts;
 import java.io.IOException;
@@ -34,6 +36,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class UpdateCheckTest {
+    private static final Duration ONE_DAY = Duration.ofDays(1);
+
     private final ManualScheduler scheduler = new ManualScheduler();
     private final List<String> reports = new ArrayList<>();
     private final List<List<String>> renewals = new ArrayList<>();
@@ -42,13 +46,20 @@ class UpdateCheckTest {
     private Status failure = Status.UNAVAILABLE;
     private boolean isNodePortUp = true;
     private boolean isEnrollPortUp = true;
+    private boolean isWritable = true;
+    private boolean isReadable = true;
+    private UpdateCheck check;
 
     @BeforeEach
     void start() {
-        new UpdateCheck(this::state, () -> true, this::report, this::renew, scheduler, new Random(1)).schedule();
+        check = new UpdateCheck(this::state, () -> isWritable, this::report, this::renew, scheduler, new Random(1));
+        check.start();
     }
 
     private EnrollmentState state() {
+        if (!isReadable) {
+            throw new CredentialsException("enrollment.json is lost");
+        }
         return new EnrollmentState(
                 "alpha",
                 "node/1",
@@ -98,6 +109,82 @@ class UpdateCheckTest {
 
         assertThat(reports).containsExactly("1", "1", "1", "2", "2");
         assertThat(renewals).containsExactly(List.of("new:8091"));
+    }
+
+    /** Answers a check that a heartbeat carries, as the gateway would. */
+    private void answer(DueCheck due) {
+        due.onAnswer().accept(due.version().equals(current) ? List.of() : List.of("new:8091"));
+        assertThat(check.within(ONE_DAY)).as("a second heartbeat").isEmpty();
+        assertThat(scheduler.delay()).isZero();
+        scheduler.runNext();
+    }
+
+    /** Lets the time pass until a heartbeat can carry the next check, and returns that check. */
+    private DueCheck awaitDueCheck() {
+        scheduler.sleep(scheduler.delay().minusSeconds(5));
+        return check.within(Duration.ofSeconds(5)).orElseThrow();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6, 5, false", "5, 5, true", "0, 5, true", "20, 33, true", "21, 3600, false"})
+    void aHeartbeat_carriesTheCheck_onlyIfTheNextOneCouldBeTooLate(int dueIn, int nextHeartbeat, boolean carries) {
+        scheduler.sleep(scheduler.delay().minusSeconds(dueIn));
+
+        assertThat(check.within(Duration.ofSeconds(nextHeartbeat)).isPresent()).isEqualTo(carries);
+    }
+
+    @Test
+    void aCheckInAHeartbeat_replacesTheCall_butNotTheReportOfARenewal() {
+        answer(awaitDueCheck());
+        current = "2";
+        answer(awaitDueCheck());
+        assertThat(renewals).containsExactly(List.of("new:8091"));
+        assertThat(reports).isEmpty();
+
+        assertThat(check.within(ONE_DAY))
+                .as("other processes need time to reload the files")
+                .isEmpty();
+        assertThat(scheduler.delay()).isEqualTo(Duration.ofSeconds(15));
+        scheduler.runNext();
+        assertThat(reports).containsExactly("2");
+        assertThat(awaitDueCheck().version()).isEqualTo("2");
+    }
+
+    @Test
+    void aCheckInAnUnansweredHeartbeat_remainsDue_andFindsAMovedPortAtTheSecondFailure() {
+        isNodePortUp = false;
+        for (int expected : List.of(0, 1)) {
+            awaitDueCheck();
+            run(1);
+            assertThat(renewals).hasSize(expected);
+        }
+    }
+
+    @Test
+    void anAnswerInAHeartbeat_endsASeriesOfFailures() {
+        isNodePortUp = false;
+        run(1);
+        answer(awaitDueCheck());
+        run(1);
+
+        assertThat(renewals).isEmpty();
+    }
+
+    @Test
+    void aHeartbeat_carriesNoCheck_ifTheDirectoryIsReadOnlyOrUnreadable() {
+        isWritable = false;
+        current = "2";
+        answer(awaitDueCheck());
+        assertThat(renewals).isEmpty();
+        scheduler.sleep(scheduler.delay());
+        assertThat(check.within(ONE_DAY)).isEmpty();
+
+        isWritable = true;
+        current = "1";
+        run(1);
+        awaitDueCheck();
+        isReadable = false;
+        assertThat(check.within(ONE_DAY)).isEmpty();
     }
 
     @Test

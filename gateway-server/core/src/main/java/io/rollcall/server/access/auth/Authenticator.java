@@ -207,8 +207,9 @@ public record Authenticator(
      */
     public OpenStream registerStream(
             Authentication authentication, RequiredCredentials required, Consumer<RefusedException> closeCall) {
-        OpenStream stream = new OpenStream(authentication, required, closeCall);
+        OpenStream stream = new OpenStream(authentication, required, closeCall, connections::now);
         authentication.connection().streams().add(stream);
+        connections.requestSweep(authentication.connection());
         return stream;
     }
 }

@@ -28,12 +28,13 @@ public final class Connection {
     private final Supplier<X509Certificate[]> chain;
     private final Runnable disconnect;
     private final Set<OpenStream> streams = ConcurrentHashMap.newKeySet();
+    private final LastHeartbeat lastHeartbeat = new LastHeartbeat();
     private volatile Validation validation;
     private final Authentication certificateOnly;
     private volatile @Nullable Authentication last;
     private volatile boolean skipNextSweep;
     private volatile long presentedAtMillis;
-    private volatile long streamOpenAtMillis;
+    private volatile long streamEndedAtMillis;
 
     private final AtomicReference<@Nullable RefusedException> refusal = new AtomicReference<>();
 
@@ -62,6 +63,10 @@ public final class Connection {
 
     public Caller caller() {
         return caller;
+    }
+
+    public LastHeartbeat lastHeartbeat() {
+        return lastHeartbeat;
     }
 
     TokenPresenter presenter() {
@@ -118,23 +123,29 @@ public final class Connection {
         presentedAtMillis = now;
     }
 
-    void recordStreamOpen(long now) {
-        streamOpenAtMillis = now;
+    /** Records the end of a stream that needed a token. */
+    void recordStreamEnded(long now) {
+        streamEndedAtMillis = now;
     }
 
-    private Instant activeAt() {
-        return Instant.ofEpochMilli(Math.max(presentedAtMillis, streamOpenAtMillis));
+    private Instant activeAt(long now) {
+        for (OpenStream stream : streams) {
+            if (stream.showsActivity()) {
+                return Instant.ofEpochMilli(now);
+            }
+        }
+        return Instant.ofEpochMilli(Math.max(presentedAtMillis, streamEndedAtMillis));
     }
 
     /** Returns the credentials that were last used on this connection, or empty if no token has been accepted on it. */
-    Optional<CredentialUse> credentialUse() {
+    Optional<CredentialUse> credentialUse(long now) {
         return Optional.ofNullable(last)
                 .map(Authentication::token)
                 .map(token -> new CredentialUse(
                         validation.path().lifetime(),
                         token.lifetime(),
                         Instant.ofEpochMilli(presentedAtMillis),
-                        activeAt()));
+                        activeAt(now)));
     }
 
     Set<OpenStream> streams() {

@@ -5,8 +5,11 @@ import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.TenantQueue;
 import io.rollcall.server.base.threads.CatchAll;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -17,6 +20,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Closes the connections and streams whose credentials are no longer valid (I2). One check of all connections of a
  * namespace is called a sweep.
+ *
+ * <p>Valid credentials stay valid until they expire or the namespace's trust policy changes. A namespace is therefore
+ * swept only after one of these events, or after a connection or stream has opened, and costs nothing while it is quiet.
  *
  * <p>A single thread sweeps all namespaces, and one tenant may have many connections that are expensive to check. Each
  * sweep is therefore split into tasks of about 5 ms, and the tenants take turns running one task each. If a tenant is a
@@ -34,7 +40,25 @@ public final class ConnectionSweeper {
     private final Ticker ticker;
     private final AtomicBoolean isSweepDue = new AtomicBoolean();
     private final Set<NamespaceName> inProgress = new HashSet<>();
+    private final Map<NamespaceName, Sweep> latest = new HashMap<>();
     private final TenantQueue<Runnable> turns = new TenantQueue<>();
+
+    /** One sweep of a namespace. */
+    private static final class Sweep {
+        /** The generation of the trust policy when the sweep began; see {@link Connections#generationOf}. */
+        final OptionalLong generation;
+
+        /** The earliest expiry among the credentials checked so far, in milliseconds since the epoch. */
+        long validUntil = Long.MAX_VALUE;
+
+        Sweep(OptionalLong generation) {
+            this.generation = generation;
+        }
+
+        boolean isOutdated(OptionalLong currentGeneration, long now) {
+            return currentGeneration.isEmpty() || !currentGeneration.equals(generation) || now >= validUntil;
+        }
+    }
 
     /** @param thread a single thread that runs tasks in the order of their submission */
     public ConnectionSweeper(Connections connections, Executor thread, Ticker ticker) {
@@ -54,19 +78,26 @@ public final class ConnectionSweeper {
     }
 
     /**
-     * Starts to sweep each namespace that is not already being swept. Call this method every second, on the sweeper's
-     * thread.
+     * Starts to sweep each namespace whose latest sweep is complete and outdated. Call this method every second, on the
+     * sweeper's thread.
      */
     public void sweep() {
+        connections.drainSweepRequests(latest::remove);
+        latest.keySet().retainAll(connections.byNamespace().keySet());
+        long now = connections.now();
         connections.byNamespace().forEach((namespace, open) -> {
-            if (inProgress.add(namespace)) {
-                scheduleTurn(namespace, open.iterator());
+            OptionalLong generation = connections.generationOf(namespace);
+            Sweep previous = latest.get(namespace);
+            if ((previous == null || previous.isOutdated(generation, now)) && inProgress.add(namespace)) {
+                Sweep sweep = new Sweep(generation);
+                latest.put(namespace, sweep);
+                scheduleTurn(namespace, sweep, open.iterator());
             }
         });
     }
 
-    private void scheduleTurn(NamespaceName namespace, Iterator<Connection> remaining) {
-        turns.add(connections.tenantOf(namespace), () -> runTurn(namespace, remaining));
+    private void scheduleTurn(NamespaceName namespace, Sweep sweep, Iterator<Connection> remaining) {
+        turns.add(connections.tenantOf(namespace), () -> runTurn(namespace, sweep, remaining));
         try {
             thread.execute(() -> turns.takeTurn(1).forEach(Runnable::run));
         } catch (RejectedExecutionException shuttingDown) {
@@ -74,24 +105,30 @@ public final class ConnectionSweeper {
         }
     }
 
-    private void runTurn(NamespaceName namespace, Iterator<Connection> remaining) {
+    private void runTurn(NamespaceName namespace, Sweep sweep, Iterator<Connection> remaining) {
         long start = ticker.read();
         while (remaining.hasNext()) {
-            check(remaining.next());
+            check(remaining.next(), sweep);
             if (remaining.hasNext() && ticker.read() - start >= TURN_NANOS) {
-                scheduleTurn(namespace, remaining);
+                scheduleTurn(namespace, sweep, remaining);
                 return;
             }
         }
         inProgress.remove(namespace);
     }
 
-    private void check(Connection connection) {
+    private void check(Connection connection, Sweep sweep) {
         // One failure must not prevent the remaining connections from being checked.
-        CatchAll.failureOf(() -> connections.sweep(connection)).ifPresent(e -> connection
-                .caller()
-                .addTo(log.atError())
-                .setCause(e)
-                .log("Failed to check a connection of {}; the next periodic check will retry", connection.caller()));
+        CatchAll.failureOf(() -> sweep.validUntil = Math.min(sweep.validUntil, connections.sweep(connection)))
+                .ifPresent(e -> {
+                    sweep.validUntil = Connections.NEXT_SWEEP;
+                    connection
+                            .caller()
+                            .addTo(log.atError())
+                            .setCause(e)
+                            .log(
+                                    "Failed to check a connection of {}; the next periodic check will retry",
+                                    connection.caller());
+                });
     }
 }

@@ -22,10 +22,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,8 +35,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tracks open connections and checks that their credentials are still valid. A connection is checked on each of its
- * calls. Because connections and streams may be idle for hours, {@link ConnectionSweeper} also checks all of them
- * periodically, which is called a sweep.
+ * calls. Because connections and streams may be idle for hours, {@link ConnectionSweeper} also checks all of a
+ * namespace's connections whenever one of them may have become invalid, which is called a sweep.
  *
  * <p>Validating a certificate is expensive, so a check repeats the validation only if the namespace's trust policy has
  * changed. Each change gives the policy a new version number, its generation, and each connection remembers the
@@ -60,6 +62,9 @@ public final class Connections {
      */
     private static final Duration RETRY_WHEN_FULL = Duration.ofSeconds(10);
 
+    /** A time that has always passed. {@link #sweep} returns it for a connection that must be checked again at once. */
+    static final long NEXT_SWEEP = Long.MIN_VALUE;
+
     private final TrustPolicies policies;
     private final NamespaceQuotas quotas;
     private final ClientTrustManager trust;
@@ -76,6 +81,9 @@ public final class Connections {
 
     /** The open connections of each caller, oldest first. Most callers have a single connection. */
     private final Map<Caller, List<Connection>> byCaller = new ConcurrentHashMap<>();
+
+    /** The namespaces with a connection or stream that has opened or been refused since {@link #drainSweepRequests}. */
+    private final Set<NamespaceName> sweepRequests = ConcurrentHashMap.newKeySet();
 
     private volatile BiConsumer<Caller, CredentialUse> onClosed = (caller, use) -> {};
 
@@ -126,6 +134,7 @@ public final class Connections {
             connection.refuse(full);
             listener.disconnected(connection.identity(), full);
         }
+        requestSweep(connection);
     }
 
     /** Adds a connection, and returns the namespace's number of open connections, including the new one. */
@@ -149,7 +158,7 @@ public final class Connections {
     }
 
     void closed(Connection connection) {
-        connection.credentialUse().ifPresent(use -> onClosed.accept(connection.caller(), use));
+        connection.credentialUse(now()).ifPresent(use -> onClosed.accept(connection.caller(), use));
         NamespaceName namespace = connection.caller().namespace();
         if (admitted.remove(connection)) {
             quotas.budget().of(namespace).closeConnection();
@@ -183,7 +192,7 @@ public final class Connections {
     public List<CredentialUse> credentialsOf(Caller caller) {
         List<CredentialUse> uses = new ArrayList<>(1);
         byCaller.getOrDefault(caller, List.of())
-                .forEach(connection -> connection.credentialUse().ifPresent(uses::add));
+                .forEach(connection -> connection.credentialUse(now()).ifPresent(uses::add));
         return uses;
     }
 
@@ -299,34 +308,63 @@ public final class Connections {
         return Collections.unmodifiableMap(open);
     }
 
-    /** Closes the connection, or some of its streams, if their credentials are no longer valid. */
-    void sweep(Connection connection) {
+    /** Makes the next periodic check include the connection's namespace. Call this after the change that requires it. */
+    void requestSweep(Connection connection) {
+        sweepRequests.add(connection.caller().namespace());
+    }
+
+    /** Passes each namespace that {@link #requestSweep} has named since the last call to {@code action}. */
+    void drainSweepRequests(Consumer<NamespaceName> action) {
+        for (NamespaceName namespace : sweepRequests) {
+            sweepRequests.remove(namespace);
+            action.accept(namespace);
+        }
+    }
+
+    /**
+     * Returns the generation of the namespace's trust policy. Returns empty if no earlier check can be relied on,
+     * because the namespace is no longer served, or because this gateway may have missed a revocation.
+     */
+    OptionalLong generationOf(NamespaceName namespace) {
+        TrustPolicy policy = policies.find(namespace);
+        return policy == null || freshness.isBehind() ? OptionalLong.empty() : OptionalLong.of(policy.generation());
+    }
+
+    /**
+     * Closes the connection, or some of its streams, if their credentials are no longer valid.
+     *
+     * @return the time at which to check the connection again even if nothing has changed, in milliseconds since the
+     *     epoch
+     */
+    long sweep(Connection connection) {
         if (connection.consumeSweepSkip()) {
-            return;
+            return NEXT_SWEEP;
         }
         long now = now();
-        for (OpenStream stream : connection.streams()) {
-            if (!stream.isAborted() && stream.required() == RequiredCredentials.CERTIFICATE_AND_TOKEN) {
-                connection.recordStreamOpen(now);
-            }
-        }
         try {
             TrustPolicy policy = requireValid(connection, now);
-            connection.streams().forEach(stream -> sweep(connection, policy, stream, now));
+            long validUntil = connection.validation().path().validUntilMillis();
+            for (OpenStream stream : connection.streams()) {
+                validUntil = Math.min(validUntil, sweep(connection, policy, stream, now));
+            }
+            return validUntil;
         } catch (RefusedException e) {
             // requireValid() may already have closed the connection. Close it again, because the client may have opened
             // another stream while the connection was closing.
             connection.close(e);
+            return NEXT_SWEEP;
         }
     }
 
-    private void sweep(Connection connection, TrustPolicy policy, OpenStream stream, long now) {
+    private long sweep(Connection connection, TrustPolicy policy, OpenStream stream, long now) {
         try {
-            stream.requireValid(tokens, policy, now);
+            long validUntil = stream.requireValid(tokens, policy, now);
             requireNotBehind(connection, stream.required());
+            return validUntil;
         } catch (RefusedException e) {
             stream.abort(e);
             closeIfRevoked(connection, e);
+            return NEXT_SWEEP;
         }
     }
 
@@ -340,6 +378,7 @@ public final class Connections {
     private RefusedException close(Connection connection, RefusedException reason) {
         if (connection.close(reason)) {
             listener.disconnected(connection.identity(), reason);
+            requestSweep(connection);
         }
         return reason;
     }

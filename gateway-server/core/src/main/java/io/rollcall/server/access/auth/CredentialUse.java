@@ -8,8 +8,7 @@ import java.time.Instant;
  *
  * @param certificate the lifetime of the certificate or of a CA in its path, whichever expires first
  * @param presentedAt the time of the latest call in which the token was accepted
- * @param activeAt when the connection was last known to be in use. This is at least {@code presentedAt}. While the
- *     connection has an open stream that needs a token, the gateway's periodic check of all connections advances this
- *     time.
+ * @param activeAt when the connection was last known to be in use. This is at least {@code presentedAt}. A connection
+ *     is in use for as long as it has an open stream that needs a token.
  */
 public record CredentialUse(Lifetime certificate, Lifetime token, Instant presentedAt, Instant activeAt) {}

@@ -31,8 +31,7 @@ import java.util.stream.Stream;
 final class NamespaceCredentials {
     /**
      * The gateway normally sees a running node use its credentials at least once per heartbeat interval plus this
-     * margin. The margin is needed because a heartbeat may be late, and because the gateway records only once a second
-     * that a heartbeat stream is still open.
+     * margin. The margin is needed because a heartbeat may be late.
      */
     private static final Duration MARGIN = Duration.ofSeconds(2);
 

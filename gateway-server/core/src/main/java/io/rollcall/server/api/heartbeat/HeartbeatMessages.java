@@ -11,6 +11,7 @@ import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.SessionEnd.Reason;
 import io.rollcall.server.registry.liveness.DuplicateNodeDetector;
 import io.rollcall.server.registry.liveness.RenewableSession;
+import io.rollcall.server.tenant.enroll.Rollout;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
 import io.rollcall.v1.SessionEnd;
@@ -18,13 +19,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the replies to heartbeats. The reply that acknowledges a heartbeat depends only on the namespace's revision,
- * and on the session's heartbeat interval and timeout. One cached reply can therefore be sent to many nodes until the
- * revision changes, so a heartbeat allocates almost nothing. Thread-safe.
+ * Builds the replies to heartbeats. The reply that acknowledges a heartbeat normally depends only on the namespace's
+ * revision, and on the session's heartbeat interval and timeout. One cached reply can therefore be sent to many nodes
+ * until the revision changes, so a heartbeat allocates almost nothing. Thread-safe.
  *
  * @param duplicates the detector that is notified when a heartbeat arrives for a session that has been replaced
+ * @param rollout answers the update checks that heartbeats carry, or empty if the gateway issues no credentials
  */
-public record HeartbeatMessages(Registry registry, DuplicateNodeDetector duplicates, ReplyEnvelope envelope) {
+public record HeartbeatMessages(
+        Registry registry, DuplicateNodeDetector duplicates, Optional<Rollout> rollout, ReplyEnvelope envelope) {
 
     /** The cached acknowledgments of one namespace. */
     private static final class Acknowledgements {
@@ -48,8 +51,18 @@ public record HeartbeatMessages(Registry registry, DuplicateNodeDetector duplica
                 : NodeId.of(request.getNodeId());
     }
 
-    HeartbeatResponse acknowledged(NamespaceName namespace, RenewableSession session) {
-        LeaseTiming timing = session.announcedTiming();
+    /** Returns the acknowledgment of a heartbeat, with the answer to the update check if the heartbeat carries one. */
+    HeartbeatResponse acknowledged(Caller caller, HeartbeatRequest request, RenewableSession session) {
+        HeartbeatResponse reply = cachedAcknowledgment(caller.namespace(), session.announcedTiming());
+        if (request.getEnrollmentVersion().isEmpty() || rollout.isEmpty()) {
+            return reply;
+        }
+        return reply.toBuilder()
+                .addAllRenewalAddresses(rollout.get().check(caller, request.getEnrollmentVersion()))
+                .build();
+    }
+
+    private HeartbeatResponse cachedAcknowledgment(NamespaceName namespace, LeaseTiming timing) {
         NamespaceRegistry served = registry.of(namespace);
         NamespaceState state = served.state();
         Acknowledgements entry = served.runtime().get(Acknowledgements.class, Acknowledgements::new);
@@ -70,8 +83,9 @@ public record HeartbeatMessages(Registry registry, DuplicateNodeDetector duplica
         return cached;
     }
 
-    private static boolean matches(HeartbeatResponse cached, NamespaceState state, LeaseTiming timing) {
+    private boolean matches(HeartbeatResponse cached, NamespaceState state, LeaseTiming timing) {
         return cached.getRevision() == state.revision()
+                && cached.getStateAgeMs() == envelope.freshness().age().toMillis()
                 && cached.getHeartbeatIntervalMs() == timing.intervalMillis()
                 && cached.getNodeTimeoutMs() == timing.timeoutMillis();
     }

@@ -2,6 +2,7 @@ package io.rollcall.server.api.heartbeat;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.rollcall.server.access.auth.LastHeartbeat;
 import io.rollcall.server.access.grpc.CurrentCall;
 import io.rollcall.server.base.error.NoOwnerRetry;
 import io.rollcall.server.base.error.Replies;
@@ -38,20 +39,22 @@ public record HeartbeatService(
         long incarnation = request.getIncarnation();
         RenewableSession session = renewer.tryRenew(namespace, id, incarnation, renewer.now());
         if (session != null) {
-            Replies.send(reply, messages.acknowledged(namespace, session));
+            Replies.send(reply, messages.acknowledged(caller, request, session));
             return;
         }
         Replies.send(
                 reply,
                 renewer.renew(namespace, id, incarnation),
                 renewal -> renewal.isPresent()
-                        ? messages.acknowledged(namespace, renewal.get().session())
+                        ? messages.acknowledged(caller, request, renewal.get().session())
                         : messages.notFound(namespace, id, incarnation));
     }
 
     /** Opens a stream of heartbeats; see {@link KeepAliveService}. */
     public StreamObserver<HeartbeatRequest> keepAlive(StreamObserver<HeartbeatResponse> reply) {
-        return new KeepAliveService(CurrentCall.caller(), this, (ServerCallStreamObserver<HeartbeatResponse>) reply)
+        return new KeepAliveService(CurrentCall.caller(), LastHeartbeat.current(), this, (ServerCallStreamObserver<
+                                HeartbeatResponse>)
+                        reply)
                 .start();
     }
 }

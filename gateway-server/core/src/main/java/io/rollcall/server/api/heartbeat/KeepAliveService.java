@@ -2,6 +2,7 @@ package io.rollcall.server.api.heartbeat;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.rollcall.server.access.auth.LastHeartbeat;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.liveness.LeaseRenewer.Renewal;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
     private final Caller caller;
+    private final LastHeartbeat lastHeartbeat;
     private final HeartbeatService service;
     private final ServerCallStreamObserver<HeartbeatResponse> reply;
     /**
@@ -49,8 +51,13 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
     private boolean isHalfClosed;
     private volatile boolean isClosed;
 
-    KeepAliveService(Caller caller, HeartbeatService service, ServerCallStreamObserver<HeartbeatResponse> reply) {
+    KeepAliveService(
+            Caller caller,
+            LastHeartbeat lastHeartbeat,
+            HeartbeatService service,
+            ServerCallStreamObserver<HeartbeatResponse> reply) {
         this.caller = caller;
+        this.lastHeartbeat = lastHeartbeat;
         this.service = service;
         this.reply = reply;
     }
@@ -71,7 +78,7 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
         long now = service.renewer().now();
         RenewableSession session = service.renewer().tryRenew(caller.namespace(), id, request.getIncarnation(), now);
         if (session != null) {
-            acknowledge(session, now);
+            acknowledge(request, session, now);
             return;
         }
         isOutcomePending = true;
@@ -86,7 +93,7 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
             if (failure != null) {
                 refusalExecutor.execute(() -> refuse(failure.getCause() == null ? failure : failure.getCause()));
             } else {
-                sendDeferredReply(renewal.orElse(null), id, request.getIncarnation());
+                sendDeferredReply(renewal.orElse(null), id, request);
             }
         });
     }
@@ -102,14 +109,19 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
                 : service.renewer().renew(caller.namespace(), id, incarnationNumber);
     }
 
-    private void acknowledge(RenewableSession session, long now) {
+    private void acknowledge(HeartbeatRequest request, RenewableSession session, long now) {
         lastSession = session;
         lastRenewedAt = now;
-        reply.onNext(service.messages().acknowledged(caller.namespace(), session));
+        sendAcknowledgment(request, session, now);
         isReplyQueued = !reply.isReady();
         if (!isReplyQueued) {
             reply.request(1);
         }
+    }
+
+    private void sendAcknowledgment(HeartbeatRequest request, RenewableSession session, long renewedAt) {
+        reply.onNext(service.messages().acknowledged(caller, request, session));
+        lastHeartbeat.record(renewedAt);
     }
 
     private void completeNotFound(NodeId id, long incarnationNumber) {
@@ -122,7 +134,7 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
      * Replies to a heartbeat that had to wait for the result of its lease renewal. If the stream has closed in the
      * meantime, sends nothing and records in the node's lease that the stream is broken.
      */
-    private synchronized void sendDeferredReply(@Nullable Renewal renewal, NodeId id, long incarnationNumber) {
+    private synchronized void sendDeferredReply(@Nullable Renewal renewal, NodeId id, HeartbeatRequest request) {
         isOutcomePending = false;
         if (renewal != null) {
             lastSession = renewal.session();
@@ -134,10 +146,10 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
         }
         try {
             if (renewal == null) {
-                completeNotFound(id, incarnationNumber);
+                completeNotFound(id, request.getIncarnation());
                 return;
             }
-            reply.onNext(service.messages().acknowledged(caller.namespace(), renewal.session()));
+            sendAcknowledgment(request, renewal.session(), renewal.at());
             if (isHalfClosed) {
                 onCompleted();
                 return;

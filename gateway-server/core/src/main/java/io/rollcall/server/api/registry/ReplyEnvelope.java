@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Every reply and watch message has {@code revision}, {@code epoch}, {@code registry_id} and {@code branch}.
  *   <li>Legacy replies also have {@code registry_version}, which is the revision, capped at 2147483647.
  *   <li>Replies that involve the leader have {@code term}, which is the current term, or 0 if there is none.
- *   <li>Replies to reads have {@code state_age_ms}: the age of the gateway's state, or 0 if it is current (R2).
+ *   <li>Replies to reads and heartbeats have {@code state_age_ms}: the age of the gateway's state, or 0 if it is
+ *       current (R2).
  * </ul>
  *
  * The generated protobuf builders have no common interface for these fields, so this class looks the fields up by name

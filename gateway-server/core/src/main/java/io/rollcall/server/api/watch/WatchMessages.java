@@ -2,6 +2,7 @@ package io.rollcall.server.api.watch;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.rollcall.server.access.admission.CallMemory;
+import io.rollcall.server.access.auth.LastHeartbeat;
 import io.rollcall.server.api.registry.EncodedEntries;
 import io.rollcall.server.api.registry.EncodedReply;
 import io.rollcall.server.api.registry.NodeLists;
@@ -39,15 +40,18 @@ final class WatchMessages implements WatchSink {
     private final WatchService service;
     private final NamespaceName namespace;
     private final CallMemory memory;
+    private final LastHeartbeat lastHeartbeat;
     private boolean isFirst = true;
 
     WatchMessages(
             ServerCallStreamObserver<EncodedReply> stream,
             CallMemory memory,
+            LastHeartbeat lastHeartbeat,
             WatchService service,
             NamespaceName namespace) {
         this.stream = stream;
         this.memory = memory;
+        this.lastHeartbeat = lastHeartbeat;
         this.service = service;
         this.namespace = namespace;
     }
@@ -55,6 +59,11 @@ final class WatchMessages implements WatchSink {
     @Override
     public boolean isReady() {
         return stream.isReady();
+    }
+
+    @Override
+    public long nanosSinceHeartbeat(long now) {
+        return lastHeartbeat.age(now);
     }
 
     @Override

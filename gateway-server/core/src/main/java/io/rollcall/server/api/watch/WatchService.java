@@ -4,6 +4,7 @@ import com.google.common.primitives.Longs;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.rollcall.server.access.admission.CallMemory;
+import io.rollcall.server.access.auth.LastHeartbeat;
 import io.rollcall.server.access.grpc.CurrentCall;
 import io.rollcall.server.api.registry.EncodedReply;
 import io.rollcall.server.api.registry.NodeLists;
@@ -42,7 +43,8 @@ public record WatchService(
         NamespaceName namespace = caller.namespace();
         ServerCallStreamObserver<EncodedReply> stream = (ServerCallStreamObserver<EncodedReply>) reply;
         CompletableFuture<NamespaceState> state = awaitState(request, registry.of(namespace));
-        WatchMessages messages = new WatchMessages(stream, CallMemory.current(), this, namespace);
+        WatchMessages messages =
+                new WatchMessages(stream, CallMemory.current(), LastHeartbeat.current(), this, namespace);
         Function<NamespaceState, Subscription> subscribe =
                 reached -> feed.subscribe(namespace, resumePoint(request, namespace, reached, caller), messages);
         CompletableFuture<Subscription> subscribed = state.isDone()

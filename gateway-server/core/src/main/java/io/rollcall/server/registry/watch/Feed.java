@@ -39,7 +39,8 @@ public final class Feed implements RegistryListener, AutoCloseable {
 
     /**
      * Creates a feed that retains the latest {@link RegistryStore#RETAINED_ENTRIES} changes of each namespace, up to
-     * {@link RegistryStore#RETAINED_BYTES} bytes. Idle watchers receive a progress notification about every 15 s.
+     * {@link RegistryStore#RETAINED_BYTES} bytes. A watcher receives a progress notification once neither
+     * its stream nor the reply to a heartbeat has told it the namespace's revision for 15 s.
      *
      * @param maxWatchers returns the maximum number of watchers for a namespace
      */

@@ -46,7 +46,7 @@ public final class Subscription extends Watcher {
 
     @Override
     void notifyProgress(long now, long idleNanos) {
-        if (now - lastSent >= idleNanos) {
+        if (Math.min(now - lastSent, sink.nanosSinceHeartbeat(now)) >= idleNanos) {
             isProgressDue.set(true);
             wake();
         }

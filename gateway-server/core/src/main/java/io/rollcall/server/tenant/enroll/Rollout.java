@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Distributes changes of the gateways' addresses and of the CA certificates to enrolled clients, which receive both
  * with their credentials. Each set of credentials carries a <em>version</em>, which identifies the addresses and CAs
- * that came with it. Each client reports its version in a periodic health check on its existing connection.
+ * that came with it. Each client periodically reports its version, in a heartbeat or else in a health check.
  *
  * <p>If the reported version is outdated, the gateway's reply asks the client to renew its credentials. The rate of
  * these replies is limited. If the version is current, the gateway stores it once in the record of the client's
@@ -81,9 +81,9 @@ public final class Rollout {
     }
 
     /**
-     * Handles the version of the gateway addresses and CAs that a client reports in its health check. If the client
-     * should renew its credentials now to get newer ones, returns the addresses of the enrollment port. Otherwise
-     * returns an empty list. Never blocks.
+     * Handles the version of the gateway addresses and CAs that a client reports. If the client should renew its
+     * credentials now to get newer ones, returns the addresses of the enrollment port. Otherwise returns an empty list.
+     * Never blocks.
      */
     public List<String> check(Caller caller, String version) {
         String name = caller.namespace().value();

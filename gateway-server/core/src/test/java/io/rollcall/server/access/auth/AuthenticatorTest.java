@@ -7,6 +7,7 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.access.token.TokenCache;
 import io.rollcall.server.access.trust.ClientTrustManager;
@@ -25,14 +26,18 @@ import io.rollcall.server.testing.FakeFreshness;
 import io.rollcall.server.testing.RecordingIdentityListener;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
-import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests the authentication of a caller by its certificate chain and authorization header, independently of any
@@ -44,24 +49,34 @@ class AuthenticatorTest {
     private final RecordingIdentityListener listener = new RecordingIdentityListener();
     private final List<String> disconnects = new ArrayList<>();
     private final FakeFreshness freshness = new FakeFreshness();
+    private final TestClock clock = new TestClock(Instant.now());
     private DevNamespace alpha;
     private DevNamespace beta;
     private TrustPolicies policies;
     private Connections connections;
+    private ConnectionSweeper sweeper;
+    private int sweeperTurns;
     private Authenticator authenticator;
 
     @BeforeEach
     void setUp(@TempDir Path directory) {
-        DevCerts certs = DevCerts.in(directory);
+        DevCerts certs = DevCerts.in(directory, clock);
         certs.issue(NodeRange.of("alpha", 1, 1), NodeRange.of("beta", 1, 1));
         alpha = certs.namespace("alpha");
         beta = certs.namespace("beta");
         GatewayConfig config = ConfigReader.read(certs.configuration(), Map.of());
-        policies = TestTrustPolicies.of(config, Clock.systemUTC());
-        ClientTrustManager trust = new ClientTrustManager(policies, Clock.systemUTC());
+        policies = TestTrustPolicies.of(config, clock);
+        ClientTrustManager trust = new ClientTrustManager(policies, clock);
         TokenCache tokens = new TokenCache();
         NamespaceQuotas quotas = TestQuotas.of(TestQuotas.settingsIn(config));
-        connections = new Connections(policies, quotas, trust, tokens, listener, freshness, Clock.systemUTC());
+        connections = new Connections(policies, quotas, trust, tokens, listener, freshness, clock);
+        sweeper = new ConnectionSweeper(
+                connections,
+                task -> {
+                    sweeperTurns++;
+                    task.run();
+                },
+                () -> 0);
         authenticator = new Authenticator(trust, connections, tokens, listener);
     }
 
@@ -170,11 +185,11 @@ class AuthenticatorTest {
         OpenStream otherStream = authenticator.registerStream(
                 other, RequiredCredentials.CERTIFICATE_AND_TOKEN, reason -> refusals.add("other " + reason.refusal()));
         closed.close();
-        new ConnectionSweeper(connections, Runnable::run, () -> 0).sweep();
+        sweeper.sweep();
         assertThat(refusals).isEmpty();
 
         TestTrustPolicies.remove(policies, new NamespaceName("alpha"));
-        new ConnectionSweeper(connections, Runnable::run, () -> 0).sweep();
+        sweeper.sweep();
         assertThat(refusals).containsOnly("open CREDENTIAL_REVOKED");
         assertThat(disconnects).containsOnly("disconnected");
         assertThat(open.isAborted()).isTrue();
@@ -183,6 +198,69 @@ class AuthenticatorTest {
         assertRefused(Refusal.CREDENTIAL_REVOKED, () -> authenticator.requireStillValid(node));
         assertRefused(Refusal.CREDENTIAL_REVOKED, () -> authenticator.identify(node.connection()));
         authenticator.requireStillValid(other);
+    }
+
+    /**
+     * A quiet namespace is not swept, so each event that can end a stream must cause a sweep by itself. The stream's
+     * token expires in an hour, and its certificate much later.
+     */
+    @ParameterizedTest
+    @CsvSource({
+        "nothing, false,",
+        "half an hour passes, false,",
+        "another namespace changes, false,",
+        "the policy changes, true,",
+        "a connection opens, true,",
+        "the token expires, true, TOKEN_EXPIRED",
+        "the certificate expires, true, CERTIFICATE_REQUIRED",
+        "the namespace is removed, true, CREDENTIAL_REVOKED",
+        "the gateway falls behind, true, GATEWAY_BEHIND"
+    })
+    void i2_aNamespace_isSweptAgain_onlyAfterAnEventThatCanEndAStream(
+            String event, boolean isSwept, @Nullable Refusal expected) {
+        Connection connection = open(alpha.node(1));
+        sweeper.sweep();
+        X509Certificate certificate = alpha.node(1).credential().certificate();
+        Instant expiry = clock.instant().plus(Duration.ofHours(1));
+        String token = alpha.tokens().token(alpha.tokens().specFor(certificate).expiresAt(expiry));
+        List<Refusal> refusals = new ArrayList<>();
+        authenticator.registerStream(
+                authenticate(connection, "Bearer " + token),
+                RequiredCredentials.CERTIFICATE_AND_TOKEN,
+                reason -> refusals.add(reason.refusal()));
+        sweeper.sweep();
+        sweeperTurns = 0;
+
+        switch (event) {
+            case "nothing" -> {}
+            case "half an hour passes" -> clock.advance(Duration.ofMinutes(30));
+            case "another namespace changes" -> policies.advanceGeneration(new NamespaceName("beta"));
+            case "the policy changes" -> policies.advanceGeneration(new NamespaceName("alpha"));
+            case "a connection opens" -> open(alpha.node(1));
+            case "the token expires" -> clock.advance(Duration.ofHours(2));
+            case "the certificate expires" ->
+                clock.advance(Duration.between(
+                        clock.instant(), certificate.getNotAfter().toInstant().plusSeconds(1)));
+            case "the namespace is removed" -> TestTrustPolicies.remove(policies, new NamespaceName("alpha"));
+            case "the gateway falls behind" -> freshness.isBehind = true;
+            default -> throw new IllegalArgumentException(event);
+        }
+        sweeper.sweep();
+
+        assertThat(sweeperTurns > 0).isEqualTo(isSwept);
+        assertThat(Set.copyOf(refusals)).isEqualTo(expected == null ? Set.of() : Set.of(expected));
+    }
+
+    @Test
+    void i2_anIdleConnection_isClosed_whenItsCertificateExpires() {
+        open(alpha.node(1));
+        sweeper.sweep();
+        Instant expiry = alpha.node(1).credential().certificate().getNotAfter().toInstant();
+        clock.advance(Duration.between(clock.instant(), expiry.plusSeconds(1)));
+
+        sweeper.sweep();
+
+        assertThat(disconnects).isNotEmpty();
     }
 
     /**
@@ -244,10 +322,10 @@ class AuthenticatorTest {
         Authentication node = authenticator.identify(open(alpha.node(1)));
         OpenStream open = authenticator.registerStream(
                 node, RequiredCredentials.DISCOVERY, reason -> refusals.add(reason.refusal()));
-        new ConnectionSweeper(connections, Runnable::run, () -> 0).sweep();
+        sweeper.sweep();
         assertThat(refusals).isEmpty();
         allowDiscoveryWithoutToken(false);
-        new ConnectionSweeper(connections, Runnable::run, () -> 0).sweep();
+        sweeper.sweep();
         assertThat(refusals).containsExactly(Refusal.TOKEN_MISSING);
         assertThat(open.isAborted()).isTrue();
         assertThat(disconnects).as("the certificate is still valid").isEmpty();

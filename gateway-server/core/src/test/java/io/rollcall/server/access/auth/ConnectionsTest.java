@@ -62,6 +62,7 @@ class ConnectionsTest {
     private ClientTrustManager trust;
     private NamespaceQuotas quotas;
     private Connections connections;
+    private ConnectionSweeper sweeper;
 
     @BeforeAll
     static void issueCertificates() {
@@ -79,6 +80,7 @@ class ConnectionsTest {
         trust = new ClientTrustManager(policies, clock);
         quotas = TestQuotas.withConnections(policies.served(), MAX_CONNECTIONS);
         connections = new Connections(policies, quotas, trust, tokens, listener, Freshness.ALWAYS_CURRENT, clock);
+        sweeper = new ConnectionSweeper(connections, Runnable::run, () -> 0);
     }
 
     private Connection open(X509Certificate certificate) throws Exception {
@@ -98,10 +100,6 @@ class ConnectionsTest {
         assertThatThrownBy(() -> connections.requireValid(connection, connections.now()))
                 .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
                         .isEqualTo(expected));
-    }
-
-    private void sweep() {
-        new ConnectionSweeper(connections, Runnable::run, () -> 0).sweep();
     }
 
     private void assertValid(Connection connection) {
@@ -137,9 +135,9 @@ class ConnectionsTest {
         open(1);
         open(2);
         Connection third = open(3);
-        sweep();
+        sweeper.sweep();
         assertThat(disconnected).isEmpty();
-        sweep();
+        sweeper.sweep();
         assertThat(disconnected).containsExactly(third);
         assertThat(listener.events()).as("the listener is notified once").hasSize(1);
     }
@@ -190,7 +188,7 @@ class ConnectionsTest {
                 .certificate();
         Connection connection = open(certificate);
         clock.advance(Duration.ofSeconds(60));
-        sweep();
+        sweeper.sweep();
         assertValid(connection);
 
         clock.advance(Duration.ofMillis(1));
@@ -230,7 +228,7 @@ class ConnectionsTest {
     @Test
     void sweepRequests_areCoalescedUntilTheSweepStarts() throws Exception {
         Queue<Runnable> scheduled = new ArrayDeque<>();
-        ConnectionSweeper sweeper = new ConnectionSweeper(connections, scheduled::add, () -> 0);
+        sweeper = new ConnectionSweeper(connections, scheduled::add, () -> 0);
         Connection connection = open(1);
         TestTrustPolicies.remove(policies, ALPHA);
         sweeper.sweepSoon();
@@ -261,10 +259,9 @@ class ConnectionsTest {
             connections.opened(new Connection(trust.validate(chain), chain[0], () -> chain, "", () -> closed.add(id)));
         }
         Connection betaConnection = open(beta.node(1).credential().certificate());
-        sweep(); // The first sweep skips the connections that exceed the quota.
+        sweeper.sweep(); // The first sweep skips the connections that exceed the quota.
         Queue<Runnable> scheduled = new ArrayDeque<>();
-        ConnectionSweeper sweeper =
-                new ConnectionSweeper(connections, scheduled::add, () -> closed.size() * 1_000_000_000L);
+        sweeper = new ConnectionSweeper(connections, scheduled::add, () -> closed.size() * 1_000_000_000L);
         TestTrustPolicies.remove(policies, ALPHA);
         sweeper.sweep();
         runTasks(scheduled, 3);
@@ -291,8 +288,8 @@ class ConnectionsTest {
         Connection betaConnection = open(beta.node(1).credential().certificate());
         TestTrustPolicies.remove(policies, ALPHA);
         TestTrustPolicies.remove(policies, BETA);
-        sweep();
-        sweep();
+        sweeper.sweep();
+        sweeper.sweep();
         assertThat(disconnected).contains(betaConnection);
     }
 
@@ -305,7 +302,7 @@ class ConnectionsTest {
                 open(namespace.node(1).credential().certificate());
             }
         }
-        sweep(); // The first sweep skips the connections that exceed the quota.
+        sweeper.sweep(); // The first sweep skips the connections that exceed the quota.
         List.copyOf(policies.served()).forEach(name -> TestTrustPolicies.remove(policies, name));
         Queue<Runnable> scheduled = new ArrayDeque<>();
 

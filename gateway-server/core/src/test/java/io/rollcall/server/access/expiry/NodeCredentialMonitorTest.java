@@ -74,6 +74,7 @@ class NodeCredentialMonitorTest {
     private final Map<NamespaceName, SynchronousNamespace> registry =
             Map.of(ALPHA, new SynchronousNamespace(), BETA, new SynchronousNamespace());
     private Connections connections;
+    private ConnectionSweeper sweeper;
     private Authenticator authenticator;
     private NodeCredentialMonitor monitor;
 
@@ -98,6 +99,7 @@ class NodeCredentialMonitorTest {
                 listener,
                 Freshness.ALWAYS_CURRENT,
                 clock);
+        sweeper = new ConnectionSweeper(connections, Runnable::run, () -> 0);
         authenticator = new Authenticator(trust, connections, tokens, listener);
         registry.values().forEach(namespace -> namespace.timing = new LeaseTiming(5_000, 60_000));
         monitor = new NodeCredentialMonitor(
@@ -195,7 +197,7 @@ class NodeCredentialMonitorTest {
     /** Advances the clock to the given time after the start, and runs the periodic tasks. */
     private void at(int seconds) {
         clock.advance(Duration.between(clock.instant(), START.plusSeconds(seconds)));
-        new ConnectionSweeper(connections, Runnable::run, () -> 0).sweep();
+        sweeper.sweep();
         monitor.report();
     }
 

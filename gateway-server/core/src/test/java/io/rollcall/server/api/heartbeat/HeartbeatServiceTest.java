@@ -31,6 +31,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,7 +62,8 @@ class HeartbeatServiceTest {
         service = new HeartbeatService(
                 new LeaseRenewer(leases, RemoteLeases.NONE, deferredTasks::add),
                 NoOwnerRetry.NONE,
-                new HeartbeatMessages(registry, duplicates, new ReplyEnvelope(registry.id(), registry.freshness())),
+                new HeartbeatMessages(
+                        registry, duplicates, Optional.empty(), new ReplyEnvelope(registry.id(), registry.freshness())),
                 registry.freshness(),
                 deferredTasks::add);
         Registrations.register(registry.of(ALPHA), 1, 11);

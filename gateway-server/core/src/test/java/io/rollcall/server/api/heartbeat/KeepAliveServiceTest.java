@@ -2,6 +2,7 @@ package io.rollcall.server.api.heartbeat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.access.auth.LastHeartbeat;
 import io.rollcall.server.api.registry.ReplyEnvelope;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.error.ManualNoOwnerRetry;
@@ -30,6 +31,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,6 +46,7 @@ class KeepAliveServiceTest {
     private final ManualCall<HeartbeatResponse, HeartbeatResponse> client = new ManualCall<>(response -> response);
     private final List<Runnable> deferredTasks = new ArrayList<>();
     private final FakeFreshness freshness = new FakeFreshness();
+    private final LastHeartbeat lastHeartbeat = new LastHeartbeat();
     private Registry registry;
     private KeepAliveService stream;
 
@@ -63,6 +66,7 @@ class KeepAliveServiceTest {
     private void open(NoOwnerRetry retry) {
         stream = new KeepAliveService(
                         new Caller.NodeCaller(ALPHA, NODE_1),
+                        lastHeartbeat,
                         new HeartbeatService(
                                 new LeaseRenewer(leases, RemoteLeases.NONE, deferredTasks::add),
                                 retry,
@@ -70,7 +74,8 @@ class KeepAliveServiceTest {
                                         registry,
                                         new DuplicateNodeDetector(
                                                 new Alarms(Clock.systemUTC(), namespace -> {}), ticker),
-                                        new ReplyEnvelope(registry.id(), registry.freshness())),
+                                        Optional.empty(),
+                                        new ReplyEnvelope(registry.id(), freshness)),
                                 freshness,
                                 deferredTasks::add),
                         client)
@@ -93,6 +98,26 @@ class KeepAliveServiceTest {
                     .isEqualTo(registry.of(ALPHA).state().revision());
             assertThat(response.getRegistryId()).isEqualTo(registry.id());
         });
+    }
+
+    @Test
+    void r2_anAcknowledgment_hasTheAgeOfTheState_althoughTheRevisionIsUnchanged() {
+        for (int seconds : List.of(0, 4, 6, 0)) {
+            freshness.age = Duration.ofSeconds(seconds);
+            stream.onNext(heartbeat(1, 11));
+        }
+        assertThat(client.responses)
+                .extracting(HeartbeatResponse::getStateAgeMs)
+                .containsExactly(0L, 4_000L, 6_000L, 0L);
+    }
+
+    @Test
+    void onlyAnAcknowledgment_replacesTheProgressNotificationsOfTheConnection() {
+        assertThat(lastHeartbeat.age(ticker.read())).isEqualTo(Long.MAX_VALUE);
+        stream.onNext(heartbeat(1, 11));
+        ticker.advance(Duration.ofSeconds(5));
+        stream.onNext(heartbeat(1, 12));
+        assertThat(Duration.ofNanos(lastHeartbeat.age(ticker.read()))).hasSeconds(5);
     }
 
     @Test

@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the messages that watchers receive. The test controls the history, the executor and the clock. */
 class FeedTest {
@@ -439,11 +441,36 @@ class FeedTest {
                 .containsExactly("snapshot at 0: 0 nodes, complete", "progress to 0", "progress to 0", "progress to 0");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        // interval, last heartbeat, seconds with a notification
+        "5, 60, ''",
+        "14, 60, ''",
+        "30, 60, '15 45'",
+        "5, 20, '35 50'"
+    })
+    void anIdleWatcher_getsProgress_onlyWhileNoHeartbeatTellsItTheRevision(int interval, int last, String expected) {
+        RecordingSink sink = watch(ResumePoint.snapshot());
+        List<String> notified = new ArrayList<>();
+        for (int seconds = 1; seconds <= 60; seconds++) {
+            String time = Integer.toString(seconds);
+            sink.duringSend = () -> notified.add(time);
+            ticker.advance(Duration.ofSeconds(1));
+            if (seconds % interval == 0 && seconds <= last) {
+                sink.lastHeartbeat.record(ticker.read());
+            }
+            feed.notifyProgress();
+            pool.runAll();
+        }
+        assertThat(String.join(" ", notified)).isEqualTo(expected);
+    }
+
     @Test
     void r2_aWatcher_getsAMessage_whenTheStateBecomesStale_regularlyWhileStale_andWhenItIsCurrentAgain() {
         FakeFreshness freshness = new FakeFreshness();
         StateAgeNotifier notifier = new StateAgeNotifier(feed, freshness);
         RecordingSink sink = watch(ResumePoint.snapshot());
+        sink.lastHeartbeat.record(ticker.read());
         List<Long> sentAges = new ArrayList<>();
         sink.duringSend = () -> sentAges.add(freshness.age().toSeconds());
 

@@ -1,5 +1,6 @@
 package io.rollcall.server.registry.watch;
 
+import io.rollcall.server.access.auth.LastHeartbeat;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
@@ -22,6 +23,7 @@ final class RecordingSink implements WatchSink {
 
     final List<Long> epochs = new ArrayList<>();
     Runnable duringSend = () -> {};
+    final LastHeartbeat lastHeartbeat = new LastHeartbeat();
     int capacity = Integer.MAX_VALUE;
 
     @Nullable
@@ -33,6 +35,11 @@ final class RecordingSink implements WatchSink {
     @Override
     public boolean isReady() {
         return capacity > 0;
+    }
+
+    @Override
+    public long nanosSinceHeartbeat(long now) {
+        return lastHeartbeat.age(now);
     }
 
     private void recordMessage(String summary, long epoch) {
