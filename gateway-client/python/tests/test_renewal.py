@@ -251,7 +251,8 @@ class RenewalTest(FakeEnrollmentCase):
     @mock.patch("rollcall._internal.enrollment.update_check._REPORT_DELAY", 86_400)
     def test_a_heartbeat_carries_the_check_but_not_the_report_of_a_renewal(self):
         client, session = self.session_without_checks()
-        self.server.fields, self.gateway.renewal_addresses = {"version": "2"}, [self.server.target]
+        self.server.fields["version"] = "2"
+        self.gateway.renewal_addresses = [self.server.target]
         session._loop.heartbeat()
         self.assertEqual("", self.gateway.requests[-1].enrollment_version, "the check is not due yet")
 
@@ -264,6 +265,8 @@ class RenewalTest(FakeEnrollmentCase):
         self.assertNotIn(pb.HealthCheckRequest, map(type, self.gateway.requests))
         versions = [each.enrollment_version for each in self.gateway.requests if isinstance(each, pb.HeartbeatRequest)]
         self.assertEqual(["1"], list(filter(None, versions)))
+        self.assertTrue(client._update_check._apply_answer("1", [self.server.target]))
+        self.assertEqual(2, len(self.server.claims), "a late answer causes no second renewal")
 
     @mock.patch("rollcall._internal.enrollment.update_check._INTERVAL", (86_400, 86_400))
     def test_a_heartbeat_carries_no_check_if_the_directory_is_read_only_or_unreadable(self):

@@ -16,7 +16,6 @@ from deployment import Process
 HERE = Path(__file__).resolve().parent
 JAVA_OPTIONS = ["-Xmx4g", "-Xmn512m", "-Xss256k", "-XX:TieredStopAtLevel=1"]
 CLUSTER_SIZE = 20
-HEARTBEAT_INTERVAL = 5
 WARM_UP_SECONDS = 180
 RUN_SECONDS = 60
 
@@ -36,7 +35,6 @@ def run_quiet(deployment):
         raise RuntimeError(f"members have lost their gateway or their leases; see {deployment.directory}")
     figures = {
         "gateway CPU (% of a core)": 100 * gateway_share,
-        "per heartbeat (µs)": 1e6 * gateway_share * HEARTBEAT_INTERVAL / len(deployment.nodes),
         "resident memory (MiB)": gateway.resident_mebibytes(),
         "members' CPU (% of a core)": 100 * members_share,
     }

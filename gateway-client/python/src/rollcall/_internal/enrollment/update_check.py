@@ -125,7 +125,9 @@ class UpdateCheck:
 
     def _apply_answer(self, reported_version: str, addresses: Sequence[str]) -> bool:
         self._timeouts, self._missed_checks, self._next_renewal = 0, 0, _FIRST_RENEWAL
-        if addresses:
+        # A heartbeat's answer may arrive after another check has renewed. A second renewal would then report the new
+        # version to the gateway before the _REPORT_DELAY has passed.
+        if addresses and self._renewal.state().version == reported_version:
             self._renewal.renew_now(address_list(list(addresses)))
         return self._renewal.state().version != reported_version
 

@@ -1,8 +1,8 @@
 """Chooses the delay until the next heartbeat. The Java client uses the same rule.
 
-A gateway spends most of the CPU time for a lone heartbeat on waking up, and needs less than half as much for each of
-many heartbeats that arrive together. Nodes therefore send their heartbeats at multiples of 250 ms on the wall clock,
-which the machines of a fleet usually agree on.
+A gateway has to wake up for a lone heartbeat, and needs much less CPU time for each of many heartbeats that arrive
+together. Nodes therefore send their heartbeats at multiples of 250 ms on the wall clock, which the machines of a fleet
+usually agree on.
 """
 
 from rollcall._internal.concurrent.backoff import jitter

@@ -32,8 +32,8 @@ public final class ClusterWatch implements AutoCloseable {
 
     /**
      * Returns the time since the view was last known to be current, or empty if there is no view yet. If nothing
-     * changes, the gateway sends a confirmation every 20 s. The age keeps growing while the gateway is unreachable or
-     * has lost contact with etcd.
+     * changes, the gateway confirms the view at least every 20 s. The age keeps growing while the gateway is
+     * unreachable or has lost contact with etcd.
      */
     public Optional<Duration> age() {
         return loop.age();

@@ -8,6 +8,8 @@ import io.rollcall.client.internal.connection.GatewayChannel;
 import io.rollcall.client.internal.connection.RetryingCalls;
 import io.rollcall.client.legacy.DiscoverySession;
 import io.rollcall.client.testing.FakeGateway;
+import io.rollcall.v1.GatewayServiceGrpc;
+import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
 import java.time.Duration;
 import java.util.List;
@@ -270,6 +272,20 @@ class ClusterWatchTest {
         assertThat(watch.age().orElseThrow()).isGreaterThanOrEqualTo(hour);
         assertThat(watch.view()).isPresent();
         watch.close();
+    }
+
+    @Test
+    void r2_heartbeatAtAStaleGateway_leavesTheViewOld() {
+        client.register(NODE);
+        gateway.stateAge(Duration.ofMinutes(1));
+        ClusterWatch watch = watch();
+        RetryingCalls calls = GatewayChannel.callsOf(client.channel());
+
+        calls.call(
+                GatewayServiceGrpc.getHeartbeatMethod(),
+                HeartbeatRequest.newBuilder().setNodeId(7).build());
+
+        assertThat(watch.age().orElseThrow()).isGreaterThanOrEqualTo(Duration.ofMinutes(1));
     }
 
     @ParameterizedTest

@@ -399,7 +399,8 @@ final class FakeNamespace {
     }
 
     synchronized HeartbeatResponse heartbeat(HeartbeatRequest request) {
-        HeartbeatResponse.Builder reply = withRevision(HeartbeatResponse.newBuilder());
+        HeartbeatResponse.Builder reply =
+                withRevision(HeartbeatResponse.newBuilder()).setStateAgeMs(stateAgeMillis);
         if (!isLive(request.getNodeId(), request.getIncarnation())) {
             return reply.setStatus("not_found")
                     .setEnded(endedSessions.getOrDefault(request.getIncarnation(), SessionEnd.SESSION_END_UNKNOWN))

@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * <p>If the client has a session, the last heartbeat before a check falls due carries that check. If no such heartbeat
  * is acknowledged in time, the check makes a call of its own.
  *
- * <p>The intervals are random, so that the nodes do not all renew at once. {@link #within} may be called from any
- * thread, and everything else runs on the scheduler.
+ * <p>The intervals are random, so that the nodes do not all renew at once. Checks and renewals run on the scheduler.
+ * Sessions call {@link #within} and pass on the gateway's answer from their own threads.
  */
 public final class UpdateCheck implements DueCheck.Source {
 
@@ -241,7 +241,9 @@ public final class UpdateCheck implements DueCheck.Source {
         timeouts = 0;
         missedChecks = 0;
         nextRenewal = FIRST_RENEWAL;
-        if (!addresses.isEmpty() && checkWritable()) {
+        // A heartbeat's answer may arrive after another check has renewed. A second renewal would then report the new
+        // version to the gateway before the REPORT_DELAY has passed.
+        if (!addresses.isEmpty() && directory.get().version().equals(reportedVersion) && checkWritable()) {
             renewal.accept(addresses);
         }
         return !directory.get().version().equals(reportedVersion);

@@ -7,9 +7,9 @@ import java.util.random.RandomGenerator;
 /**
  * Chooses the delay until the next heartbeat. The Python client uses the same rule.
  *
- * <p>A gateway spends most of the CPU time for a lone heartbeat on waking up, and needs less than half as much for each
- * of many heartbeats that arrive together. Nodes therefore send their heartbeats at multiples of 250 ms on the wall
- * clock, which the machines of a fleet usually agree on.
+ * <p>A gateway has to wake up for a lone heartbeat, and needs much less CPU time for each of many heartbeats that
+ * arrive together. Nodes therefore send their heartbeats at multiples of 250 ms on the wall clock, which the machines
+ * of a fleet usually agree on.
  */
 final class HeartbeatGrid {
     private static final long STEP_NANOS = Duration.ofMillis(250).toNanos();

@@ -161,6 +161,17 @@ class UpdateCheckTest {
     }
 
     @Test
+    void aLateAnswerInAHeartbeat_causesNoSecondRenewal() {
+        current = "2";
+        DueCheck late = awaitDueCheck();
+        run(1);
+        answer(late);
+
+        assertThat(renewals).hasSize(1);
+        assertThat(scheduler.delay()).isEqualTo(Duration.ofSeconds(15));
+    }
+
+    @Test
     void anAnswerInAHeartbeat_endsASeriesOfFailures() {
         isNodePortUp = false;
         run(1);

@@ -14,6 +14,7 @@ import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.access.auth.Authenticator;
 import io.rollcall.server.access.auth.Connections;
+import io.rollcall.server.access.auth.LastHeartbeat;
 import io.rollcall.server.access.auth.NoopIdentityListener;
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.access.token.TokenCache;
@@ -38,6 +39,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.BeforeEach;
@@ -107,15 +109,29 @@ class IdentityInterceptorTest {
         }
     }
 
-    private void callOn(Attributes attributes) {
+    @Test
+    void onlyTheCallsOfOneConnection_shareTheirLastHeartbeat() {
+        Attributes first =
+                identifier.transportReady(transport(alpha.node(1).credential().certificate()));
+        Attributes second =
+                identifier.transportReady(transport(alpha.node(1).credential().certificate()));
+
+        assertThat(callOn(first)).isSameAs(callOn(first)).isNotSameAs(callOn(second));
+    }
+
+    /** Makes a call, and returns the {@link LastHeartbeat} that the service finds. */
+    private LastHeartbeat callOn(Attributes attributes) {
+        AtomicReference<LastHeartbeat> found = new AtomicReference<>();
         var interceptor = new IdentityInterceptor(authenticator, method -> RequiredCredentials.CERTIFICATE);
         interceptor.interceptCall(
                 new FakeServerCall(attributes, GatewayServiceGrpc.getHeartbeatMethod()),
                 new Metadata(),
                 (call, headers) -> {
                     assertThat(CurrentCall.caller()).hasToString("alpha/node/1");
+                    found.set(LastHeartbeat.current());
                     return new ServerCall.Listener<>() {};
                 });
+        return found.get();
     }
 
     @Test
