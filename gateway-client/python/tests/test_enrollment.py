@@ -132,6 +132,18 @@ class EnrollmentTest(GatewayCase):
             old.fields = {"identity": f"node/{node_id}", "enroll_addresses": [f"localhost:{self.gateway.enroll_port}"]}
             return self.enroll(old.token.replace(".alpha.", f".{self.name}."), name)
 
+    @mock.patch("rollcall._internal.enrollment.update_check._INTERVAL", (86_400, 86_400))
+    def test_a_heartbeat_learns_of_a_new_ca(self):
+        directory = self.enroll(self.token(), "node")
+        client = self.client_of(directory, self.gateway.target)
+        session, bundle = client.register("10.0.0.1", 5000), (directory / "bundle.pem").read_text()
+        self.gateway.administer(f"/{self.name}/rotate-ca")
+
+        client._update_check._due_at = time.monotonic()  # The check's own call would be made only after a day.
+        session._loop.heartbeat()
+
+        eventually(lambda: (directory / "bundle.pem").read_text() != bundle, "the new CA")
+
     @e2e
     @cases("enroll-again")
     def test_enrolling_again(self, history, kind, expected):
