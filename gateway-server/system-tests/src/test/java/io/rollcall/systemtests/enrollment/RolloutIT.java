@@ -71,8 +71,8 @@ class RolloutIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @RegisterExtension
-    static final GatewayExtension EXTENSION =
-            new GatewayExtension(builder -> builder.enrollment().options("--quota-write-rate=10"));
+    static final GatewayExtension EXTENSION = new GatewayExtension(
+            builder -> builder.enrollment().options("--quota-write-rate=10", "--heartbeat-interval=5s"));
 
     private final InProcessGateway gateway = EXTENSION.gateway();
     private final EnrollingGateway admin = new EnrollingGateway(gateway);
@@ -249,7 +249,7 @@ class RolloutIT {
             await().during(Duration.ofSeconds(2)).until(() -> member.view().equals(watch.view()));
             replies.clear();
 
-            // The period is longer than the longest interval of the update check, and than two of the progress notice.
+            // In this time, the update check falls due at least once, and a progress notification twice.
             await().during(Duration.ofSeconds(50))
                     .atMost(Duration.ofSeconds(90))
                     .failFast(() -> watch.age().orElseThrow().toSeconds() > 20)
