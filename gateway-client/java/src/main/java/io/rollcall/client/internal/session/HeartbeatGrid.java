@@ -2,6 +2,7 @@ package io.rollcall.client.internal.session;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoField;
 import java.util.random.RandomGenerator;
 
 /**
@@ -27,7 +28,7 @@ final class HeartbeatGrid {
         long earliest = interval.toNanos() - jitter;
         long latest = interval.toNanos() + jitter;
         // A second is a multiple of the step, so only the fraction of the current second matters.
-        long first = earliest + Math.floorMod(-(now.getNano() + earliest), STEP_NANOS);
+        long first = earliest + Math.floorMod(-(now.getLong(ChronoField.NANO_OF_SECOND) + earliest), STEP_NANOS);
         if (first > latest - STEP_NANOS) {
             // With only one point of the grid to choose from, nodes that have started together would stay together.
             return Duration.ofNanos(random.nextLong(earliest, latest + 1));

@@ -172,8 +172,8 @@ public final class WatchLoop {
     }
 
     /**
-     * Counts the reply to a heartbeat as a confirmation of the view if both have the same revision. The gateway sends no
-     * progress notifications to an idle watch while it acknowledges the client's heartbeats.
+     * Counts the reply to a heartbeat as a confirmation of the view if both have the same revision. The gateway sends
+     * no progress notifications to an idle watch while it acknowledges the client's heartbeats.
      */
     private void onReply(Revision revision, Message reply) {
         ClusterView view = assembler.unfilteredView();

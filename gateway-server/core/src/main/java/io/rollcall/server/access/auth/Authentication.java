@@ -35,4 +35,9 @@ public final class Authentication {
     VerifiedToken token() {
         return token;
     }
+
+    /** Returns the last heartbeat of the call's connection. */
+    public LastHeartbeat lastHeartbeat() {
+        return connection.lastHeartbeat();
+    }
 }

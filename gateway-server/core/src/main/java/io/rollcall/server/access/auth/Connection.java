@@ -65,7 +65,7 @@ public final class Connection {
         return caller;
     }
 
-    public LastHeartbeat lastHeartbeat() {
+    LastHeartbeat lastHeartbeat() {
         return lastHeartbeat;
     }
 

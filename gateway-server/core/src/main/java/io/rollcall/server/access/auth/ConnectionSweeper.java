@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * namespace is called a sweep.
  *
  * <p>Valid credentials stay valid until they expire or the namespace's trust policy changes. A namespace is therefore
- * swept only after one of these events, or after a connection or stream has opened, and costs nothing while it is quiet.
+ * swept only after one of these events, or after a connection or stream has opened.
  *
  * <p>A single thread sweeps all namespaces, and one tenant may have many connections that are expensive to check. Each
  * sweep is therefore split into tasks of about 5 ms, and the tenants take turns running one task each. If a tenant is a

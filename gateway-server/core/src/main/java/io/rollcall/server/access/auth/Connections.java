@@ -1,5 +1,6 @@
 package io.rollcall.server.access.auth;
 
+import com.google.common.collect.Iterables;
 import io.rollcall.server.access.cert.CertificateRefusedException;
 import io.rollcall.server.access.cert.HandshakeFailure.Reason;
 import io.rollcall.server.access.limits.NamespaceQuotas;
@@ -308,17 +309,14 @@ public final class Connections {
         return Collections.unmodifiableMap(open);
     }
 
-    /** Makes the next periodic check include the connection's namespace. Call this after the change that requires it. */
+    /** Makes the next periodic check include the connection's namespace. Call this after changing the connection. */
     void requestSweep(Connection connection) {
         sweepRequests.add(connection.caller().namespace());
     }
 
     /** Passes each namespace that {@link #requestSweep} has named since the last call to {@code action}. */
     void drainSweepRequests(Consumer<NamespaceName> action) {
-        for (NamespaceName namespace : sweepRequests) {
-            sweepRequests.remove(namespace);
-            action.accept(namespace);
-        }
+        Iterables.consumingIterable(sweepRequests).forEach(action);
     }
 
     /**

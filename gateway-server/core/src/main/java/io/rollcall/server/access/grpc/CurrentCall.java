@@ -1,9 +1,11 @@
 package io.rollcall.server.access.grpc;
 
 import io.grpc.Context;
+import io.rollcall.server.access.auth.LastHeartbeat;
 import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.Caller.NodeCaller;
+import java.util.Objects;
 
 /** Provides the identity of the gRPC call that the current thread is serving. */
 public final class CurrentCall {
@@ -12,6 +14,8 @@ public final class CurrentCall {
      * services read it.
      */
     public static final Context.Key<CallIdentity> KEY = Context.key("rollcall-call-identity");
+
+    static final Context.Key<LastHeartbeat> LAST_HEARTBEAT = Context.key("rollcall-last-heartbeat");
 
     private CurrentCall() {}
 
@@ -55,5 +59,10 @@ public final class CurrentCall {
         }
         throw new IllegalStateException(
                 "internal error: a caller other than a node reached a method that only nodes may call");
+    }
+
+    /** Returns the last heartbeat of the call's connection. A call without a connection gets an instance of its own. */
+    public static LastHeartbeat lastHeartbeat() {
+        return Objects.requireNonNullElseGet(LAST_HEARTBEAT.get(), LastHeartbeat::new);
     }
 }

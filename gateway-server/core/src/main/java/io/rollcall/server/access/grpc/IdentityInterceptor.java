@@ -12,7 +12,6 @@ import io.grpc.ServerInterceptor;
 import io.rollcall.server.access.auth.Authentication;
 import io.rollcall.server.access.auth.Authenticator;
 import io.rollcall.server.access.auth.Connection;
-import io.rollcall.server.access.auth.LastHeartbeat;
 import io.rollcall.server.access.auth.OpenStream;
 import io.rollcall.server.base.error.RefusalStatus;
 import io.rollcall.server.base.identity.RequiredCredentials;
@@ -45,7 +44,11 @@ public record IdentityInterceptor(
             authentication = authenticator.authenticate(authentication, headers.getAll(AUTHORIZATION));
         }
         Context identified = Context.current()
-                .withValues(CurrentCall.KEY, authentication.identity(), LastHeartbeat.KEY, connection.lastHeartbeat());
+                .withValues(
+                        CurrentCall.KEY,
+                        authentication.identity(),
+                        CurrentCall.LAST_HEARTBEAT,
+                        authentication.lastHeartbeat());
         ServerCall.Listener<Q> service = Contexts.interceptCall(identified, call, headers, next);
         return call.getMethodDescriptor().getType() == MethodType.UNARY
                 ? new UnaryListener<>(service, authentication)

@@ -2,7 +2,6 @@ package io.rollcall.server.api.heartbeat;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.rollcall.server.access.auth.LastHeartbeat;
 import io.rollcall.server.access.grpc.CurrentCall;
 import io.rollcall.server.base.error.NoOwnerRetry;
 import io.rollcall.server.base.error.Replies;
@@ -52,7 +51,7 @@ public record HeartbeatService(
 
     /** Opens a stream of heartbeats; see {@link KeepAliveService}. */
     public StreamObserver<HeartbeatRequest> keepAlive(StreamObserver<HeartbeatResponse> reply) {
-        return new KeepAliveService(CurrentCall.caller(), LastHeartbeat.current(), this, (ServerCallStreamObserver<
+        return new KeepAliveService(CurrentCall.caller(), CurrentCall.lastHeartbeat(), this, (ServerCallStreamObserver<
                                 HeartbeatResponse>)
                         reply)
                 .start();

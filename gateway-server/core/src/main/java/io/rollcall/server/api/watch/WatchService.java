@@ -4,7 +4,6 @@ import com.google.common.primitives.Longs;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.rollcall.server.access.admission.CallMemory;
-import io.rollcall.server.access.auth.LastHeartbeat;
 import io.rollcall.server.access.grpc.CurrentCall;
 import io.rollcall.server.api.registry.EncodedReply;
 import io.rollcall.server.api.registry.NodeLists;
@@ -44,7 +43,7 @@ public record WatchService(
         ServerCallStreamObserver<EncodedReply> stream = (ServerCallStreamObserver<EncodedReply>) reply;
         CompletableFuture<NamespaceState> state = awaitState(request, registry.of(namespace));
         WatchMessages messages =
-                new WatchMessages(stream, CallMemory.current(), LastHeartbeat.current(), this, namespace);
+                new WatchMessages(stream, CallMemory.current(), CurrentCall.lastHeartbeat(), this, namespace);
         Function<NamespaceState, Subscription> subscribe =
                 reached -> feed.subscribe(namespace, resumePoint(request, namespace, reached, caller), messages);
         CompletableFuture<Subscription> subscribed = state.isDone()

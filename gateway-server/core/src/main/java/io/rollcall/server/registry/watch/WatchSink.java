@@ -17,8 +17,8 @@ public interface WatchSink {
     boolean isReady();
 
     /**
-     * Returns the nanoseconds since the reply to a heartbeat last told the watcher's client the namespace's revision, or
-     * {@link Long#MAX_VALUE} if none has. Unlike the other methods, this one may be called from any thread.
+     * Returns the nanoseconds since the reply to a heartbeat last told the watcher's client the namespace's revision,
+     * or {@link Long#MAX_VALUE} if none has. Unlike the other methods, this one may be called from any thread.
      */
     long nanosSinceHeartbeat(long now);
 

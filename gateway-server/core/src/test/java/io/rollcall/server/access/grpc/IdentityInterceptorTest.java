@@ -128,7 +128,7 @@ class IdentityInterceptorTest {
                 new Metadata(),
                 (call, headers) -> {
                     assertThat(CurrentCall.caller()).hasToString("alpha/node/1");
-                    found.set(LastHeartbeat.current());
+                    found.set(CurrentCall.lastHeartbeat());
                     return new ServerCall.Listener<>() {};
                 });
         return found.get();
