@@ -497,7 +497,7 @@
       <dependency>
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-stdlib</artifactId>
-        <version>2.2.20</version>
+        <version>2.4.21</version>
       </dependency>
       <dependency>
         <groupId>org.jetbrains</groupId>

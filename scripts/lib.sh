@@ -114,7 +114,8 @@ jdk_release() {
   [[ -e ${program%/*}/../release ]] && echo "${program%/*}/../release"
 }
 
-# is_jdk BIN: succeeds if BIN is the bin directory of a complete JDK, version 17 or later.
+# is_jdk BIN: succeeds if BIN is the bin directory of a complete 64-bit JDK, version 17 or later. Neither protoc, which
+# the build runs, nor the gateway's TLS library is available for 32-bit ARM.
 is_jdk() {
   local release version pattern='(JAVA_VERSION="|javac )([0-9]+)'
   [[ -x $1/java && -x $1/javac ]] || return 1
@@ -124,7 +125,7 @@ is_jdk() {
   else
     version=$("$1/javac" -version 2>&1) || return 1
   fi
-  [[ $version =~ $pattern ]] && ((BASH_REMATCH[2] >= 17))
+  [[ ! $version =~ OS_ARCH=\"(arm|aarch32|x86|i.86)\" && $version =~ $pattern ]] && ((BASH_REMATCH[2] >= 17))
 }
 
 # Finds a JDK 17 or later, and sets PATH and JAVA_HOME so that the scripts and Maven use that JDK. Fails if none exists.
@@ -158,7 +159,7 @@ need_jdk() {
       break
     done
   fi
-  find_jdk || die "Rollcall needs a JDK 17 or later. Install one, or set JAVA_HOME."
+  find_jdk || die "Rollcall needs a 64-bit JDK 17 or later. Install one, or set JAVA_HOME."
 }
 
 need_maven() {

@@ -47,6 +47,19 @@ prepare_java() {
   esac
 }
 
+# Like prepare_java, but also exits if Java is a 32-bit build. The gateway's native TLS library has no such build, and the
+# JVM would fail earlier with a misleading message about an option in jvm.options.
+prepare_gateway() {
+  prepare_java
+  # The first four patterns match a "release" file, and the last two the output of "java -version".
+  case $runtime in
+    *'OS_ARCH="arm"'* | *'OS_ARCH="aarch32"'* | *'OS_ARCH="x86"'* | *'OS_ARCH="i'?'86"'* | *'JDK Server VM'* | *'Client VM'*)
+      fail "$java is a 32-bit Java, but the gateway needs 64 bits. Set JAVA_HOME to a 64-bit Java, which needs a" \
+        "64-bit operating system, or run the gateway on another machine. The clients also work with 32 bits."
+      ;;
+  esac
+}
+
 # Selects the Java for "rollcall run". The usual Java variables are meant for the supervised server. They may name an
 # agent, a port or an old Java, so the supervisor does not use their options, and skips a Java that is too old.
 prepare_supervisor() {
@@ -102,9 +115,8 @@ launch() {
 }
 
 # run_server JAR ARGUMENT...: runs a program with the gateway's JVM options, and with the archive that
-# create-class-archive has created, if that is up to date.
+# create-class-archive has created, if that is up to date. Call prepare_gateway first.
 run_server() {
-  prepare_java
   collector=
   bin_option=-Drollcall.bin=$home/bin # A development gateway prints commands that use this directory.
   for file in "$home"/lib/classes-*.jsa; do

@@ -130,6 +130,34 @@ class LauncherIT {
         assertThat(launch("\"$1/rollcall\"")).isEqualTo(refusal);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "arm, OpenJDK Server VM, true",
+        "aarch32, OpenJDK Client VM, true",
+        "x86, OpenJDK Server VM, true",
+        "i686, OpenJDK Server VM, true",
+        "aarch64, OpenJDK 64-Bit Server VM, false",
+        "x86_64, OpenJDK 64-Bit Server VM, false"
+    })
+    void a32BitJava_isRefusedByTheGatewayAlone(String architecture, String vm, boolean isRefused) throws Exception {
+        Path release = dir.resolve("my jre/release");
+        Files.writeString(release, "JAVA_VERSION=\"17.0.1\"\nOS_ARCH=\"" + architecture + "\"\n");
+        assertOnlyTheGatewayNeeds64Bits(isRefused);
+
+        Files.delete(release);
+        replaceJava("echo 'openjdk version \"17.0.1\" 2021-10-19\n" + vm + " (build 17.0.1+12, mixed mode)' >&2");
+        assertOnlyTheGatewayNeeds64Bits(isRefused);
+    }
+
+    private void assertOnlyTheGatewayNeeds64Bits(boolean isRefused) throws Exception {
+        for (String command : List.of("init", "serve")) {
+            Result result = launch("\"$1/rollcall-gateway\" " + command);
+            assertThat(result.exit()).isEqualTo(isRefused ? 1 : 0);
+            assertThat(result.output().contains("the gateway needs 64 bits")).isEqualTo(isRefused);
+        }
+        assertThat(launch("\"$1/rollcall\"").exit()).isZero();
+    }
+
     @Test
     void aMissingJava_isReported() throws Exception {
         assertThat(launch("JAVA_HOME= PATH=/nowhere \"$1/rollcall\""))

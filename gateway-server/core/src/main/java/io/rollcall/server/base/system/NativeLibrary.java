@@ -3,6 +3,7 @@ package io.rollcall.server.base.system;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,20 +17,28 @@ public record NativeLibrary(String name, List<String> properties) {
     private static final String DIRECTORY = "java.io.tmpdir";
     private static final int MAX_CAUSE_DEPTH = 8;
 
+    /** The values of {@code os.arch} for which the gateway bundles all of its native libraries. */
+    private static final Set<String> ARCHITECTURES = Set.of("amd64", "x86_64", "aarch64");
+
     public NativeLibrary {
         properties = List.copyOf(properties);
     }
 
     /** Returns an exception whose message gives the cause of the loading failure and a remedy. */
     public IOException failure(Throwable thrown) {
-        return new IOException(
-                "the native library of " + name + " cannot be loaded (" + describe(rootCause(thrown))
-                        + "). The library is extracted into the JVM's temporary directory, "
-                        + System.getProperty(DIRECTORY)
-                        + ", which must exist, be writable and not be mounted with noexec. To use another directory,"
-                        + " pass -D" + DIRECTORY + "=DIR to the JVM in JAVA_OPTS"
-                        + propertyHint(),
-                thrown);
+        return new IOException("the native library of " + name + " cannot be loaded" + explain(thrown), thrown);
+    }
+
+    private String explain(Throwable thrown) {
+        String architecture = System.getProperty("os.arch");
+        if (!ARCHITECTURES.contains(architecture)) {
+            return ", because this JVM's architecture is " + architecture
+                    + ". The gateway needs a 64-bit JVM for x86-64 or ARM";
+        }
+        return " (" + describe(rootCause(thrown)) + "). The library is extracted into the JVM's temporary directory, "
+                + System.getProperty(DIRECTORY)
+                + ", which must exist, be writable and not be mounted with noexec. To use another directory, pass -D"
+                + DIRECTORY + "=DIR to the JVM in JAVA_OPTS" + propertyHint();
     }
 
     /**
