@@ -47,11 +47,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Ends a real process of every client and adapter in every way, and compares the results with the tables in the
- * monitoring guide. Each process is the only node of its namespace.
+ * metrics reference. Each process is the only node of its namespace.
  */
 @Tag("e2e")
 class EndingsIT {
-    private static final String GUIDE = GuideText.section("monitoring.md", "When a program ends");
+    private static final String GUIDE = GuideText.section("../reference/metrics.md", "When a program ends");
 
     /** More processes that start at the same time would miss their heartbeats on two cores. */
     private static final int CONCURRENT_PROCESSES = 3;

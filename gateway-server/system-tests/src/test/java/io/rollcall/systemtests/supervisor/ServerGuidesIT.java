@@ -85,7 +85,7 @@ class ServerGuidesIT {
         awaitReadyNodes(0);
         assertThat(run("journalctl -u $UNIT --grep 'rollcall: '")).contains("etcd is full");
 
-        run(guide.block("When etcd is full", 0));
+        run(DisasterGuide.block("When etcd is full", 0));
 
         awaitReadyNodes(1);
         assertThat(query()).contains("hello");
