@@ -80,6 +80,24 @@ apt_unpack() {
   done
 }
 
+# Sets DEBIAN_MIRROR to the address from which this machine installs Debian's packages. Fails without root on Debian.
+find_debian_mirror() {
+  may_install || return 1
+  update_package_lists
+  # shellcheck disable=SC2016 # apt replaces the field's name.
+  DEBIAN_MIRROR=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)
+  [[ $DEBIAN_MIRROR ]]
+}
+
+# apt_in DIR SUITE ARGUMENT...: runs apt-get on one suite of DEBIAN_MIRROR, with its lists and downloads in DIR. It
+# changes no system file.
+apt_in() {
+  mkdir -p "$1/lists/partial" "$1/archives/partial"
+  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $DEBIAN_MIRROR $2 main" >"$1/sources.list"
+  apt-get -qq -o "Dir::Etc::SourceList=$1/sources.list" -o Dir::Etc::SourceParts=- -o "Dir::Cache=$1" \
+    -o "Dir::State::Lists=$1/lists" -o Dir::State::status=/dev/null -o APT::Sandbox::User=root "${@:3}"
+}
+
 # conda_install NAME PACKAGE...: installs the packages from conda-forge into $TOOLS/NAME, unless the directory already
 # holds them or micromamba is missing.
 conda_install() {

@@ -17,6 +17,7 @@ recovery      GaleraRecoveryIT,MemberReplacementIT
 health        HealthSituationsIT
 supervisor    **/supervisor/*IT
 kubernetes    **/helm/*IT
+arm           ArmIT
 distribution  **/distribution/**/*IT,**/docs/*IT
 frameworks    **/frameworks/*IT
 clients       **/interop/*IT
