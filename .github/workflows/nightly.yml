@@ -16,7 +16,7 @@ jobs:
     outputs:
       parts: ${{ steps.list.outputs.parts }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - id: list
         shell: bash
         run: |
@@ -40,3 +40,23 @@ jobs:
     with:
       name: ${{ matrix.part }}
       arguments: --all --no-build --part ${{ matrix.part }}
+
+  # The software bill of materials (SBOM) lists exactly the libraries that a release contains.
+  vulnerabilities:
+    name: Scan for known vulnerabilities
+    needs: build
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          environment-name: scanner
+          create-args: --channel conda-forge --override-channels osv-scanner=2.2.2
+          init-shell: none
+      - uses: actions/download-artifact@v8
+        with:
+          name: build
+      - name: Look up the release's libraries in the OSV database
+        run: |
+          tar -xf build.tar --wildcards 'target/dist/*.cdx.json'
+          micromamba run --name scanner osv-scanner scan source --lockfile target/dist/*.cdx.json

@@ -24,7 +24,7 @@ jobs:
     steps:
       - name: Install Git
         run: apt-get -qq update && apt-get -qq install -y --no-install-recommends ca-certificates git
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - name: Trust the checkout, which belongs to another user
@@ -40,7 +40,7 @@ jobs:
           mv python/* .
           rm -r maven python
           sha256sum rollcall* >SHA256SUMS
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: release
           path: target/dist
@@ -57,13 +57,13 @@ jobs:
       id-token: write
       attestations: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: release
       - name: Verify the files
         run: sha256sum --check SHA256SUMS
       - name: Attest which commit and workflow built the files
-        uses: actions/attest-build-provenance@v3
+        uses: actions/attest-build-provenance@v4
         with:
           subject-checksums: SHA256SUMS
       - name: Create the draft

@@ -14,6 +14,9 @@ on:
       jdk:
         type: number
         default: 17
+      runner:
+        type: string
+        default: ubuntu-latest
 
 permissions:
   contents: read
@@ -21,7 +24,7 @@ permissions:
 jobs:
   test:
     name: JDK ${{ inputs.jdk }}
-    runs-on: ubuntu-latest
+    runs-on: ${{ inputs.runner }}
     timeout-minutes: 45
     # The tests use Debian's Chromium, etcd and Python packages. Some of them mount small disks and create network
     # namespaces, which needs a privileged container. The init process reaps the children of killed processes.
@@ -31,22 +34,22 @@ jobs:
     steps:
       - name: Install Git
         run: apt-get -qq update && apt-get -qq install -y --no-install-recommends ca-certificates git procps
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Trust the checkout, which belongs to another user
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: ${{ inputs.jdk }}
           cache: maven
       - name: Install micromamba, with which the long tests install their programs
         if: contains(inputs.arguments, '--no-build')
-        uses: mamba-org/setup-micromamba@v2
+        uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - name: Download the build
         if: contains(inputs.arguments, '--no-build')
-        uses: actions/download-artifact@v4
+        uses: actions/download-artifact@v8
         with:
           name: build
       - name: Unpack the build
@@ -60,14 +63,14 @@ jobs:
         run: tar --format=posix -cf build.tar --anchored --exclude=target/package -- * .mvn
       - name: Upload the build
         if: contains(inputs.arguments, '--build-only')
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: build
           path: build.tar
           retention-days: 1
       - name: Keep the logs
         if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: test-logs-${{ inputs.name }}-${{ inputs.jdk }}
           path: target/test-logs

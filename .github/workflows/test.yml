@@ -27,3 +27,11 @@ jobs:
       name: ${{ matrix.tests.name }}
       arguments: ${{ matrix.tests.arguments }}
       jdk: ${{ matrix.jdk }}
+
+  # The long test ArmIT emulates ARM. This job runs the default tests on a real ARM processor.
+  arm:
+    name: default on ARM
+    uses: ./.github/workflows/test-job.yml
+    with:
+      name: arm
+      runner: ubuntu-24.04-arm
