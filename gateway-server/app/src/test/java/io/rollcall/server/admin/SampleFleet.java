@@ -86,10 +86,26 @@ public final class SampleFleet {
         fixture.gateway.advanceWallClock(Duration.ofSeconds(2));
         List.of(1, 2, 4).forEach(id -> stop(SWEEP, id, "NCCL error: remote process exited"));
         passMinutes(3);
-        CLUSTERS_OF_DEAD_MACHINE.forEach(
-                name -> silence(name, machines.get(name).indexOf(DEAD_MACHINE) + 1));
+        CLUSTERS_OF_DEAD_MACHINE.forEach(this::silenceDeadMachine);
         fixture.report("infra-config", 2, 2, 2);
         passMinutes(4);
+    }
+
+    /** Creates three clusters with an hour of history. A machine with nodes in two of them has died. */
+    public void populateSmall() {
+        fixture.gateway.advanceWallClock(Duration.ofMinutes(-58));
+        addCluster("infra-config", List.of(DEAD_MACHINE, "db-8", "db-9"));
+        addCluster("infra-queue", numbered("db-", 5, 5));
+        addCluster("training", numbered("gpu-", 1, 24));
+        passMinutes(41);
+        List.of("infra-config", "infra-queue").forEach(this::silenceDeadMachine);
+        passMinutes(1);
+        fixture.report("infra-config", 2, 2, 2);
+        passMinutes(16);
+    }
+
+    private void silenceDeadMachine(String namespace) {
+        silence(namespace, machines.get(namespace).indexOf(DEAD_MACHINE) + 1);
     }
 
     private static List<String> numbered(String prefix, int first, int count) {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * A class that registers this extension must be tagged {@code browser}.
  */
 final class ConsoleBrowser implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback {
-    private static final Path SCREENSHOTS = Path.of("target/screenshots");
+    static final Path SCREENSHOTS = Path.of("target/screenshots");
     private static final String SESSION_COOKIE = "__Host-rollcall";
 
     private final List<String> errors = new ArrayList<>();
@@ -121,14 +121,19 @@ final class ConsoleBrowser implements BeforeAllCallback, BeforeEachCallback, Aft
         page.context().addCookies(List.of(new Cookie(SESSION_COOKIE, session).setUrl(console + "/")));
     }
 
+    /** Fills in the sign-in form as the administrator, and submits it. */
+    static void signIn(Page page, String password) {
+        page.fill("input[name=user]", "admin");
+        page.fill("input[name=password]", password);
+        page.click("button[type=submit]");
+    }
+
     /**
      * Signs in as the administrator with the one-time password, and changes the password to
      * {@link ConsoleHttp#PASSWORD}.
      */
     static void signInFirstTime(Page page, String password) {
-        page.fill("input[name=user]", "admin");
-        page.fill("input[name=password]", password);
-        page.click("button[type=submit]");
+        signIn(page, password);
         page.waitForURL(Pattern.compile("/password\\?next=.*$"));
         page.fill("input[name=new_password]", ConsoleHttp.PASSWORD);
         page.fill("input[name=new_password_again]", ConsoleHttp.PASSWORD);

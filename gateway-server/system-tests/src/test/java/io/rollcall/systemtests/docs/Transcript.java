@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  *
  * <p>The commands run in a temporary directory, and the gateway uses free ports instead of the default ones.
  */
-final class Transcript implements AutoCloseable {
+public final class Transcript implements AutoCloseable {
     private static final Pattern BLOCK = Pattern.compile("(?s)```console\n\\$ ([^\n]*)\n(.*?)```");
     private static final String OMITTED = "...";
     private static final String READY = "Gateway ready: nodes ";
@@ -33,12 +33,12 @@ final class Transcript implements AutoCloseable {
     private final Deque<ChildProcess> running = new ArrayDeque<>();
 
     /** Creates a runner whose commands run in the given directory. */
-    Transcript(Path directory) {
+    public Transcript(Path directory) {
         this.directory = directory;
     }
 
     /** Runs the commands in the given document, and returns how many there were. */
-    int run(String page) throws IOException, InterruptedException {
+    public int run(String page) throws IOException, InterruptedException {
         List<MatchResult> blocks =
                 BLOCK.matcher(Files.readString(Checkout.path(page))).results().toList();
         for (MatchResult block : blocks) {
@@ -57,6 +57,17 @@ final class Transcript implements AutoCloseable {
             }
         }
         return blocks.size();
+    }
+
+    /** Returns the rest of the first line that contains the label, in the output of the commands that keep running. */
+    public String printedAfter(String label) {
+        return running.stream()
+                .flatMap(process -> process.lines().stream())
+                .filter(line -> line.contains(label))
+                .map(line ->
+                        line.substring(line.indexOf(label) + label.length()).strip())
+                .findFirst()
+                .orElseThrow();
     }
 
     private ChildProcess keepRunning(String command, List<String> expected) throws IOException {
