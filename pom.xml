@@ -982,6 +982,24 @@
                   <goal>jar</goal>
                 </goals>
               </execution>
+              <execution>
+                <!-- One Javadoc of the whole client API, which scripts/site builds. It is bound to no phase. -->
+                <id>site</id>
+                <configuration>
+                  <skippedModules>rollcall-common,rollcall-proto</skippedModules>
+                  <!-- The jars have automatic module names, but are documented as plain packages. -->
+                  <legacyMode>true</legacyMode>
+                  <doctitle>Rollcall Java API</doctitle>
+                  <windowtitle>Rollcall Java API</windowtitle>
+                  <top><![CDATA[<script src="{@docRoot}/../appearance.js"></script>
+                    <div class="site-link"><a href="{@docRoot}/../../">Rollcall documentation</a></div>]]></top>
+                  <bottom/>
+                  <additionalOptions>
+                    <option>--allow-script-in-comments</option>
+                    <option>--add-stylesheet '${project.basedir}/docs/.vitepress/javadoc.css'</option>
+                  </additionalOptions>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
         </plugins>

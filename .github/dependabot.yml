@@ -29,6 +29,14 @@ updates:
       examples:
         patterns: ["*"]
 
+  - package-ecosystem: npm
+    directory: /docs/.vitepress
+    schedule:
+      interval: monthly
+    groups:
+      site:
+        patterns: ["*"]
+
   - package-ecosystem: github-actions
     directory: /
     schedule:

@@ -1,0 +1,25 @@
+import { onContentUpdated, useData } from "vitepress";
+import DefaultTheme from "vitepress/theme-without-fonts";
+import { watch } from "vue";
+import "../terms.js";
+import "./style.css";
+
+let diagramCount = 0;
+
+async function drawDiagrams(isDark) {
+  for (const diagram of document.querySelectorAll(".diagram")) {
+    const { default: mermaid } = await import("mermaid");
+    mermaid.initialize({ startOnLoad: false, theme: isDark ? "dark" : "default" });
+    const { svg } = await mermaid.render(`diagram-${diagramCount++}`, decodeURIComponent(diagram.dataset.source));
+    diagram.innerHTML = svg;
+  }
+}
+
+export default {
+  extends: DefaultTheme,
+  setup() {
+    const { isDark } = useData();
+    onContentUpdated(() => drawDiagrams(isDark.value));
+    watch(isDark, drawDiagrams);
+  },
+};
