@@ -986,7 +986,7 @@
                 <!-- One Javadoc of the whole client API, which scripts/site builds. It is bound to no phase. -->
                 <id>site</id>
                 <configuration>
-                  <skippedModules>rollcall-common,rollcall-proto</skippedModules>
+                  <skippedModules>rollcall-certs-dev,rollcall-common,rollcall-proto</skippedModules>
                   <!-- The jars have automatic module names, but are documented as plain packages. -->
                   <legacyMode>true</legacyMode>
                   <doctitle>Rollcall Java API</doctitle>

@@ -2,7 +2,7 @@
 import { apis, fileOf, headingsOf, pages, resolve } from "./pages.js";
 
 const COMMENT = /<!--.*?-->/gs;
-const FORMATTING_TAG = /&lt;(\/?(?:br|details|summary|kbd|sub|sup)) ?\/?&gt;/g;
+const START_OF_OTHER_TAG = /<(?!\/?(br|details|summary|kbd|sub|sup) ?\/?>)/g;
 const LANGUAGES_WITHOUT_GRAMMAR = ["haproxy", "hocon"];
 
 export function githubMarkdown(md) {
@@ -12,11 +12,12 @@ export function githubMarkdown(md) {
     tokens.forEach((token) => rewriteLinks(token.children ?? [], fileOf(env.relativePath)));
   });
 
-  // Show a placeholder such as <NAME> as text. Vue would take it for a component.
+  // Vue would take a placeholder such as <NAME> for a component. Restore the standard rule that recognizes blocks of
+  // HTML, and show each tag as text unless it only formats.
+  const htmlBlock = new md.constructor().block.ruler.getRules("").find((rule) => rule.name === "html_block");
+  md.block.ruler.at("html_block", htmlBlock, { alt: ["paragraph", "reference", "blockquote"] });
   md.renderer.rules.html_block = md.renderer.rules.html_inline = (tokens, i) =>
-    tokens[i].meta?.isPermalink
-      ? tokens[i].content
-      : md.utils.escapeHtml(tokens[i].content.replace(COMMENT, "")).replace(FORMATTING_TAG, "<$1>");
+    tokens[i].content.replace(COMMENT, "").replace(START_OF_OTHER_TAG, "&lt;");
 
   // The theme draws the diagrams in the browser, in the colors of the current appearance.
   const renderCode = md.renderer.rules.fence;

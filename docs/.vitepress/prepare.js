@@ -1,4 +1,4 @@
-// Checks the links of every page against the checkout, and copies the pages and their images into the directory "pages".
+// Checks the links of every page against the checkout, and copies the pages and their images into "pages".
 import fs from "node:fs";
 import path from "node:path";
 import { INDEX, filesInDocs, headingsOf, inCheckout, indexEntries, pages, parse, resolve } from "./pages.js";

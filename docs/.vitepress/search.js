@@ -27,14 +27,19 @@ export const search = {
       _splitIntoSections: (copy) => sectionsOf(fileOf(path.relative("pages", copy))),
       options: { tokenize: (text) => globalThis.searchTerms(text) },
       searchOptions: {
-        boost: { title: 3, titles: 1.5, text: 1 },
+        // The field "titles" holds the headings above a section. Its own heading counts twice, because it is also text.
+        boost: { title: 1.2, titles: 1.5, text: 1 },
         // Only the last word can be incomplete, and only in a long word is a near match likely to be a typo.
         prefix: (term, i, terms) => i === terms.length - 1 && term.length > 2,
         fuzzy: (term) => (term.length > 5 ? 1 : false),
-        // Rank the guides first. Pages that touch on every subject would otherwise match most questions.
-        boostDocument: (id) => {
+        // Rank the common guides before the reference and the guides for special cases. Pages that touch on every
+        // subject come last, because they match most questions.
+        boostDocument: (id, term, { titles }) => {
           if (/\/(changelog|contributing|architecture|design-decisions|threat-model)\.html|\/#/.test(id)) return 0.4;
-          return /\/reference\/|\/(guarantees|migration)\.html/.test(id) ? 0.7 : 1;
+          if (/\/reference\/commands\.html/.test(id)) return 0.5;
+          if (/\/reference\/|\/(identity|migration)\.html/.test(id)) return 0.7;
+          const isIntroduction = titles.length === 0;
+          return isIntroduction ? 1.3 : 1;
         },
       },
     },

@@ -1,10 +1,11 @@
-// Reduces the words of the pages and of a query to the same search terms. This module runs in the build and the browser.
+// Reduces the words of a page or a query to the same search terms. Both the build and the browser use it.
 import { stemmer } from "stemmer";
 
 const STOP_WORDS = new Set(
-  `a about after am an and any are as at be been between but by can could did do does for from get had has have how i if
-  in into is it its me much must my need of on or our rollcall s should so t than that the their them then there these
-  they this to us use using want was we were what when where which who why will with would you your`.split(/\s+/),
+  `a about after am an and any are as at be been between but by can could did do does for from get had happen
+  happens has have how i if in into is it its many me much must my need of on or our rollcall s should so t than
+  that the their them then there these they this to us use using want was we were what when where which who why
+  will with would you your`.split(/\s+/),
 );
 
 // The stemmer relates neither irregular forms, nor the spellings of a compound, nor the usual names of one thing.
@@ -15,6 +16,7 @@ const VARIANTS = [
   [/\bforgot(ten)?\b/g, "forget"],
   [/\b(lost|loss)\b/g, "lose"],
   [/\badministrators?\b/g, "admin"],
+  [/\bcertificate authorit(y|ies)\b/g, "ca"],
   [/\bcerts?\b/g, "certificate"],
   [/\bconfigs?\b/g, "configuration"],
   [/\bk8s\b/g, "kubernetes"],
@@ -24,6 +26,12 @@ const VARIANTS = [
   [/\b(web ui|ui|gui)\b/g, "console"],
   [/\b(vs|versus|comparison)\b/g, "compare"],
   [/\bram\b/g, "memory"],
+  [/\b(arm64|aarch64|raspberry pi)\b/g, "arm"],
+  [/\b(quick ?start|tutorial)\b/g, "getting started"],
+  // Many things can be installed or upgraded. A reader who names none of them means the gateway.
+  [/\b(install|upgrade|deploy|configure) (it|rollcall)\b/g, "$1 gateway"],
+  // A request for a definition should lead to the page "Concepts".
+  [/^what (is an?|are) /, "concepts "],
 ];
 
 export function terms(text) {

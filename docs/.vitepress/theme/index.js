@@ -1,4 +1,4 @@
-import { onContentUpdated, useData } from "vitepress";
+import { getScrollOffset, onContentUpdated, useData } from "vitepress";
 import DefaultTheme from "vitepress/theme-without-fonts";
 import { watch } from "vue";
 import "../terms.js";
@@ -15,11 +15,19 @@ async function drawDiagrams(isDark) {
   }
 }
 
+/** A diagram pushes down the text below it, after the browser has scrolled to the heading that the URL names. */
+function scrollToHeadingAgain() {
+  const heading = document.getElementById(decodeURIComponent(location.hash.slice(1)));
+  if (heading && document.querySelector(".diagram")) {
+    scrollBy(0, heading.getBoundingClientRect().top - getScrollOffset());
+  }
+}
+
 export default {
   extends: DefaultTheme,
   setup() {
     const { isDark } = useData();
-    onContentUpdated(() => drawDiagrams(isDark.value));
+    onContentUpdated(() => drawDiagrams(isDark.value).then(scrollToHeadingAgain));
     watch(isDark, drawDiagrams);
   },
 };
