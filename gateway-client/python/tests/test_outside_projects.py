@@ -109,16 +109,21 @@ class OutsideProjectTest(GatewayCase):
 
     def test_python(self):
         """Runs the README's example. There is no build step, because scripts/test has installed the client."""
-        (program,) = code_blocks(CLIENTS / "python" / "README.md", "Use")
+        program, _, commands = code_blocks(CLIENTS / "python" / "README.md", "Use")
         (self.directory / "join.py").write_text(program)
         gateway = self.shared()
-        first, lines = self.start_example(f"{sys.executable} join.py localhost:8090 alpha/node-1", gateway.target)
+        gateway.administer("", name="demo")
+        token = gateway.administer("/demo/join-tokens", max_uses=2)["token"]
+        commands = commands.replace("JOIN-TOKEN", token).replace("V/bin/python", sys.executable)
+        first, lines = self.start_example(commands, gateway.target)
         eventually(lambda: lines == ["creating the cluster\n", "serving in epoch 1\n"], "the first node serves")
-        second, others = self.start_example(f"{sys.executable} join.py localhost:8090 alpha/node-2", gateway.target)
-        eventually(lambda: others == ["joining ['10.0.0.7:5000']\n", "serving in epoch 1\n"], "the second node serves")
-        operator = self.operator(gateway)
-        operator.reset_bootstrap("test", epoch=operator.stats().revision.epoch, force=True)
-        self.assertEqual([0, 0, []], [first.wait(TIMEOUT), second.wait(TIMEOUT), operator.nodes()])
+        second, others = self.start_example(commands, gateway.target)
+        eventually(lambda: others[1:] == ["serving in epoch 1\n"], "the second node serves")
+        self.assertRegex(others[0], r"^joining \['(127\.0\.0\.1|\[::1]):5000']$")
+        gateway.administer("/demo/reset", reason="test", epoch=1, force=True)
+        self.assertEqual([0, 0], [first.wait(TIMEOUT), second.wait(TIMEOUT)])
+        nodes = gateway.administer("/demo/nodes", "GET")["nodes"]
+        self.assertEqual([], [node for node in nodes if "joined_at" in node], "the nodes deregistered")
 
     def test_python_example_of_the_main_readme(self):
         (program,) = (it for it in code_blocks(ROOT / "README.md", "Form a cluster") if "from rollcall import" in it)
