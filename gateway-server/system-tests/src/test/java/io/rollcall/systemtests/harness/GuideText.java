@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 
 /** Reads the pages in docs/guides, whose code blocks the tests run. */
 public final class GuideText {
-    private static final Pattern SHELL_BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
+    /** A block may have a name after its language, by which other tests find it. */
+    private static final Pattern SHELL_BLOCK = Pattern.compile("(?s)```sh(?: [\\w-]+)?\n(.*?)```");
 
     private GuideText() {}
 
