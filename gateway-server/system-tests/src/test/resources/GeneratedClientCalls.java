@@ -73,7 +73,7 @@ public class GeneratedClientCalls {
         assertThat(api.getStatus(NAME).getMute()).isEqualTo(mute);
         assertThat(api.getNamespace(NAME).getManaged()).isTrue();
         assertThat(api.getHistory(NAME).getInterval()).isEqualTo("10s");
-        assertThat(api.listNamespaces(NAME, null, "name").getNamespaces()).hasSize(1);
+        assertThat(api.listNamespaces(NAME, null, null, "name").getNamespaces()).hasSize(1);
     }
 
     private static void documents(EnrollmentApi enrollment, NamespacesApi api) throws ApiException {

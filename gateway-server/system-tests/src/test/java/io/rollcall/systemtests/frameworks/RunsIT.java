@@ -126,6 +126,13 @@ class RunsIT {
             assertThat(lines(prefix))
                     .containsOnly(prefix + "bootstrapped " + run, prefix + "joined " + run)
                     .containsOnlyOnce(prefix + "bootstrapped " + run);
+            if (hasFaults && run == 4) {
+                // The node that was killed in the previous run counts as a fault until it is evicted (H1).
+                assertThat(cli.run("status lab --check").out())
+                        .startsWith("lab: degraded")
+                        .contains("node 1 (");
+                cli.ok("node evict lab 1 --reason killed --yes");
+            }
             assertThat(cli.ok("status lab --check").out()).doesNotContain("warning:", "problem:");
 
             if (hasFaults && run == 3) {
