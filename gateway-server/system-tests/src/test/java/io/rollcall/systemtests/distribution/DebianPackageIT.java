@@ -146,6 +146,19 @@ class DebianPackageIT {
     }
 
     @Test
+    void onA32BitSystem_theInstallationDoesNotSuggestTheGateway() throws Exception {
+        sh("""
+                printf '#!/bin/sh\\necho 32\\n' >/usr/local/bin/getconf
+                chmod +x /usr/local/bin/getconf
+                """);
+
+        assertThat(sh("dpkg -i /tmp/rollcall.deb 2>&1"))
+                .contains("it needs 64 bits")
+                .doesNotContain("rollcall-gateway init", "class-data archive");
+        assertThat(sh("rollcall --version")).isEqualTo("rollcall " + Distribution.VERSION);
+    }
+
+    @Test
     void withSystemd_theServiceIsRestartedOnlyIfRunning_andIsStoppedOnRemoval() throws Exception {
         // The maintainer scripts detect systemd by this directory. The substitute for systemctl records its arguments.
         sh("""

@@ -18,11 +18,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests which file changes cause {@code scripts/lib.sh} to rebuild the project, and checks the output of the rebuild.
- * Uses a temporary checkout and a fake Maven.
+ * Tests which JDK {@code scripts/lib.sh} chooses, which file changes cause it to rebuild the project, and what the
+ * rebuild prints. Uses a temporary checkout and a fake Maven.
  */
 @Tag("e2e")
 class BuildScriptIT {
@@ -143,6 +144,31 @@ class BuildScriptIT {
             assertThat(build.exitCode()).isZero();
         }
         assertThat(log()).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "17.0.1, x86_64, true",
+        "25, aarch64, true",
+        "11.0.22, x86_64, false",
+        "17.0.1, arm, false",
+        "17.0.1, aarch32, false",
+        "17.0.1, x86, false",
+        "17.0.1, i686, false"
+    })
+    void onlyA64BitJdk17OrLater_isChosen(String version, String architecture, boolean isChosen) throws Exception {
+        Path jdk = root.resolve("jdk");
+        FakeProgram.write(jdk.resolve("bin/java"), "");
+        FakeProgram.write(jdk.resolve("bin/javac"), "");
+        Files.writeString(
+                jdk.resolve("release"), "JAVA_VERSION=\"%s\"\nOS_ARCH=\"%s\"\n".formatted(version, architecture));
+
+        try (ChildProcess search = ChildProcess.command(
+                List.of("bash", "-c", "source \"$1\"; find_jdk; command -v javac", "run", root + "/scripts/lib.sh"),
+                Map.of("JAVA_HOME", jdk.toString()))) {
+            search.exitCode();
+            assertThat(search.lines().contains(jdk + "/bin/javac")).isEqualTo(isChosen);
+        }
     }
 
     @Test
