@@ -1,5 +1,8 @@
 package io.rollcall.systemtests.api;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -9,7 +12,6 @@ import io.rollcall.systemtests.harness.RawHttp2;
 import io.rollcall.systemtests.harness.RunningGateway;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -185,10 +187,15 @@ final class HeldStreams implements AutoCloseable {
         }
     }
 
-    /** Reads all pending frames on all connections. */
+    /**
+     * Reads the pending frames of all open streams. A connection without streams is skipped, because the gateway may
+     * have refused the connection itself, and then closes it within two seconds.
+     */
     void drain() throws IOException, Http2Exception {
         for (Connection connection : connections) {
-            drain(connection);
+            if (!connection.open.isEmpty()) {
+                drain(connection);
+            }
         }
     }
 
@@ -202,8 +209,10 @@ final class HeldStreams implements AutoCloseable {
                 connection.pendingAcks--;
             }
             if (frame.type() == RawHttp2.GO_AWAY) {
-                throw new AssertionError(
-                        "the gateway sent GOAWAY: " + new String(frame.payload(), StandardCharsets.ISO_8859_1));
+                assertThat(connection.open)
+                        .as("the open streams at a GOAWAY (%s)", new String(frame.payload(), ISO_8859_1))
+                        .isEmpty();
+                return; // The gateway has refused the connection, and has already reported that on each stream.
             }
             if (frame.type() == RawHttp2.HEADERS) {
                 Http2Headers headers =
