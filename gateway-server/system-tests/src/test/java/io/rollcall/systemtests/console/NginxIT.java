@@ -60,7 +60,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs the nginx block of the console guide in front of two gateways, which have a console certificate, OIDC and PROXY
+ * Runs the documented nginx block in front of two gateways, which have a console certificate, OIDC and PROXY
  * headers enabled. The test starts its own Chromium, because Playwright's defaults keep every tab visible.
  */
 @Tag("browser")
@@ -201,7 +201,7 @@ class NginxIT {
         }));
     }
 
-    /** Starts nginx with the guide's block, in which {@code edit} may change more than the addresses and paths. */
+    /** Starts nginx with the documented block, in which {@code edit} may change more than the addresses and paths. */
     private void startNginx(UnaryOperator<String> edit) throws IOException {
         String block = Nginx.documentedBlock()
                 .replace("gateway-1.example:8443", toFirst.target().replace("localhost", "127.0.0.1"))

@@ -46,7 +46,6 @@ class EnrollmentGuideIT extends HostGuideFixture {
 
         neighbor.awaitHeartbeat(neighbor.client());
         assertThat(neighbor.registrations()).hasSize(1);
-        // ProductionGuideIT runs these two blocks.
-        assertThat(skippedBlocks()).containsOnly("add-gateway-ca", "switch-gateway-ca");
+        assertThat(skippedBlocks()).isEmpty();
     }
 }

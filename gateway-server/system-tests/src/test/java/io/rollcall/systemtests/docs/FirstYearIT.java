@@ -189,7 +189,7 @@ class FirstYearIT extends HostGuideFixture {
         fleet.awaitFiles("enrollment.json", json -> assertThat(json).doesNotContain(SECOND));
     }
 
-    /** enrollment.md, both CA rotations. The clock does not move, so no step can happen on its schedule. */
+    /** Both CA rotations. The clock does not move, so no step can happen on its schedule. */
     private void rotateBothCas() throws Exception {
         run("rotate");
         run("add-gateway-ca");

@@ -53,11 +53,15 @@ abstract class HostGuideFixture {
 
     private final Set<String> executed = new HashSet<>();
     private final Map<String, String> ownBlocks;
-    private final Map<String, String> sharedBlocks = Stream.of("production.md", "enrollment.md", "backup.md")
-            .flatMap(guide -> blocksOf(guide).entrySet().stream())
+    private final Map<String, String> sharedBlocks = Stream.of(
+                    blocksOf("production.md"),
+                    blocksOf("enrollment.md"),
+                    blocksOf("backup.md"),
+                    parseBlocks(GuideText.section("troubleshooting.md", "Rotate the gateway's CA")))
+            .flatMap(blocks -> blocks.entrySet().stream())
             .collect(toMap(Map.Entry::getKey, Map.Entry::getValue));
 
-    /** @param guide the guide to follow. A block that it lacks comes from the production, enrollment or backup guide. */
+    /** @param guide the guide to follow. A block that it lacks comes from {@link #sharedBlocks}. */
     HostGuideFixture(String guide) {
         ownBlocks = blocksOf(guide);
     }

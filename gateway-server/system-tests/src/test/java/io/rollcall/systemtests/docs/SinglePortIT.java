@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows the guide for a site that may only connect to port 443, on three simulated hosts. The site can neither resolve
+ * Follows the steps for a site that may only connect to port 443, on three simulated hosts. The site can neither resolve
  * the gateway's name nor reach its address.
  *
  * <pre>
@@ -34,7 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 class SinglePortIT {
-    private static final String GUIDE = GuideText.section("sites.md", "A site that may only connect to port 443");
+    private static final String GUIDE =
+            GuideText.section(GuideText.PROXIES, "A site that may only connect to port 443");
     private static final List<String> COMMANDS = GuideText.blocks(GUIDE);
     private static final List<String> TENANTS = List.of("alpha", "beta");
 

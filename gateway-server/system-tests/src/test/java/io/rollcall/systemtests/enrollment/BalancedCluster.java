@@ -40,14 +40,13 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Two gateways behind a real HAProxy that runs the blocks of the guides, with a console certificate, OIDC and PROXY
- * headers. Only the addresses, ports and paths differ from the guides, and all timeouts have their defaults.
+ * Two gateways behind a real HAProxy that runs the documented blocks, with a console certificate, OIDC and PROXY
+ * headers. Only the addresses, ports and paths differ from those blocks, and all timeouts have their defaults.
  */
 final class BalancedCluster implements AutoCloseable {
     /** The source address of HAProxy's connections. The clients connect from 127.0.0.1. */
     static final String BALANCER = "127.0.0.2";
 
-    private static final String GUIDE = "gateway-clusters.md";
     private static final int NODES = 8090;
     private static final int ENROLLMENT = 8091;
     private static final int CONSOLE = 8443;
@@ -159,7 +158,8 @@ final class BalancedCluster implements AutoCloseable {
                         "--console-key-file=" + dir.resolve("console.pem"),
                         AdminCli.TOKEN_OPTION);
         Pattern.compile("(?m)^(proxy-protocol-\\w+): ([^#\n]*)")
-                .matcher(GuideText.section(GUIDE, "Preserve client addresses").replace("10.0.0.2", BALANCER))
+                .matcher(GuideText.section(GuideText.PROXIES, "Preserve client addresses")
+                        .replace("10.0.0.2", BALANCER))
                 .results()
                 .forEach(setting -> builder.options(
                         "--" + setting.group(1), setting.group(2).strip()));
@@ -169,9 +169,11 @@ final class BalancedCluster implements AutoCloseable {
     }
 
     private String configuration() {
-        String text = String.join("\n", HaProxy.blocks(GUIDE));
+        String text = String.join("\n", HaProxy.blocks("Configure HAProxy"));
         if (ports == Ports.ONLY_443) {
-            text += HaProxy.blocks("sites.md").get(0).replaceFirst("(?s).*(frontend rollcall\n.*?\n)\n.*", "$1");
+            text += HaProxy.blocks("Serve the gateway on port 443")
+                    .get(0)
+                    .replaceFirst("(?s).*(frontend rollcall\n.*?\n)\n.*", "$1");
         }
         text = Pattern.compile("bind :(\\d+)")
                 .matcher(text)

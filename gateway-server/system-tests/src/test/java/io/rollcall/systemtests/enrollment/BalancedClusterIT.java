@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Makes one of two gateways unfit behind the guides' HAProxy. All operations start right after the fault, before
+ * Makes one of two gateways unfit behind the documented HAProxy. All operations start right after the fault, before
  * HAProxy has detected it, and the clients have their default timeouts.
  */
 class BalancedClusterIT {

@@ -12,6 +12,9 @@ import java.util.regex.Pattern;
 
 /** Reads the pages in docs/guides, whose code blocks the tests run. */
 public final class GuideText {
+    /** The reference page with the configurations of HAProxy and nginx. */
+    public static final String PROXIES = "../reference/proxies.md";
+
     /** A block may have a name after its language, by which other tests find it. */
     private static final Pattern SHELL_BLOCK = Pattern.compile("(?s)```sh(?: [\\w-]+)?\n(.*?)```");
 

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Runs a real HAProxy with the configuration from docs/guides/gateway-clusters.md. {@code scripts/test} downloads
+ * Runs a real HAProxy with the configuration from docs/reference/proxies.md. {@code scripts/test} downloads
  * Debian's HAProxy package.
  */
 public final class HaProxy implements AutoCloseable {
@@ -63,10 +63,10 @@ public final class HaProxy implements AutoCloseable {
                 Stream.concat(wrapper.stream(), command).toList(), Map.of("LD_LIBRARY_PATH", libraries()));
     }
 
-    /** Returns the HAProxy configurations on a page in docs/guides. */
-    public static List<String> blocks(String guide) {
+    /** Returns the HAProxy configurations under a heading of the reference. */
+    public static List<String> blocks(String heading) {
         return CONFIGURATION
-                .matcher(GuideText.page(guide))
+                .matcher(GuideText.section(GuideText.PROXIES, heading))
                 .results()
                 .map(block -> block.group(1))
                 .toList();
@@ -82,7 +82,7 @@ public final class HaProxy implements AutoCloseable {
         return "localhost:" + port;
     }
 
-    /** Returns the HAProxy configuration from the guide, changed to use this test's addresses and file paths. */
+    /** Returns the HAProxy configuration from the reference, changed to use this test's addresses and file paths. */
     private String configuration(List<RunningGateway> gateways, String source) throws IOException {
         String servers = gateways.stream()
                 .map(gateway -> "    server gateway-%d ipv4@%s port %d source %s verifyhost localhost\n"
@@ -92,7 +92,7 @@ public final class HaProxy implements AutoCloseable {
                                 URI.create(gateway.consoleUrl()).getPort(),
                                 source))
                 .collect(Collectors.joining());
-        return blocks("gateway-clusters.md")
+        return blocks("Configure HAProxy")
                 .get(0)
                 .replace("bind :8090", "bind 127.0.0.1:" + port)
                 .replaceFirst("(?m)(^ +server .*\n)+", servers)

@@ -2,7 +2,6 @@ package io.rollcall.systemtests.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,9 +17,9 @@ public final class Nginx {
 
     private Nginx() {}
 
-    /** Returns the configuration in docs/guides/console.md. */
-    public static String documentedBlock() throws IOException {
-        Matcher block = BLOCK.matcher(Files.readString(Checkout.path("docs/guides/console.md")));
+    /** Returns the configuration in docs/reference/proxies.md. */
+    public static String documentedBlock() {
+        Matcher block = BLOCK.matcher(GuideText.page(GuideText.PROXIES));
         assertThat(block.find()).isTrue();
         return block.group(1);
     }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests nodes that connect to the gateway through a real HAProxy, configured as in docs/guides/gateway-clusters.md.
+ * Tests nodes that connect to the gateway through a real HAProxy, configured as in docs/reference/proxies.md.
  * {@code scripts/test} downloads Debian's HAProxy package.
  */
 class BalancerIT {
