@@ -3,8 +3,10 @@ package io.rollcall.systemtests.api;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.rollcall.devcerts.DevCredentials;
@@ -55,6 +57,8 @@ final class HeldStreams implements AutoCloseable {
         private final Set<Integer> open = new HashSet<>();
         private int streamCount;
         private int pendingAcks;
+        private String lastReason = "";
+        private boolean isClosed;
 
         Connection(RawHttp2 wire) {
             this.wire = wire;
@@ -158,10 +162,9 @@ final class HeldStreams implements AutoCloseable {
     }
 
     private Connection connection(int window) throws Exception {
-        if (!connections.isEmpty() && connections.get(connections.size() - 1).streamCount < STREAMS_PER_CONNECTION) {
-            return connections.get(connections.size() - 1);
-        }
-        return connect(window);
+        Connection newest = Iterables.getLast(connections, null);
+        boolean hasRoom = newest != null && !newest.isClosed && newest.streamCount < STREAMS_PER_CONNECTION;
+        return hasRoom ? newest : connect(window);
     }
 
     private Connection connect(int window) throws Exception {
@@ -187,19 +190,17 @@ final class HeldStreams implements AutoCloseable {
         }
     }
 
-    /**
-     * Reads the pending frames of all open streams. A connection without streams is skipped, because the gateway may
-     * have refused the connection itself, and then closes it within two seconds.
-     */
+    /** Reads all pending frames on all connections. */
     void drain() throws IOException, Http2Exception {
         for (Connection connection : connections) {
-            if (!connection.open.isEmpty()) {
-                drain(connection);
-            }
+            drain(connection);
         }
     }
 
     private void drain(Connection connection) throws IOException, Http2Exception {
+        if (connection.isClosed) {
+            return;
+        }
         // Send an empty SETTINGS frame and read until its ACK arrives. A PING would serve the same purpose, but the
         // gateway limits how often a client may ping.
         connection.wire.frame(RawHttp2.SETTINGS, 0, 0, new byte[0]).flush();
@@ -209,21 +210,31 @@ final class HeldStreams implements AutoCloseable {
                 connection.pendingAcks--;
             }
             if (frame.type() == RawHttp2.GO_AWAY) {
-                assertThat(connection.open)
-                        .as("the open streams at a GOAWAY (%s)", new String(frame.payload(), ISO_8859_1))
-                        .isEmpty();
-                return; // The gateway has refused the connection, and has already reported that on each stream.
+                assertWasRefused(connection, new String(frame.payload(), ISO_8859_1));
+                connection.isClosed = true;
+                return;
             }
             if (frame.type() == RawHttp2.HEADERS) {
                 Http2Headers headers =
                         connection.decoder.decodeHeaders(frame.stream(), Unpooled.wrappedBuffer(frame.payload()));
                 if ((frame.flags() & RawHttp2.END_STREAM) != 0 && connection.open.remove(frame.stream())) {
-                    closeReasons.merge(RawHttp2.codeAndReason(headers), 1, Integer::sum);
+                    connection.lastReason = RawHttp2.codeAndReason(headers);
+                    closeReasons.merge(connection.lastReason, 1, Integer::sum);
                 }
             } else if (frame.type() == RawHttp2.RST_STREAM && connection.open.remove(frame.stream())) {
                 closeReasons.merge("reset", 1, Integer::sum);
             }
         }
+    }
+
+    /**
+     * If the memory budget has no room for a new connection, the gateway refuses each of its streams, and closes it
+     * within two seconds. Any other GOAWAY is a fault.
+     */
+    private static void assertWasRefused(Connection connection, String goAway) {
+        assertThat(connection.wire.error()).as("GOAWAY %s", goAway).isEqualTo(Http2Error.NO_ERROR);
+        assertThat(connection.open).as("the open streams at GOAWAY %s", goAway).isEmpty();
+        assertThat(connection.lastReason).isEqualTo("RESOURCE_EXHAUSTED MEMORY_BUDGET_EXHAUSTED");
     }
 
     /** Returns the total number of streams that were opened. */
