@@ -49,7 +49,7 @@ final class SystemdHost extends SystemdContainer {
                 install -d -o $user -g $user -m 700 /var/lib/$UNIT
                 cat >/etc/default/$UNIT <<END
                 ROLLCALL_JOIN_TOKEN=%s
-                OPTIONS=%s
+                OPTIONS="%s"
                 END
                 systemctl enable $UNIT
                 """.formatted(machine.environment.get("ROLLCALL_JOIN_TOKEN"), options));
