@@ -91,8 +91,8 @@ class SinglePortIT {
 
     @AfterEach
     void stop() throws Exception {
-        if (squid != null && squid.isAlive()) {
-            squid.terminate(); // A killed Squid would leave its shared memory behind.
+        if (squid != null) {
+            squid.terminateIfAlive(); // A killed Squid would leave its shared memory behind.
         }
         processes.forEach(ChildProcess::close);
         if (network != null) {

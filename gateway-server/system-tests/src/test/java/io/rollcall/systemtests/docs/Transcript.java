@@ -118,9 +118,7 @@ public final class Transcript implements AutoCloseable {
     @Override
     public void close() throws IOException, InterruptedException {
         for (ChildProcess process : running) {
-            if (process.isAlive()) {
-                process.terminate();
-            }
+            process.terminateIfAlive();
         }
     }
 }

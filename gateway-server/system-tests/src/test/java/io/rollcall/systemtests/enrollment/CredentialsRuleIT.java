@@ -278,9 +278,7 @@ class CredentialsRuleIT {
     /** Stops the processes, each of which must deregister, although its temporary credentials are deleted at exit. */
     private void stopAll() throws Exception {
         for (ChildProcess process : processes) {
-            if (process.isAlive()) {
-                process.terminate();
-            }
+            process.terminateIfAlive();
         }
         assertThat(cli.ok("status " + namespace).out()).contains("empty");
     }

@@ -156,6 +156,12 @@ public final class ChildProcess implements AutoCloseable {
         return exitCode();
     }
 
+    /** Like {@link #terminate}, but does not fail if the process has already exited. */
+    public void terminateIfAlive() throws InterruptedException {
+        process.toHandle().destroy(); // Unlike Process.destroy(), this leaves the output pipe open.
+        exitCode();
+    }
+
     /** Sends SIGINT like Ctrl-C, waits until the process exits, and returns its exit code. */
     public int interrupt() throws IOException, InterruptedException {
         signal("-INT");

@@ -61,9 +61,7 @@ class ClusterDemoIT {
             await().untilAsserted(
                             () -> assertThat(survivor.of("namespace-opened")).hasSize(2));
         } finally {
-            if (script.isAlive()) {
-                script.terminate(); // SIGKILL would leave etcd and the gateways running.
-            }
+            script.terminateIfAlive(); // SIGKILL would leave etcd and the gateways running.
         }
     }
 

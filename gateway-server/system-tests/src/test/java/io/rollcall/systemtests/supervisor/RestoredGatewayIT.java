@@ -70,9 +70,7 @@ class RestoredGatewayIT {
     @AfterEach
     void stop() throws Exception {
         for (ChildProcess member : members) {
-            if (member.isAlive()) {
-                member.terminate();
-            }
+            member.terminateIfAlive();
         }
         admin.close();
     }
