@@ -28,6 +28,12 @@ class ManySessionsIT {
      */
     private static final int MAX_EXTRA_THREADS = 20;
 
+    /**
+     * Heartbeats are sent at multiples of 250 ms, and each holds a thread until its reply arrives. With an interval of
+     * 5 s, a twentieth of 1,000 sessions therefore needs a thread at the same moment.
+     */
+    private static final int SIMULTANEOUS_HEARTBEATS = 50;
+
     @TempDir
     private Path dir;
 
@@ -45,7 +51,7 @@ class ManySessionsIT {
         ClientResources resources = new ClientResources();
         try (RunningGateway gateway = gateway(50, "2s").start()) {
             try {
-                joinOnSharedThreads(gateway, 50);
+                joinOnSharedThreads(gateway, 50, MAX_EXTRA_THREADS);
                 assertThat(members).flatMap(MemberNode::failedHeartbeats).isEmpty();
             } finally {
                 members.forEach(MemberNode::close);
@@ -65,7 +71,7 @@ class ManySessionsIT {
         try (RunningGateway gateway = gateway(1_000, "5s").startProcess()) {
             try {
                 long bytes = ClientResources.liveBytes();
-                joinOnSharedThreads(gateway, 1_000);
+                joinOnSharedThreads(gateway, 1_000, MAX_EXTRA_THREADS + SIMULTANEOUS_HEARTBEATS);
                 assertThat(members).flatMap(MemberNode::lostHeartbeats).isEmpty();
                 System.out.printf(
                         "%d bytes of heap per session%n", (ClientResources.liveBytes() - bytes) / members.size());
@@ -76,7 +82,7 @@ class ManySessionsIT {
         resources.awaitAllReleased();
     }
 
-    private void joinOnSharedThreads(RunningGateway gateway, int sessions) {
+    private void joinOnSharedThreads(RunningGateway gateway, int sessions, int maxExtraThreads) {
         join(gateway, sessions / 10);
         int threads = ClientResources.threads().size();
         join(gateway, sessions);
@@ -84,7 +90,7 @@ class ManySessionsIT {
         // After the machine stalls, all overdue heartbeats are sent concurrently, which temporarily creates many worker
         // threads. Idle workers exit after a second, so wait for the thread count to drop.
         await("fewer threads than sessions")
-                .until(() -> ClientResources.threads().size(), count -> count < threads + MAX_EXTRA_THREADS);
+                .until(() -> ClientResources.threads().size(), count -> count < threads + maxExtraThreads);
     }
 
     private void join(RunningGateway gateway, int lastId) {
