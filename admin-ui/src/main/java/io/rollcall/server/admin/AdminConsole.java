@@ -150,7 +150,7 @@ public final class AdminConsole implements AutoCloseable {
     /**
      * The console's intervals and time sources.
      *
-     * @param ticker the time source for rate limits
+     * @param ticker the time source for rate limits and for the intervals between server-sent events
      * @param clock determines when sessions and API tokens expire
      */
     public record Timing(LiveTimings live, Ticker ticker, Clock clock) {
@@ -216,7 +216,7 @@ public final class AdminConsole implements AutoCloseable {
         ConsoleOrigin origin = new ConsoleOrigin(settings.get(Setting.CONSOLE_URL));
         Optional<AttemptCookies> attempts =
                 provider.isPresent() ? Optional.of(new AttemptCookies(store, random, clock)) : Optional.empty();
-        broadcaster = new ChangeBroadcaster(freshness, tenants, timing.live());
+        broadcaster = new ChangeBroadcaster(freshness, tenants, timing.live(), ticker);
         Pages pages = new Pages(assets, freshness, isClustered, broadcaster::tick);
         AuditedActions actions = new AuditedActions(audit, ticker);
         NodeActions nodeActions = new NodeActions(actions, ticker, clock);

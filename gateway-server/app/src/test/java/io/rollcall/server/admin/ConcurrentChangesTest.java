@@ -78,7 +78,9 @@ class ConcurrentChangesTest extends GatewayConsoleTest {
         store.put(Kind.ACCOUNT, "bob", null);
         assertThat(createToken(bob).statusCode()).isEqualTo(409);
         assertThat(addAnna(bob).statusCode()).isEqualTo(409);
-        assertThat(store.content()).doesNotContain("job", "anna");
+        assertThat(fixture.records(Kind.API_TOKEN)).isEmpty();
+        assertThat(fixture.records(Kind.API_TOKEN_NAME)).isEmpty();
+        assertThat(store.content()).doesNotContain("\"job\"", "\"anna\""); // A random secret can contain a bare name.
     }
 
     @Test
@@ -100,7 +102,7 @@ class ConcurrentChangesTest extends GatewayConsoleTest {
     void secondGateway_cannotReuseAnAccountOrTokenName() throws Exception {
         try (GatewayFixture second = new GatewayFixture(
                 Files.createDirectory(directory.resolve("second")),
-                GatewayFixture.fastTimings(),
+                GatewayFixture.changesOnlyTimings(200),
                 store,
                 new TestClock())) {
             Browser elsewhere = second.signedIn();

@@ -13,14 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the server-sent events that make open console pages refresh. Checks which event streams receive each event, and
- * when.
+ * Tests the server-sent events that make open console pages refresh. Checks which event streams receive each event.
+ * The gateway may report a namespace as changed at any moment, so the tests of exact times and counts are in
+ * {@code ChangeBroadcasterTest}.
  */
 class EventStreamsTest {
 
@@ -52,80 +52,26 @@ class EventStreamsTest {
         }
     }
 
-    /**
-     * Verifies that the cost of reporting a change to one namespace does not depend on how many other namespaces exist.
-     * Event streams that subscribe to the same namespaces form a group, and each group reads only the summary of the
-     * changed namespace.
-     */
+    /** Shows that the console gives the broadcaster its own clock and its timings. */
     @Test
-    void change_isReadOncePerStreamGroup() throws Exception {
-        try (GatewayFixture fixture = console(GatewayFixture.changesOnlyTimings(200))) {
+    void changeWithinTheMinimumInterval_waitsForTheConsolesClock() throws Exception {
+        Duration minInterval = Duration.ofHours(1);
+        Duration pingInterval = Duration.ofMinutes(1);
+        try (GatewayFixture fixture =
+                        console(new LiveTimings(200, Duration.ofMillis(20), minInterval, minInterval, pingInterval));
+                Browser.Stream alpha = fixture.signedIn().events("/api/v1/namespaces/alpha/events")) {
             addNode(fixture, "alpha", 1);
-            Browser browser = fixture.signedIn();
-            fixture.awaitAnnounced(browser, "beta");
-            try (Browser.Stream all = browser.events("/api/v1/events");
-                    Browser.Stream secondAll = browser.events("/api/v1/events");
-                    Browser.Stream alpha = browser.events("/api/v1/namespaces/alpha/events");
-                    Browser.Stream secondAlpha = browser.events("/api/v1/namespaces/alpha/events");
-                    Browser.Stream unrelated = browser.events("/api/v1/namespaces/beta/events")) {
-                await().until(() -> List.of(all, secondAll, alpha, secondAlpha, unrelated).stream()
-                        .allMatch(EventStreamsTest::receivedHello));
-                AtomicInteger summaries = new AtomicInteger();
-                fixture.gateway.onSummary(summaries::incrementAndGet);
-                fixture.join("alpha", TestNode.node(2));
-                await().until(() -> receivedChange(all, "alpha", 3) && receivedChange(secondAll, "alpha", 3));
-                await().until(() -> receivedChange(alpha, "alpha", 2) && receivedChange(secondAlpha, "alpha", 2));
-                assertThat(summaries).hasValue(2);
-            }
-        }
-    }
+            // A change in the background may have caused this event. It starts the interval all the same.
+            await().until(() -> alpha.lines().contains("event: changed"));
 
-    /**
-     * Verifies that after sending a change event to a stream, the console waits a minimum interval before it sends the
-     * next one.
-     */
-    @Test
-    void constantChanges_produceOneEventPerInterval() throws Exception {
-        try (GatewayFixture fixture = console(withMinInterval(Duration.ofHours(1)))) {
-            addNode(fixture, "alpha", 1);
-            addNode(fixture, "beta", 6);
-            Browser browser = fixture.signedIn();
-            fixture.awaitAnnounced(browser, "gamma");
-            try (Browser.Stream alpha = browser.events("/api/v1/namespaces/alpha/events");
-                    Browser.Stream beta = browser.events("/api/v1/namespaces/beta/events")) {
-                await().until(() -> receivedHello(alpha) && receivedHello(beta));
-                fixture.join("alpha", TestNode.node(2));
-                await().until(() -> receivedChange(alpha, "alpha", 2));
-                fixture.join("alpha", TestNode.node(3));
-                fixture.join("beta", TestNode.node(7));
-                await().until(() -> receivedChange(beta, "beta", 2));
-                assertThat(alpha.lines()).filteredOn("event: changed"::equals).hasSize(1);
-            }
-        }
-    }
+            addNode(fixture, "alpha", 2);
+            fixture.advanceTicker(pingInterval);
+            await().until(() -> alpha.lines().contains("event: ping"));
+            assertThat(alpha.lines()).containsOnlyOnce("event: changed");
 
-    /**
-     * The console sends change events no more often than a minimum interval. Verifies that a change that occurs during
-     * this interval is reported when the interval ends.
-     */
-    @Test
-    void lastOfManyChanges_isSentAfterTheInterval() throws Exception {
-        try (GatewayFixture fixture = console(withMinInterval(Duration.ofSeconds(1)))) {
-            addNode(fixture, "alpha", 1);
-            try (Browser.Stream alpha = fixture.signedIn().events("/api/v1/namespaces/alpha/events")) {
-                await().until(() -> receivedHello(alpha));
-                fixture.join("alpha", TestNode.node(2));
-                await().until(() -> receivedChange(alpha, "alpha", 2));
-                for (int id = 3; id <= 10; id++) {
-                    fixture.join("alpha", TestNode.node(id));
-                }
-                await().until(() -> receivedChange(alpha, "alpha", 10));
-            }
+            fixture.advanceTicker(minInterval);
+            await().until(() -> receivedChange(alpha, "alpha", 2));
         }
-    }
-
-    private static LiveTimings withMinInterval(Duration interval) {
-        return new LiveTimings(200, Duration.ofMillis(20), interval, Duration.ofHours(1), Duration.ofHours(1));
     }
 
     /**
@@ -166,22 +112,10 @@ class EventStreamsTest {
     }
 
     @Test
-    void ageEvents_requireNodes_butPingsAreAlwaysSent() throws Exception {
-        try (GatewayFixture fixture = console(GatewayFixture.fastTimings())) {
-            Browser browser = fixture.signedIn();
-            try (Browser.Stream stream = browser.events("/api/v1/events")) {
-                await().until(() -> stream.lines().contains("event: ping"));
-                assertThat(stream.lines()).doesNotContain("event: age");
-                fixture.register("alpha", 1, List.of(TestNode.leader(1)));
-                await().until(() -> stream.lines().contains("event: age"));
-            }
-        }
-    }
-
-    @Test
     void streamsOverTheLimit_get503_untilOneCloses() throws Exception {
+        Duration pingInterval = LiveTimings.defaults().pingInterval();
         try (GatewayFixture fixture = console(
-                new LiveTimings(3, Duration.ofMillis(20), Duration.ZERO, Duration.ofHours(1), Duration.ofMillis(50)))) {
+                new LiveTimings(3, Duration.ofMillis(20), Duration.ZERO, Duration.ofHours(1), pingInterval))) {
             Browser browser = fixture.signedIn();
             List<Browser.Stream> streams = new ArrayList<>();
             for (int stream = 0; stream < 3; stream++) {
@@ -192,10 +126,11 @@ class EventStreamsTest {
                 assertThat(refused.header("Retry-After")).isEqualTo("10");
             }
             streams.get(0).close();
-            await().untilAsserted(() -> {
+            // The console may notice that the browser is gone only when it sends a ping.
+            fixture.advanceTickerUntil(pingInterval, () -> {
                 Browser.Stream again = browser.events("/api/v1/events");
                 streams.add(again);
-                assertThat(again.status()).isEqualTo(200);
+                return again.status() == 200;
             });
             for (Browser.Stream stream : streams) {
                 stream.close();

@@ -18,6 +18,7 @@ import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.issuer.Credential;
 import io.rollcall.server.admin.account.Account;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.web.live.LiveTimings;
@@ -62,9 +63,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Runs a gateway with the memory store for a test of its console. The test can advance the console's clocks. */
 public final class GatewayFixture implements AutoCloseable {
@@ -408,21 +411,35 @@ public final class GatewayFixture implements AutoCloseable {
         return store;
     }
 
-    static LiveTimings fastTimings() {
-        return new LiveTimings(
-                200, Duration.ofMillis(20), Duration.ZERO, Duration.ofMillis(200), Duration.ofMillis(100));
+    /**
+     * Returns timing settings under which a server-sent event stream receives events only when data changes. Periodic
+     * refresh events and pings never occur, however far a test advances the clock.
+     */
+    public static LiveTimings changesOnlyTimings(int maxStreams) {
+        Duration never = Duration.ofDays(100 * 365);
+        return new LiveTimings(maxStreams, Duration.ofMillis(20), Duration.ZERO, never, never);
     }
 
     /**
-     * Returns timing settings under which a server-sent event stream receives events only when data changes. Periodic
-     * refresh events and pings are sent only once an hour, so they never occur during a test.
+     * Advances the console's monotonic clock in steps until the condition holds. A single step might not be enough,
+     * because a change in the background can take the place of the event that has become due.
      */
-    public static LiveTimings changesOnlyTimings(int maxStreams) {
-        return new LiveTimings(
-                maxStreams, Duration.ofMillis(20), Duration.ZERO, Duration.ofHours(1), Duration.ofHours(1));
+    void advanceTickerUntil(Duration step, Callable<Boolean> condition) {
+        Waiting.await().until(() -> {
+            ticker.advance(step);
+            return condition.call();
+        });
     }
 
-    /** Advances only the monotonic clock of the console's rate limits and caches, which is otherwise stopped. */
+    /** Returns the gateway as the pages of an administrator of all namespaces see it. */
+    public AdminFacade facade() throws Exception {
+        AdminFacade.Factory facades = (AdminFacade.Factory)
+                ReflectionSupport.tryToReadFieldValue(AdminConsole.class.getDeclaredField("facades"), console)
+                        .get();
+        return facades.forRoles(RoleBindings.everywhere(Role.ADMINISTRATOR));
+    }
+
+    /** Advances only the monotonic clock of the console's rate limits, caches and events, which is otherwise stopped. */
     public void advanceTicker(Duration time) {
         ticker.advance(time);
     }

@@ -3,6 +3,7 @@ package io.rollcall.server.admin;
 import static io.rollcall.server.admin.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.admin.web.live.LiveTimings;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +24,7 @@ class StaleStateTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        fixture = new GatewayFixture(directory, GatewayFixture.fastTimings());
+        fixture = new GatewayFixture(directory, LiveTimings.defaults());
         browser = fixture.signedIn();
     }
 
@@ -54,7 +55,7 @@ class StaleStateTest {
     @Test
     void r2_anOpenPageWithoutNodes_refreshesItsBanner() throws Exception {
         try (Browser.Stream stream = browser.events("/api/v1/events")) {
-            await().until(() -> stream.lines().contains("event: age"));
+            fixture.advanceTickerUntil(LiveTimings.defaults().ageRefreshInterval(), () -> stream.lines().contains("event: age"));
 
             assertThat(browser.get("/", "HX-Request", "true").body()).contains(BANNER);
         }

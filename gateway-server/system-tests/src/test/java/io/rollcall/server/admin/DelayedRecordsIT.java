@@ -39,7 +39,7 @@ class DelayedRecordsIT {
 
     private GatewayFixture startIn(Path directory) throws Exception {
         return new GatewayFixture(
-                directory, GatewayFixture.fastTimings(), records, new TestClock(), List.of("alpha"), options);
+                directory, GatewayFixture.changesOnlyTimings(200), records, new TestClock(), List.of("alpha"), options);
     }
 
     @AfterEach

@@ -43,7 +43,7 @@ public final class ChangeBroadcaster implements AutoCloseable {
     private final Tenants tenants;
     private final FairPool openStreams;
     private final LiveTimings timings;
-    private final Ticker ticker = Ticker.systemTicker();
+    private final Ticker ticker;
     private final Set<String> changed = ConcurrentHashMap.newKeySet();
     private final Map<StreamGroup.Scope, StreamGroup> groups = new HashMap<>(); // guarded by this
     private final AtomicLong tick = new AtomicLong();
@@ -54,12 +54,14 @@ public final class ChangeBroadcaster implements AutoCloseable {
     private long lastAgeRefresh;
     private long lastPing;
 
-    public ChangeBroadcaster(Freshness freshness, Tenants tenants, LiveTimings timings) {
+    /** @param ticker measures the intervals between events. The ticks themselves run in real time. */
+    public ChangeBroadcaster(Freshness freshness, Tenants tenants, LiveTimings timings, Ticker ticker) {
         this.tenants = tenants;
         this.freshness = freshness;
         this.openStreams =
                 new FairPool("open console pages", MAX_STREAMS_PER_USER, MAX_STREAMS_PER_TENANT, timings.maxStreams());
         this.timings = timings;
+        this.ticker = ticker;
         this.lastAgeRefresh = ticker.read();
         this.lastPing = lastAgeRefresh;
         this.tickTask = scheduler.repeat(this::tickOnce, timings.tickInterval());
@@ -113,7 +115,7 @@ public final class ChangeBroadcaster implements AutoCloseable {
         return groups.values().stream().flatMap(StreamGroup::streams).toList();
     }
 
-    private void tickOnce() {
+    void tickOnce() {
         boolean isBehind = freshness.isBehind();
         streams().stream().filter(stream -> isBehind || !stream.isPermitted()).forEach(EventStream::close);
         long now = ticker.read();
