@@ -37,6 +37,14 @@ updates:
       site:
         patterns: ["*"]
 
+  - package-ecosystem: npm
+    directory: /scripts/eslint
+    schedule:
+      interval: monthly
+    groups:
+      eslint:
+        patterns: ["*"]
+
   - package-ecosystem: github-actions
     directory: /
     schedule:

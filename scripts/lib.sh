@@ -32,6 +32,19 @@ die() {
   exit 1
 }
 
+# --- Skipping checks
+
+# skip CHECK REASON: reports that a check cannot run, in the form that scripts/test collects.
+skip() {
+  echo "Skipped $1: $2"
+  has_skipped=yes
+}
+
+# Exits with an error if a check was skipped although the variable CI is set.
+refuse_skips_in_ci() {
+  [[ ! ${CI:-} || ! ${has_skipped:-} ]] || die "CI must not skip checks, so this run fails."
+}
+
 # --- Installing programs
 
 is_installed() {
@@ -39,12 +52,12 @@ is_installed() {
 }
 
 # has_packages CHECK PACKAGE...: succeeds if each Debian package, or a program of that name, is installed. Otherwise it
-# reports that CHECK is skipped, in the form that scripts/test collects.
+# reports that CHECK is skipped.
 has_packages() {
   local package
   for package in "${@:2}"; do
     command -v "$package" >/dev/null || is_installed "$package" || {
-      echo "Skipped $1: $package is missing (on Debian or Ubuntu: apt-get install ${*:2})"
+      skip "$1" "$package is missing (on Debian or Ubuntu: apt-get install ${*:2})"
       return 1
     }
   done
@@ -109,6 +122,14 @@ conda_install() {
   output=$(micromamba create -y -p "$prefix" -c conda-forge --override-channels "$@" 2>&1) ||
     die "micromamba could not install $*:"$'\n'"$output"
   echo "$*" >"$prefix/installed"
+}
+
+# npm_install NAME DIR: installs the packages of DIR/package-lock.json into DIR, unless it already holds them.
+npm_install() {
+  ! cmp -s "$2/package-lock.json" "$2/node_modules/.installed" || return 0
+  say "installing $1 into $2"
+  (cd "$2" && npm ci --loglevel=error --no-audit --no-fund && cp package-lock.json node_modules/.installed) ||
+    die "npm could not install $1."
 }
 
 install_torch() {
