@@ -54,7 +54,7 @@ run_default_tests() {
   side_by_side \
     "phase unit java_tests '*Test' '!(lincheck | fuzz)' -T 2" \
     "phase system java_tests '*IT' ''" \
-    "phase python scripts/test-python default"
+    "phase python python_tests default"
 }
 
 # run_parts PART...: runs the parts one after another. If the parts are just lint and e2e, they run at the same time,
@@ -79,7 +79,7 @@ run_part() {
       ;;
     e2e)
       side_by_side \
-        "phase e2e-unit java_tests '*Test' 'e2e & !long'; phase e2e-python scripts/test-python e2e" \
+        "phase e2e-unit java_tests '*Test' 'e2e & !long'; phase e2e-python python_tests e2e" \
         "phase e2e-system java_tests '*IT' 'e2e & !long' -Dtest.jvms=2"
       ;;
     unit)
@@ -88,8 +88,8 @@ run_part() {
       phase concurrency java_tests '*LincheckTest' ''
       phase fuzz java_tests '*FuzzTest' ''
       ;;
-    python) side_by_side "phase python scripts/test-python all" "phase python-newest scripts/test-python newest" ;;
-    slurm) phase slurm scripts/test-python slurm ;;
+    python) side_by_side "phase python python_tests all" "phase python-newest python_tests newest" ;;
+    slurm) phase slurm python_tests slurm ;;
     browser) phase browser java_tests '*IT' browser -Dtest.jvms=2 ;;
     etcd) phase etcd java_tests '*IT' etcd -Drollcall.store=etcd ;;
     *)

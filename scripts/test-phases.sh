@@ -1,6 +1,7 @@
-# shellcheck shell=bash disable=SC2154 # scripts/test sets maven_options and coverage.
+# shellcheck shell=bash disable=SC2154 # scripts/test sets maven_options, repeat_options and coverage.
 # Runs the phases of scripts/test, and summarizes their logs. A phase is a command that reports failure through its exit
-# status, and prints a line "Skipped TEST: REASON" for what it could not run.
+# status. It prints a line "Skipped TEST: REASON" for what it could not run, and "Failed test: TEST" for each failure.
+# Into the file $reports/repeat, it writes the command that repeats those of its tests that are added as arguments.
 
 LOGS=$ROOT/target/test-logs
 
@@ -51,7 +52,33 @@ errors_in() {
     grep -E '^\[ERROR\]|^\[WARNING\].*/main/.*\.java:' "$1" || tail -n 20 "$1"
 }
 
-# Lists the skipped tests and the failed phases, and exits.
+# failed_tests DIRECTORY: prints the tests that have failed in the phase whose logs are in DIRECTORY. If there are too
+# many to read, it prints their classes instead.
+failed_tests() {
+  local tests
+  tests=$(grep -a '^Failed test: ' "$1/output.log" | sed 's/^Failed test: //' | sort -u)
+  (($(wc -l <<<"$tests") <= 20)) || tests=$(sed -E 's/(#|\.test_)[^.]*$//' <<<"$tests" | sort -u)
+  grep . <<<"$tests"
+}
+
+# Names the failed tests, and prints the commands that repeat only those. Phases with the same command share a line.
+print_failed_tests() {
+  local directory
+  for directory in "$LOGS"/*; do
+    [[ ! -e $directory/failed || ! -e $directory/repeat ]] ||
+      failed_tests "$directory" | COMMAND=$(<"$directory/repeat") awk '{ print $0 "\t" ENVIRON["COMMAND"] }'
+  done | awk -F '\t' '
+    seen[$0]++ { next }
+    NR == 1 { print "Failed tests:" }
+    !($2 in tests) { commands[++count] = $2 }
+    { print "  " $1; tests[$2] = tests[$2] " \047" $1 "\047" }
+    END {
+      if (count) print "To repeat only these tests, run:"
+      for (i = 1; i <= count; i++) print "  " commands[i] tests[commands[i]]
+    }'
+}
+
+# Lists the skipped tests, the failed phases and the failed tests, and exits.
 finish() {
   local status=0 directory
   if grep -ah '^Skipped ' "$LOGS"/*/output.log | sort -u | grep . && [[ ${CI:-} ]]; then
@@ -63,6 +90,7 @@ finish() {
     echo "FAILED: the phase ${directory##*/}. Its logs are in $directory"
     status=1
   done
+  print_failed_tests
   ((status)) || echo "$(count_tests "$LOGS"/*/output.log) passed, 0 failed"
   exit "$status"
 }
@@ -73,10 +101,34 @@ maven_goals() {
   mvn -B -pl '!gateway-client/bom' "${maven_options[@]}" jar:jar jar:test-jar "$@"
 }
 
+# Prints the failed tests in Surefire's reports, as CLASS#METHOD. A failure outside a method, such as in @BeforeAll, is
+# printed as CLASS. A JVM that has crashed leaves no report, so only the log names its class.
+print_java_failures() {
+  find "$reports" -name 'TEST-*.xml' -exec awk -F '"' '
+    /^ *<testcase name="/ {
+      method = $2; sub(/[([].*/, "", method)
+      class = $4; sub(/.*\./, "", class)
+    }
+    /^ *<(failure|error)[ >]/ { print "Failed test: " class (method ~ /^[A-Za-z0-9_]+$/ ? "#" method : "") }' {} +
+  sed -En '/^\[ERROR\] Crashed tests:/{n;s/^\[ERROR\] ([a-z]+\.)+([A-Za-z0-9]+)$/Failed test: \2/p;}' "$reports/output.log"
+}
+
+# python_tests TIER: runs the Python tests of a tier of scripts/test-python.
+python_tests() {
+  echo "scripts/test-python $1" >"$reports/repeat"
+  scripts/test-python "$1"
+}
+
 # java_tests CLASSES TAGS [MAVEN_OPTION]...: runs the tests of this run's tier that match both Surefire's patterns
 # CLASSES and JUnit's tag expression TAGS, which may be empty.
 java_tests() {
-  local pattern patterns
+  local pattern patterns option
+  {
+    printf 'scripts/test'
+    for option in ${repeat_options[@]+"${repeat_options[@]}"} "${@:3}"; do
+      [[ $option != --* && $option != -D* || $option == -Dtest.jvms=* ]] || printf ' %q' "$option"
+    done
+  } >"$reports/repeat"
   # Without --fail-never, a failed test would skip the modules that depend on its own. With that option, Maven's exit
   # status no longer shows failures, so the result is read from the log below.
   maven_goals --fail-never ${coverage:+-Pcoverage jacoco:prepare-agent@agent} surefire:test "-Dtest=$1" \
@@ -85,6 +137,7 @@ java_tests() {
   # Surefire gives the reason for a skipped test only in its XML report.
   grep -rH --include 'TEST-*.xml' '<skipped' "$reports" |
     sed -E 's/^.*\.([^.]+)\.xml: *<skipped(.*(Exception|Assumption failed): | message=")?([^"]*).*/Skipped \1: \4/'
+  print_java_failures
   grep -q 'BUILD SUCCESS' "$reports/output.log" || return
   # Fail if a pattern has matched no test, as after a typing mistake. Surefire's own check for that is turned off,
   # because it would fail in every module that has no matching test.

@@ -8,6 +8,7 @@ The tests run sequentially, so that they can share gateways. Starting a gateway 
 import functools
 import logging
 import os
+import re
 import sys
 import unittest
 from pathlib import Path
@@ -44,6 +45,13 @@ class TierLoader(unittest.TestLoader):
         return [name for name in names if getattr(getattr(case, name), "tier", class_tier) in self._tiers]
 
 
+def name_to_repeat(test):
+    """Returns the argument of this program that selects the test, or the class or module that could not be set up."""
+    name = getattr(test, "test_case", test).id()  # A subtest cannot be selected without the rest of its test.
+    fixture = re.fullmatch(r"\w+ \((.+)\)", name)  # For example, "setUpClass (test_members.MemberTest)".
+    return fixture[1] if fixture else name.removeprefix("unittest.loader._FailedTest.")
+
+
 def main(tier_list, log_directory, *names):
     tiers = tier_list.split(",")
     os.environ["ROLLCALL_ALL"] = str("long" in tiers).lower()
@@ -59,6 +67,10 @@ def main(tier_list, log_directory, *names):
     result = unittest.TextTestRunner(verbosity=2, resultclass=functools.partial(LoggingResult, logs)).run(tests)
     for test, reason in result.skipped:
         print(f"Skipped {test.id()}: {reason}")
+    for test in [test for test, _ in result.errors + result.failures] + result.unexpectedSuccesses:
+        print(f"Failed test: {name_to_repeat(test)}")
+    if result.skipped and os.environ.get("CI"):
+        sys.exit("CI must not skip tests, so this run fails.")
     sys.exit(0 if result.wasSuccessful() else 1)
 
 
