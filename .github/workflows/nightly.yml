@@ -41,6 +41,19 @@ jobs:
       name: ${{ matrix.part }}
       arguments: --all --no-build --part ${{ matrix.part }}
 
+  # A test that races with background work fails only in some runs, and more often on a slow machine.
+  load:
+    name: default, ${{ matrix.load }}, run ${{ matrix.run }}
+    strategy:
+      fail-fast: false
+      matrix:
+        load: [busy, one-core]
+        run: [1, 2, 3]
+    uses: ./.github/workflows/test-job.yml
+    with:
+      name: ${{ matrix.load }}-${{ matrix.run }}
+      command: scripts/test-under-load ${{ matrix.load }}
+
   # The software bill of materials (SBOM) lists exactly the libraries that a release contains.
   vulnerabilities:
     name: Scan for known vulnerabilities

@@ -11,6 +11,10 @@ on:
         description: >-
           The arguments of scripts/test. A job with --build-only saves its build, and a job with --no-build uses it.
         type: string
+      command:
+        description: The command that receives the arguments, if it is not scripts/test itself.
+        type: string
+        default: scripts/test
       jdk:
         type: number
         default: 17
@@ -42,8 +46,13 @@ jobs:
           distribution: temurin
           java-version: ${{ inputs.jdk }}
           cache: maven
-      - name: Install micromamba, with which the long tests install their programs
-        if: contains(inputs.arguments, '--no-build')
+      - name: Install Node.js for ESLint, which does not support Debian's version
+        if: contains(inputs.arguments, '--part lint')
+        uses: actions/setup-node@v7
+        with:
+          node-version: 24
+      - name: Install micromamba, with which the linters and the programs of the long tests are installed
+        if: contains(inputs.arguments, '--part lint') || contains(inputs.arguments, '--no-build')
         uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
@@ -56,7 +65,7 @@ jobs:
         if: contains(inputs.arguments, '--no-build')
         run: tar -xf build.tar && rm build.tar
       - name: Run the tests
-        run: scripts/test ${{ inputs.arguments }}
+        run: ${{ inputs.command }} ${{ inputs.arguments }}
       # An artifact loses file modes and times. The archive includes the sources, so that they stay older than the jars.
       - name: Pack the build
         if: contains(inputs.arguments, '--build-only')
