@@ -66,6 +66,7 @@ public final class EtcdClient implements Etcd {
     private static final int READ_ATTEMPTS = 3;
 
     private final EtcdAddress address;
+    private final Duration callTimeout;
     private final EtcdEndpoints endpoints;
     private final EtcdChannels channels;
     private final ScheduledExecutorService watches = new SharedTimer("etcd-watches");
@@ -87,7 +88,13 @@ public final class EtcdClient implements Etcd {
     }
 
     EtcdClient(EtcdAddress address, EtcdEndpoints.Resolver resolver) {
+        this(address, resolver, CALL_TIMEOUT);
+    }
+
+    /** @param callTimeout how long a member may take to respond to a short call, or to a watch's progress request */
+    EtcdClient(EtcdAddress address, EtcdEndpoints.Resolver resolver, Duration callTimeout) {
         this.address = address;
+        this.callTimeout = callTimeout;
         this.login = address.login().map(EtcdLogin::new);
         this.endpoints = new EtcdEndpoints(address.members(), resolver);
         this.channels = new EtcdChannels(address, endpoints);
@@ -233,14 +240,14 @@ public final class EtcdClient implements Etcd {
                     () -> checkEndpoints(QUICK_SURVEY_TIMEOUT),
                     CompletableFuture.delayedExecutor(SLOW_PROBE.toMillis(), TimeUnit.MILLISECONDS, surveys));
         }
-        RangeResponse response = call(KVGrpc.getRangeMethod(), Requests.get(key), CALL_TIMEOUT);
+        RangeResponse response = call(KVGrpc.getRangeMethod(), Requests.get(key), callTimeout);
         quickSurvey.cancel(false);
         return response.getHeader().getRevision();
     }
 
     @Override
     public TxnResponse txn(TxnRequest request) throws EtcdException {
-        return call(KVGrpc.getTxnMethod(), request, CALL_TIMEOUT);
+        return call(KVGrpc.getTxnMethod(), request, callTimeout);
     }
 
     @Override
@@ -252,7 +259,7 @@ public final class EtcdClient implements Etcd {
     @Override
     public long grant(long seconds) throws EtcdException {
         var request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
-        return call(LeaseGrpc.getLeaseGrantMethod(), request, CALL_TIMEOUT).getID();
+        return call(LeaseGrpc.getLeaseGrantMethod(), request, callTimeout).getID();
     }
 
     /** Opens a new stream for each keepalive, which is cheap enough because keepalives are seconds apart. */
@@ -263,7 +270,7 @@ public final class EtcdClient implements Etcd {
                 .build();
         var request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
         return call(
-                method, member -> ClientCalls.blockingServerStreamingCall(member, method, within(CALL_TIMEOUT), request)
+                method, member -> ClientCalls.blockingServerStreamingCall(member, method, within(callTimeout), request)
                         .next()
                         .getTTL());
     }
@@ -272,7 +279,7 @@ public final class EtcdClient implements Etcd {
     public void revoke(long lease) throws EtcdException {
         try {
             var request = LeaseRevokeRequest.newBuilder().setID(lease).build();
-            call(LeaseGrpc.getLeaseRevokeMethod(), request, CALL_TIMEOUT);
+            call(LeaseGrpc.getLeaseRevokeMethod(), request, callTimeout);
         } catch (EtcdException e) {
             if (!e.isDefinite() || !e.hasCode(Status.Code.NOT_FOUND)) {
                 throw e; // only NOT_FOUND is ignored: the lease has already expired
@@ -282,18 +289,18 @@ public final class EtcdClient implements Etcd {
 
     /** Returns the number of members in the etcd cluster. */
     public int members() throws EtcdException {
-        return call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance(), CALL_TIMEOUT)
+        return call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance(), callTimeout)
                 .getMembersCount();
     }
 
     /** Returns the version and database size of the currently connected member. */
     public StatusResponse status() throws EtcdException {
-        return call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), CALL_TIMEOUT);
+        return call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), callTimeout);
     }
 
     @Override
     public WatchHandle watch(ByteString prefix, long from, Listener listener) {
-        EtcdWatch watch = new EtcdWatch(this, channels, prefix, from, listener, watches);
+        EtcdWatch watch = new EtcdWatch(this, channels, prefix, from, listener, watches, callTimeout);
         watches.execute(watch::connect);
         return watch;
     }
@@ -329,7 +336,7 @@ public final class EtcdClient implements Etcd {
             // member of a different etcd cluster may now be listening at the same address.
             if (member != checked || member.getState(false) != ConnectivityState.READY) {
                 checked = null;
-                memberList(member, CALL_TIMEOUT);
+                memberList(member, callTimeout);
                 checked = member;
             }
             return login.isEmpty() ? member : login.get().withToken(member);

@@ -35,7 +35,6 @@ import org.slf4j.LoggerFactory;
  */
 final class EtcdWatch implements Etcd.WatchHandle {
     private static final Logger log = LoggerFactory.getLogger(EtcdWatch.class);
-    private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(2);
     private static final long TICK_MILLIS = 250;
     private static final long RETRY_MILLIS = 200;
 
@@ -50,6 +49,7 @@ final class EtcdWatch implements Etcd.WatchHandle {
     private final ByteString prefix;
     private final Etcd.Listener listener;
     private final ScheduledExecutorService timer;
+    private final Duration progressTimeout;
     private final ScheduledFuture<?> ticks;
     private long nextRevision; // this object's lock guards this field and the following ones
     private @Nullable Attempt attempt;
@@ -61,13 +61,15 @@ final class EtcdWatch implements Etcd.WatchHandle {
             ByteString prefix,
             long from,
             Etcd.Listener listener,
-            ScheduledExecutorService timer) {
+            ScheduledExecutorService timer,
+            Duration progressTimeout) {
         this.client = client;
         this.channels = channels;
         this.prefix = prefix;
         this.nextRevision = from;
         this.listener = listener;
         this.timer = timer;
+        this.progressTimeout = progressTimeout;
         this.ticks = timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -120,7 +122,7 @@ final class EtcdWatch implements Etcd.WatchHandle {
         }
 
         boolean isUnresponsive() {
-            return !isDelivering && System.nanoTime() - lastResponseAt > PROGRESS_TIMEOUT.toNanos();
+            return !isDelivering && System.nanoTime() - lastResponseAt > progressTimeout.toNanos();
         }
 
         void send(WatchRequest request) {

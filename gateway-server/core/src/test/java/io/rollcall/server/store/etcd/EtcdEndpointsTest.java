@@ -21,10 +21,8 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -83,8 +81,10 @@ class EtcdEndpointsTest {
                 .hasMessageContaining("too few etcd endpoints respond")
                 .isInstanceOfSatisfying(
                         EtcdException.class, e -> assertThat(e.isTemporary()).isTrue());
-        try (EtcdClient client = EtcdClient.open(at(intended), keys)) {
-            client.txn(createRegistry);
+        try (EtcdClient client = EtcdClient.open(at(intended), keys);
+                EtcdClient writer = StoreInternals.client(SharedEtcd.get())) {
+            writer.txn(createRegistry);
+            assertThat(client.exists(keys.meta())).isTrue();
         }
         EtcdClient.open(at(DOWN, intended), keys).close();
         assertThatThrownBy(() -> EtcdClient.open(at(DOWN, new HostPort("127.0.0.1", 2), intended), keys))
@@ -107,19 +107,14 @@ class EtcdEndpointsTest {
                 });
     }
 
-    /** A client stays with the cluster that responds first, so start again if the first call times out. */
-    private EtcdClient connectToIntendedWithStray() {
-        Callable<EtcdClient> connect = () -> {
-            EtcdClient client = new EtcdClient(at(intended, stray));
-            try {
-                client.revision(keys.meta());
-                return client;
-            } catch (EtcdException e) {
-                client.close();
-                throw e;
-            }
-        };
-        return await().ignoreException(EtcdException.class).until(connect, Objects::nonNull);
+    /**
+     * A client stays with the cluster that responds first. The first call is not {@link EtcdClient#revision}, which
+     * also contacts the stray if the response takes half a second.
+     */
+    private EtcdClient connectToIntendedWithStray() throws EtcdException {
+        EtcdClient client = StoreInternals.clientThatWaits(List.of(intended, stray));
+        client.members();
+        return client;
     }
 
     @Test

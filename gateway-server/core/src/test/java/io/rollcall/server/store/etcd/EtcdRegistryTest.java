@@ -33,7 +33,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -49,8 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EtcdRegistryTest {
     private final SecureRandom random = new SecureRandom();
     private final EtcdKeys keys = new EtcdKeys("/" + UUID.randomUUID() + "/");
-    private final EtcdClient etcd = new EtcdClient(new EtcdAddress(
-            SharedEtcd.get().addresses(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()));
+    private final EtcdClient etcd = StoreInternals.client(SharedEtcd.get());
     private final EtcdRegistry registry = new EtcdRegistry(etcd, new EtcdKeys(keys.prefix()));
 
     @TempDir
@@ -102,12 +100,13 @@ class EtcdRegistryTest {
         }
     }
 
+    /** Nothing renews the lease of this store, so the lease must outlast the test. */
     private EtcdStore store(Etcd client) throws IOException {
         return new SteppedGateway(
                         client,
                         keys.prefix(),
                         SeenRevision.in(dir, random),
-                        SlotRules.of(Duration.ofSeconds(2), Duration.ofSeconds(1)),
+                        SlotRules.of(Duration.ofMinutes(10), Duration.ofSeconds(1)),
                         random,
                         EtcdStore.TimeSource.real(System::nanoTime),
                         Runnable::run)

@@ -2,6 +2,7 @@ package io.rollcall.server.store.etcd;
 
 import static io.rollcall.server.testing.Eventually.await;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.cluster.ownership.SlotRules;
 import io.rollcall.server.cluster.ownership.SteppedGateway;
@@ -153,12 +154,21 @@ final class EtcdStoreFixture implements Follower, AutoCloseable {
 
     /** Simulates a crash by stopping the lease keepalives without giving up ownership of any namespace. */
     void crash() {
-        ticks.shutdownNow();
+        stopTicks();
+    }
+
+    /**
+     * Lets a running tick finish, so that it cannot write to etcd later. An interrupt would also make the client
+     * replace the connection that the test is about to use.
+     */
+    private void stopTicks() {
+        ticks.shutdown();
+        Uninterruptibles.awaitTerminationUninterruptibly(ticks);
     }
 
     @Override
     public void close() {
-        ticks.shutdownNow();
+        stopTicks();
         store.close();
     }
 }

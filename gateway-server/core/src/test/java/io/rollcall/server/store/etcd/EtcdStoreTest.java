@@ -8,7 +8,6 @@ import io.rollcall.server.testing.ForwardingStore;
 import io.rollcall.server.testing.SharedEtcd;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -28,8 +27,7 @@ class EtcdStoreTest extends RegistryStoreContract {
     }
 
     static EtcdClient client(EtcdProcess process) {
-        return new EtcdClient(new EtcdAddress(
-                process.addresses(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()));
+        return StoreInternals.clientThatWaits(process.addresses());
     }
 
     @Override

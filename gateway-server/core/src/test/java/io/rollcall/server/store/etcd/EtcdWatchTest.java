@@ -173,12 +173,18 @@ class EtcdWatchTest {
                 .intercept(new HeaderRecorder())
                 .build()
                 .start();
-        client = new EtcdClient(new EtcdAddress(
-                List.of(new HostPort("127.0.0.1", server.getPort())),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty()));
+        client = StoreInternals.clientThatWaits(endpoints());
+    }
+
+    private List<HostPort> endpoints() {
+        return List.of(new HostPort("127.0.0.1", server.getPort()));
+    }
+
+    /** The fake member ignores progress requests, so a watch of this client reconnects after two idle seconds. */
+    private void useTheTimeoutsOfAGateway() {
+        client.close();
+        client = new EtcdClient(
+                new EtcdAddress(endpoints(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()));
     }
 
     @AfterEach
@@ -255,6 +261,7 @@ class EtcdWatchTest {
      */
     @Test
     void aBlockedListener_doesNotCauseAFailover() {
+        useTheTimeoutsOfAGateway();
         watch(500);
         await().until(() -> !callbacks.isEmpty());
         int attempts = Collections.frequency(startRevisions, 500L);

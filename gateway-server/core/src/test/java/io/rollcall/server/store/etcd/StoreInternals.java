@@ -2,6 +2,7 @@ package io.rollcall.server.store.etcd;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.etcd.KeyValue;
+import io.rollcall.net.HostPort;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NodeMap;
@@ -9,6 +10,7 @@ import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import io.rollcall.server.store.RegistryIds;
 import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.testing.EtcdProcess;
+import io.rollcall.server.testing.Eventually;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
@@ -61,6 +63,16 @@ public final class StoreInternals {
 
     public static EtcdClient client(EtcdProcess etcd) {
         return EtcdStoreTest.client(etcd);
+    }
+
+    /**
+     * Returns a client that waits for a slow member. A gateway's client would fail the call after two seconds and
+     * replace its connection, which a test on a busy machine does not expect.
+     */
+    static EtcdClient clientThatWaits(List<HostPort> endpoints) {
+        EtcdAddress address =
+                new EtcdAddress(endpoints, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+        return new EtcdClient(address, EtcdEndpoints.Resolver.DNS, Eventually.TIMEOUT);
     }
 
     /** Returns the state of a gateway that has never connected to a registry. */
