@@ -163,8 +163,8 @@ class SharedStoreTest {
         store.follower().promoted(0, Ownership.PERMANENT);
         await().until(registry::ownsAnySlot);
         assertThat(register(1, 11).get().isNew()).isTrue();
-        store.follower().demoted(0);
-        await().until(() -> !registry.ownsAnySlot());
+        store.follower().demoted(0).get();
+        assertThat(registry.ownsAnySlot()).isFalse();
         assertThat(refusalOf(register(1, 11))).as("a retry is refused too").isEqualTo(Refusal.NOT_OWNER);
         assertThat(listener.events).startsWith("promoted at 0 on branch 7").endsWith("demoted");
     }
@@ -193,7 +193,7 @@ class SharedStoreTest {
             state = entry.change().applyTo(state);
         }
         store.follower().reloaded(Map.of(ALPHA, new StoredNamespace(state, List.of())));
-        await().until(() -> revision() > 0);
+        await().until(() -> !listener.events.isEmpty()); // Listeners are notified after the state is published.
         assertThat(registry.of(ALPHA).state()).isEqualTo(state);
         assertThat(listener.events).containsExactly("0 to " + revision());
     }
@@ -226,10 +226,18 @@ class SharedStoreTest {
     void w1_aReader_neverGetsAnOlderStateThanItHasSeen() throws Exception {
         List<LogEntry> entries = entriesFromAnotherGateway(1, 2);
         long seen = entries.get(entries.size() - 1).revision();
-        CompletableFuture<NamespaceState> read = registry.of(ALPHA).barrier().catchUp(seen);
+        // The clock of this registry stands still, so the read cannot time out before the commit arrives.
+        SharedStore standbyStore = new SharedStore();
+        SteppedRegistry standby =
+                new SteppedRegistry(standbyStore, new RecordingAuditSink(), List.of(ALPHA), List.of(), () -> 0);
+        CompletableFuture<NamespaceState> read =
+                standby.registry().of(ALPHA).barrier().catchUp(seen);
         assertThat(read).isNotDone();
-        store.follower().committed(ALPHA, 99, entries);
+        standbyStore.follower().committed(ALPHA, 99, entries);
+        standby.turn();
         assertThat(read.get().revision()).isEqualTo(seen);
+
+        store.follower().committed(ALPHA, 99, entries);
         assertThat(refusalOf(registry.of(ALPHA).barrier().catchUp(seen + 1)))
                 .as("a read fails if its revision is not reached within three seconds")
                 .isEqualTo(Refusal.NOT_OWNER);

@@ -523,6 +523,8 @@ class LeaseSweeperTest {
         }
         store.releaseHeldCommit();
         await().until(() -> registry.of(ALPHA).state().suspected() == NamespaceSweep.MAX_BATCH_SIZE);
+        // A sweep does nothing while batches of the previous sweep are still being committed, so wait for them.
+        sweeper.sweepNow().join();
         sweepAfter(Duration.ofSeconds(1));
         await().until(() -> registry.of(ALPHA).state().suspected() == 0);
         assertThat(store.batches().stream()

@@ -269,6 +269,10 @@ class IdleCollectorTest extends AuditTrailFixture {
         TestOwnership lost = new TestOwnership(Duration.ZERO);
         lost.confirmed().completeExceptionally(NamespaceRegistry.notOwner());
         follower.promoted(0, lost);
+        // The writer applies the promotion later, and might execute the sweep's command first.
+        CompletableFuture<Void> promoted = new CompletableFuture<>();
+        follower.whenApplied(() -> promoted.complete(null));
+        promoted.join();
 
         assertThat(sweep()).isEqualTo(Stage.CLOSING);
     }
