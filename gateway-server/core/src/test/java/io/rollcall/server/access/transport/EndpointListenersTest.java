@@ -2,22 +2,29 @@ package io.rollcall.server.access.transport;
 
 import static io.rollcall.server.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.rollcall.issuer.Credential;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.CallIdentity;
+import io.rollcall.server.testing.FixedChainKeyManager;
 import io.rollcall.server.testing.TestNodePort;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
+import java.io.IOException;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
 import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -73,23 +80,33 @@ class EndpointListenersTest extends EndpointTestBase {
     }
 
     @Test
-    void aRefusedCertificate_isReportedWithItsClaimedIdentity_ifItHasOne() {
+    void aRefusedCertificate_isReportedWithItsClaimedIdentity_ifItHasOne() throws Exception {
         Credential forged = beta.issuer().certificate(alpha.nodeSpec(3));
         Credential nameless = alpha.issuer().certificate(alpha.nodeSpec(3).withoutNames());
-        ManagedChannel forgedChannel = endpoint.channel(forged);
-        catchRefusal(() -> stubWith(forgedChannel, null).heartbeat(HEARTBEAT));
-        // Shut down the channel, or it would reconnect after a second and cause another handshake failure event.
-        forgedChannel.shutdownNow();
+        failOneHandshake(forged);
         await().until(() -> endpoint.listener.events().size() == 1);
         assertThat(endpoint.listener.events().get(0))
                 .startsWith("handshake CERTIFICATE_UNTRUSTED certificate " + serial(forged) + " of '"
                         + alpha.name().node(3) + "': ")
                 .contains("not issued by a CA");
-        catchRefusal(() -> endpoint.stub(nameless, null).heartbeat(HEARTBEAT));
+        failOneHandshake(nameless);
         await().until(() -> endpoint.listener.events().size() == 2);
         assertThat(endpoint.listener.events().get(1))
                 .startsWith("handshake CERTIFICATE_PROFILE certificate " + serial(nameless) + " of '': ")
                 .contains("exactly one URI SAN");
+    }
+
+    /** Uses a plain TLS socket, because a gRPC channel would reconnect after a second and cause another event. */
+    private void failOneHandshake(Credential credential) throws GeneralSecurityException, IOException {
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(
+                new KeyManager[] {FixedChainKeyManager.of(credential)},
+                InsecureTrustManagerFactory.INSTANCE.getTrustManagers(),
+                null);
+        try (Socket socket = tls.getSocketFactory().createSocket("localhost", endpoint.port())) {
+            // In TLS 1.3, the client learns of the refusal only when it reads.
+            assertThatIOException().isThrownBy(() -> socket.getInputStream().read());
+        }
     }
 
     @Test
