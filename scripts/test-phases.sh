@@ -101,16 +101,17 @@ maven_goals() {
   mvn -B -pl '!gateway-client/bom' "${maven_options[@]}" jar:jar jar:test-jar "$@"
 }
 
-# Prints the failed tests in Surefire's reports, as CLASS#METHOD. A failure outside a method, such as in @BeforeAll, is
-# printed as CLASS. A JVM that has crashed leaves no report, so only the log names its class.
+# Prints the failed tests in Surefire's reports, as CLASS#METHOD. Surefire 3.6.0 invents a method for a failure in
+# @BeforeAll or @AfterAll, which is printed as CLASS. A JVM that has crashed leaves no report, so only the log names it.
 print_java_failures() {
   find "$reports" -name 'TEST-*.xml' -exec awk -F '"' '
     /^ *<testcase name="/ {
-      method = $2; sub(/[([].*/, "", method)
+      method = $2; sub(/[^A-Za-z0-9_].*|^(initialization|execution)Error$/, "", method)
       class = $4; sub(/.*\./, "", class)
     }
-    /^ *<(failure|error)[ >]/ { print "Failed test: " class (method ~ /^[A-Za-z0-9_]+$/ ? "#" method : "") }' {} +
-  sed -En '/^\[ERROR\] Crashed tests:/{n;s/^\[ERROR\] ([a-z]+\.)+([A-Za-z0-9]+)$/Failed test: \2/p;}' "$reports/output.log"
+    /^ *<(failure|error)[ >]/ { print "Failed test: " class (method ? "#" method : "") }' {} +
+  sed -En '/^\[ERROR\] Crashed tests:/{n;s/^\[ERROR\] ([a-z]+\.)+([A-Za-z0-9]+)$/Failed test: \2/p;}' \
+    "$reports/output.log"
 }
 
 # python_tests TIER: runs the Python tests of a tier of scripts/test-python.

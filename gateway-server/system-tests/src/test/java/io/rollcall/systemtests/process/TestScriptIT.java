@@ -112,7 +112,8 @@ class TestScriptIT {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             one a AIT failure     |                         | AIT#a       | --default 'AIT#a'
             some                  |                         | AIT#a BIT#c | --default 'AIT#a' 'BIT#c'
-            one "" AIT error      |                         | AIT         | --default 'AIT'
+            one initializationError AIT error |             | AIT         | --default 'AIT'
+            one executionError AIT error      |             | AIT         | --default 'AIT'
             crashes               |                         | CrashIT     | --default 'CrashIT'
             many                  |                         | ManyIT      | --default 'ManyIT'
             one a AIT error       | -Drollcall.seed=7       | AIT#a       | -Drollcall.seed=7 --default 'AIT#a'
