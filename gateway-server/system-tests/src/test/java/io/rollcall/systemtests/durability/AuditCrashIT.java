@@ -17,7 +17,10 @@ import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceBlockingStub;
 import io.rollcall.v1.RegisterNodeRequest;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -44,6 +47,8 @@ import org.junit.jupiter.api.io.TempDir;
 class AuditCrashIT {
     private static final int CRASHES = 4;
     private static final int POWER_CUTS = Boolean.getBoolean("rollcall.all") ? 12 : 2;
+    private static final int WAL_HEADER_BYTES = 32;
+    private static final int WAL_FRAME_HEADER_BYTES = 24;
 
     @TempDir
     private Path dir;
@@ -126,24 +131,45 @@ class AuditCrashIT {
         List<Long> lost = new ArrayList<>();
         for (int cut = 0; cut < POWER_CUTS; cut++) {
             long synced;
-            long written;
+            String marker = "lost-in-power-cut-" + cut;
             try (InProcessGateway gateway = InProcessGateway.start(dir, GatewayBuilder.NO_RATE_LIMITS);
                     MemberChannel node = NodeCalls.node(gateway, 1)) {
                 incarnation++;
                 acknowledged.put(
                         incarnation, NodeCalls.register(node, 1, incarnation).getRevision());
                 synced = Files.size(wal);
-                NodeCalls.register(node, 1, ++incarnation);
-                written = Files.size(wal);
+                NodeCalls.join(node, 1, request -> request.setJoining(false)
+                        .setIncarnation(++incarnation)
+                        .putMetadata("marker", marker));
                 lost.add(incarnation);
                 Crashes.simulate(gateway);
             }
+            // The size of the file is no limit for the cut, because background writes can follow the change's commit.
+            long committed = endOfTransaction(wal, marker);
             try (FileChannel file = FileChannel.open(wal, StandardOpenOption.WRITE)) {
-                file.truncate(random.nextLong(synced, written));
+                file.truncate(random.nextLong(synced, committed));
             }
             assertIntactAfter(cut + 1, cut + 1);
         }
         assertThat(loggedIncarnations()).doesNotContainAnyElementsOf(lost);
+    }
+
+    /**
+     * Returns the offset in the write-ahead log at which the first transaction that contains the text ends. See
+     * https://sqlite.org/fileformat.html#wal_file_format.
+     */
+    private static long endOfTransaction(Path wal, String text) throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(wal));
+        int offset = new String(bytes.array(), StandardCharsets.ISO_8859_1).indexOf(text);
+        assertThat(offset).as("the offset of %s in the write-ahead log", text).isPositive();
+        int frameSize = WAL_FRAME_HEADER_BYTES + bytes.getInt(8);
+        for (int frame = WAL_HEADER_BYTES; frame + frameSize <= bytes.limit(); frame += frameSize) {
+            boolean isCommit = bytes.getInt(frame + 4) != 0;
+            if (isCommit && frame + frameSize > offset) {
+                return frame + frameSize;
+            }
+        }
+        throw new AssertionError("the write-ahead log has no commit after offset " + offset);
     }
 
     private List<Long> loggedIncarnations() {
