@@ -32,6 +32,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -202,6 +203,11 @@ class InitIT {
             gateway.sendSighup();
 
             gateway.awaitLogged("such as " + namespace + "/node/1, would be locked out");
+            // The gateway refuses the certificate before it reloads the CAs that it sends to nodes.
+            await("the gateway to distribute the new CA")
+                    .until(() -> EnrollmentClient.request(gateway, "/v1/ca", HttpRequest.Builder::GET)
+                            .body()
+                            .contains(next.certificatePem()));
             assertThat(ConsoleHttp.certificate(gateway)).isEqualTo(before);
             rollcall(gateway, "namespace", "list");
             run("enroll", running.token(namespace, 1).format(), "--credentials=" + dir.resolve("late"));

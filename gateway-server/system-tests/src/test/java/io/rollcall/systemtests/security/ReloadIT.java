@@ -362,8 +362,8 @@ class ReloadIT {
     void aChangedLogLevel_isAppliedOnReload() throws Exception {
         String sighupMessage = "SIGHUP: reloading all files";
         TenantFiles.write(files.yaml, "log-level: warn\n" + files.original(files.yaml));
+        // This signal may not be logged either, because a periodic check can apply the new level first.
         sighupAndAwaitReload();
-        awaitLogged(sighupMessage);
 
         logLinesBefore = gateway.log().size();
         sighupAndAwaitReload();
