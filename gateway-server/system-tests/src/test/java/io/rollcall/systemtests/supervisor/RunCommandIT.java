@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Stopwatch;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import io.rollcall.cli.Main;
@@ -32,6 +33,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -331,21 +333,33 @@ class RunCommandIT {
     void theHttpPort_followsTheCheck_andFailsBeforeTheServerStops() throws Exception {
         int port = TestPorts.reserve();
         setCheck(1, "false");
-        Run run = member(1, "--http-port=" + port);
+        // The server only records SIGTERM, so that the port stays open however late the test probes it.
+        String script = "cd " + home(1) + "; touch $ROLLCALL_DATA/rows; trap ': >signaled' TERM; sleep 600 &"
+                + " echo $$ >pid; env >started; wait; wait";
+        Run run = member(1, "--http-port=" + port, "--", "sh", "-c", script);
         ProcessHandle server = run.server().orElseThrow();
-        assertThat(List.of(probe(port, "/ready"), probe(port, "/other"))).containsExactly(503, 404);
+        try {
+            assertThat(List.of(probe(port, "/ready"), probe(port, "/other"))).containsExactly(503, 404);
 
-        setCheck(1, "true");
-        await().until(() -> probe(port, "/ready") == 200);
-        assertThat(probe(port, "/leader")).isEqualTo(503);
-        setCheck(1, "echo leader 1");
-        await().until(() -> probe(port, "/leader") == 200);
+            setCheck(1, "true");
+            await().until(() -> probe(port, "/ready") == 200);
+            assertThat(probe(port, "/leader")).isEqualTo(503);
+            setCheck(1, "echo leader 1");
+            await().until(() -> probe(port, "/leader") == 200);
 
-        run.thread.interrupt();
-        awaitListed(1, Node::unready);
-        assertThat(List.of(probe(port, "/ready"), probe(port, "/leader"))).containsOnly(503);
-        assertThat(server.isAlive()).isTrue();
-        server.destroy();
+            Stopwatch stopping = Stopwatch.createStarted();
+            run.thread.interrupt();
+            awaitListed(1, Node::unready);
+            assertThat(List.of(probe(port, "/ready"), probe(port, "/leader"))).containsOnly(503);
+            assertThat(server.isAlive()).isTrue();
+            if (Files.exists(home(1).resolve("signaled"))) {
+                assertThat(stopping.elapsed())
+                        .as("the time that load balancers had before the server received SIGTERM")
+                        .isGreaterThanOrEqualTo(Duration.ofSeconds(3));
+            }
+        } finally {
+            server.children().forEach(ProcessHandle::destroy); // The script exits with its child.
+        }
     }
 
     private List<String> volumeOption(boolean hasVolume) throws IOException {
