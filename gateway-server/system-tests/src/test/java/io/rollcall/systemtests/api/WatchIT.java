@@ -10,6 +10,7 @@ import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.server.api.watch.TestWatchClient;
+import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.registry.watch.Replay;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
@@ -23,7 +24,9 @@ import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.RemoveNodeRequest;
 import io.rollcall.v1.UpdateLeaderRequest;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
@@ -37,15 +40,17 @@ import org.junit.jupiter.api.io.TempDir;
 class WatchIT {
     private static final int RECONNECTS = 100;
     private static final int NODES = 4;
+    private static final int MAX_LAG = RegistryStore.RETAINED_ENTRIES / 2;
 
     @TempDir
     private Path dir;
 
     /**
      * Generates changes in the namespace "alpha" until {@code stop} is set. In each step, a random node either leaves,
-     * or registers and reports itself as leader.
+     * or registers and reports itself as leader. Waits while a watcher is far behind, because a watcher that falls out
+     * of the gateway's history gets a snapshot instead of the changes.
      */
-    private static CompletableFuture<Void> churn(InProcessGateway gateway, AtomicBoolean stop) {
+    private static CompletableFuture<Void> churn(InProcessGateway gateway, AtomicBoolean stop, List<Replay> watchers) {
         return CompletableFuture.runAsync(() -> {
             try (MemberChannel one = NodeCalls.node(gateway, 1);
                     MemberChannel two = NodeCalls.node(gateway, 2);
@@ -55,7 +60,12 @@ class WatchIT {
                 Random random = new Random(7);
                 for (long step = 1; !stop.get(); step++) {
                     int node = 1 + random.nextInt(NODES);
-                    act(channels[node - 1].channel(), node, step, random.nextInt(4));
+                    long revision = act(channels[node - 1].channel(), node, step, random.nextInt(4));
+                    Callable<Boolean> mayContinue = () -> stop.get()
+                            || watchers.stream().allMatch(watcher -> revision - watcher.revision() < MAX_LAG);
+                    if (!mayContinue.call()) {
+                        await("the watchers to catch up").until(mayContinue);
+                    }
                 }
             } catch (Exception e) {
                 throw new AssertionError("a call of the churning nodes failed", e);
@@ -63,10 +73,13 @@ class WatchIT {
         });
     }
 
-    private static void act(Channel channel, int node, long step, int action) {
+    /** Returns the revision after the action. */
+    private static long act(Channel channel, int node, long step, int action) {
         GatewayServiceBlockingStub stub = GatewayServiceGrpc.newBlockingStub(channel);
         if (action == 0) {
-            stub.removeNode(RemoveNodeRequest.newBuilder().setNodeId(node).build());
+            return stub.removeNode(
+                            RemoveNodeRequest.newBuilder().setNodeId(node).build())
+                    .getRevision();
         } else {
             stub.registerNode(RegisterNodeRequest.newBuilder()
                     .setNodeId(node)
@@ -74,11 +87,12 @@ class WatchIT {
                     .setPort(5000)
                     .setIncarnation(step)
                     .build());
-            stub.updateLeader(UpdateLeaderRequest.newBuilder()
-                    .setLeaderId(node)
-                    .setIncarnation(step)
-                    .setTerm(step)
-                    .build());
+            return stub.updateLeader(UpdateLeaderRequest.newBuilder()
+                            .setLeaderId(node)
+                            .setIncarnation(step)
+                            .setTerm(step)
+                            .build())
+                    .getRevision();
         }
     }
 
@@ -112,7 +126,7 @@ class WatchIT {
             betaWatcher.resumeReading();
 
             AtomicBoolean stop = new AtomicBoolean();
-            CompletableFuture<Void> churn = churn(gateway, stop);
+            CompletableFuture<Void> churn = churn(gateway, stop, List.of(interrupted, uninterrupted));
             Random random = new Random(8);
             try {
                 for (int reconnect = 1; reconnect <= RECONNECTS; reconnect++) {
