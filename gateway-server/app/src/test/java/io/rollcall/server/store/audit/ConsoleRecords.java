@@ -24,12 +24,20 @@ public record ConsoleRecords(Audit audit, Path dataDir) {
     public List<JsonNode> records() {
         List<JsonNode> records = new ArrayList<>();
         try {
-            audit.trail().flush();
+            flush();
             new AuditSource(dataDir).forEach(text -> records.add(JSON.readTree(text)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return records;
+    }
+
+    /** Returns when all events that have been queued so far are in the log. */
+    public void flush() throws IOException {
+        audit.trail().flush();
+        // The gateway's writer may have emptied the queue without having committed the events yet. An empty
+        // transaction waits for that commit.
+        audit.trail().commitWith(List.of(), connection -> {});
     }
 
     private static Optional<String> describe(JsonNode record) {
@@ -57,11 +65,11 @@ public record ConsoleRecords(Audit audit, Path dataDir) {
         Path away = dataDir.resolve("away");
         try {
             if (isFailing) {
-                audit.trail().flush();
+                flush();
                 Files.move(database, away);
             } else {
                 Files.move(away, database);
-                audit.trail().flush();
+                flush();
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
