@@ -20,6 +20,8 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Predicate;
 
 /**
@@ -76,7 +78,14 @@ public final class AuditReader implements AutoCloseable {
 
     private final Path database;
     private final BlockingQueue<Connection> idle = new ArrayBlockingQueue<>(MAX_IDLE_CONNECTIONS);
-    private volatile boolean isClosed;
+
+    /**
+     * Each query holds the read lock, and {@link #close} takes the write lock. A read-only connection that outlived the
+     * writing one would leave SQLite's write-ahead log behind, or create it again.
+     */
+    private final ReadWriteLock closing = new ReentrantReadWriteLock();
+
+    private boolean isClosed;
 
     AuditReader(Path database) {
         this.database = database;
@@ -260,7 +269,11 @@ public final class AuditReader implements AutoCloseable {
     }
 
     private <T> T read(Query<T> query) throws IOException {
+        closing.readLock().lock();
         try {
+            if (isClosed) {
+                throw new IOException(database + " is closed, because the gateway is shutting down");
+            }
             Connection pooled = idle.poll();
             Connection connection = pooled == null ? AuditDatabase.connectReadOnly(database) : pooled;
             try {
@@ -268,24 +281,28 @@ public final class AuditReader implements AutoCloseable {
             } finally {
                 if (!idle.offer(connection)) {
                     connection.close();
-                } else if (isClosed) {
-                    close();
                 }
             }
         } catch (SQLException e) {
             throw new IOException("the audit log in " + database + " cannot be read (" + e.getMessage() + ")", e);
+        } finally {
+            closing.readLock().unlock();
         }
     }
 
+    /** Waits for the running queries, and makes later ones fail. */
     @Override
     public void close() throws IOException {
-        isClosed = true;
+        closing.writeLock().lock();
         try {
+            isClosed = true;
             for (Connection connection = idle.poll(); connection != null; connection = idle.poll()) {
                 connection.close();
             }
         } catch (SQLException e) {
             throw new IOException("a connection to " + database + " cannot be closed", e);
+        } finally {
+            closing.writeLock().unlock();
         }
     }
 }

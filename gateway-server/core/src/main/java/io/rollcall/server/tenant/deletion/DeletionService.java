@@ -164,9 +164,10 @@ public final class DeletionService implements Reloadable, AutoCloseable {
                 thread.execute(this::forgetNames);
             }
         } catch (IOException | ExecutionException | TimeoutException e) {
-            // Two gateways can conflict when they forget names at the same time, which is no fault.
+            // Two gateways can conflict when they forget names at the same time, which is no fault. Neither is a
+            // store that closes during a shutdown.
             boolean isConflict = Throwables.getRootCause(e) instanceof WriteConflictException;
-            log.atLevel(isConflict ? Level.DEBUG : Level.WARN)
+            log.atLevel(isConflict || thread.isShutdown() ? Level.DEBUG : Level.WARN)
                     .log("cannot forget the names of deleted namespaces; will retry: {}", e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
