@@ -27,13 +27,20 @@ public final class PasswordHasher {
 
     private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(5);
 
-    private final ConcurrencyLimiter unknownClients = new ConcurrencyLimiter(2, 32);
-    private final ConcurrencyLimiter knownClients = new ConcurrencyLimiter(1, 12);
+    private final ConcurrencyLimiter unknownClients;
+    private final ConcurrencyLimiter knownClients;
     private final FairPool knownClientQueue = new FairPool("password checks", 3, 4, 8);
     private final SecureRandom random;
 
     PasswordHasher(SecureRandom random) {
+        this(random, QUEUE_TIMEOUT);
+    }
+
+    /** @param queueTimeout how long a caller waits for its turn before it is refused */
+    PasswordHasher(SecureRandom random, Duration queueTimeout) {
         this.random = random;
+        this.unknownClients = new ConcurrencyLimiter(2, 32, queueTimeout);
+        this.knownClients = new ConcurrencyLimiter(1, 12, queueTimeout);
     }
 
     /** Returns the hash with its salt and parameters, in the format {@code $argon2id$…}. */
@@ -68,16 +75,18 @@ public final class PasswordHasher {
     private static final class ConcurrencyLimiter {
         private final Semaphore slots;
         private final int maxWaiting;
+        private final Duration timeout;
 
-        ConcurrencyLimiter(int maxConcurrent, int maxWaiting) {
+        ConcurrencyLimiter(int maxConcurrent, int maxWaiting, Duration timeout) {
             this.slots = new Semaphore(maxConcurrent, true);
             this.maxWaiting = maxWaiting;
+            this.timeout = timeout;
         }
 
         <T> T run(Supplier<T> work) {
             try {
                 if (slots.getQueueLength() >= maxWaiting
-                        || !slots.tryAcquire(QUEUE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                        || !slots.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                     throw new BusyException();
                 }
             } catch (InterruptedException e) {

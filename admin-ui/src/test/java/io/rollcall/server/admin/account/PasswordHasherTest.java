@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.access.https.limits.Requester;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutorCompletionService;
@@ -17,7 +18,8 @@ import org.junit.jupiter.api.Test;
 class PasswordHasherTest {
     @Test
     void i4_accountsOfOneNamespace_cannotFillTheQueue() throws Exception {
-        PasswordHasher hasher = new PasswordHasher(new SecureRandom());
+        // A caller that times out in the queue gets the same exception as one that finds the queue full.
+        PasswordHasher hasher = new PasswordHasher(new SecureRandom(), Duration.ofDays(1));
         CompletableFuture<String> slowHash = new CompletableFuture<>();
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
