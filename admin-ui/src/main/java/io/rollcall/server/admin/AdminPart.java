@@ -97,6 +97,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
     /**
      * Opens the console port.
      *
+     * @param sampleInterval the time between two samples of {@link LastHour}
      * @throws IOException if the address cannot be bound, or a file or the store cannot be used
      */
     public AdminPart(
@@ -108,7 +109,8 @@ public final class AdminPart implements Reloadable, AutoCloseable {
             DeletionService deletion,
             ApiPart api,
             Listeners listeners,
-            AdminConsole.Timing timing)
+            AdminConsole.Timing timing,
+            Duration sampleInterval)
             throws IOException {
         config = base.config();
         Registry registry = nodes.registry();
@@ -122,7 +124,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
         listeners.events().checkOwners();
         base.threads().repeat(listeners.events()::checkOwners, ReplicatedEvents.OWNER_CHECK_INTERVAL);
         base.threads()
-                .repeat(() -> listeners.lastHour().sample(api.metrics.handlingTimes()::p99Micros), LastHour.INTERVAL);
+                .repeat(() -> listeners.lastHour().sample(api.metrics.handlingTimes()::p99Micros), sampleInterval);
 
         NodeViews views = new NodeViews(
                 nodes.leases(),

@@ -2,11 +2,13 @@ package io.rollcall.server.app;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.admin.AdminConsole;
+import io.rollcall.server.admin.backend.history.LastHour;
 import io.rollcall.server.base.threads.Watchdog;
 import io.rollcall.server.registry.RegistryListener;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.store.records.RecordStore;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -37,4 +39,7 @@ final class Dependencies {
      * console session without expiring leases.
      */
     AdminConsole.Timing consoleTiming = AdminConsole.Timing.defaults();
+
+    /** The time between two samples for the console's charts. A test that takes the samples itself prolongs it. */
+    Duration sampleInterval = LastHour.INTERVAL;
 }

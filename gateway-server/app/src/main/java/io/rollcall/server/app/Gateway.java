@@ -134,7 +134,16 @@ public final class Gateway implements AutoCloseable {
 
         api = new ApiPart(base, nodes, access, gateways, tenants, serving);
         admin = lifecycle.register(new AdminPart(
-                base, nodes, access, gateways, tenants, deletion, api, adminListeners, dependencies.consoleTiming));
+                base,
+                nodes,
+                access,
+                gateways,
+                tenants,
+                deletion,
+                api,
+                adminListeners,
+                dependencies.consoleTiming,
+                dependencies.sampleInterval));
         reloader = reloadOrder.reloader(gateways, tenants, deletion, api, admin);
         serve(serving);
     }
