@@ -15,6 +15,7 @@ import io.rollcall.client.internal.connection.GatewayChannel;
 import io.rollcall.client.internal.session.SessionLoop;
 import io.rollcall.client.internal.session.SessionOptions;
 import io.rollcall.client.testing.FakeGateway;
+import io.rollcall.v1.UpdateLeaderResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -33,6 +34,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -251,7 +253,9 @@ class ClusterMemberTest {
     void b5_aStartWhoseReadyReportWasRefused_isNotOfferedAgain() throws Exception {
         ClusterMember member = inMemory(1);
         ClusterStart start = member.awaitStart(TIMEOUT);
-        until(() -> member.view().flatMap(view -> view.find(1)).isPresent());
+        // A late first heartbeat would reveal the new epoch.
+        until(() -> gateway.heartbeatCount(1) > 0
+                && member.view().flatMap(view -> view.find(1)).isPresent());
         gateway.skipChange(); // The watch misses the new epoch.
         gateway.incrementEpoch();
 
@@ -289,6 +293,7 @@ class ClusterMemberTest {
 
     /** A pending report would be sent in the same step as the ready report, and its term would lock out term 1. */
     private void assertFirstLeaderReportIsTheNextOne(ClusterMember member) {
+        until(() -> member.view().isPresent()); // A bootstrap node starts without waiting for its watch.
         until(() -> member.view().orElseThrow().readyMembers().stream().anyMatch(node -> node.id() == 1));
         member.reportLeader(1, OptionalLong.of(1));
         until(() -> member.view().flatMap(ClusterView::leader).isPresent());
@@ -306,9 +311,10 @@ class ClusterMemberTest {
     @Test
     void aLeaderReportWithATerm_isRepeatedOnlyAfterARegistration_evenAfterTheRegistryWasLost() throws Exception {
         gateway.heartbeatInterval(FAST);
-        ClusterMember member = inMemory(1);
+        GatewayClient reader = closeLater(WithoutTimeouts.client(gateway, 1).build());
+        ClusterMember member = reader.join(NODE);
         becomeReady(member);
-        GatewayClient reader = clients.get(0);
+        awaitProcessedRegistration();
         member.reportLeader(1, OptionalLong.of(5));
         until(() -> reader.leader().leader().isPresent());
         awaitHeartbeats(6);
@@ -328,13 +334,24 @@ class ClusterMemberTest {
     @Test
     void l5_aLeaderReportWithoutATerm_isRepeatedUntilItIsCleared() throws Exception {
         gateway.heartbeatInterval(FAST);
-        ClusterMember member = inMemory(1);
+        AtomicReference<ClusterMember> joined = new AtomicReference<>();
+        // Clear the report while a repetition is in flight. If one were just starting, it would carry the withdrawal,
+        // which would then be sent twice.
+        ReplyTap clearAfterThirdReport = reply -> {
+            if (reply instanceof UpdateLeaderResponse && gateway.leaderReportCount() == 3) {
+                joined.get().clearLeaderReport();
+            }
+        };
+        GatewayClient client = closeLater(WithoutTimeouts.client(gateway, 1)
+                .intercept(clearAfterThirdReport)
+                .build());
+        ClusterMember member = client.join(NODE);
+        joined.set(member);
         becomeReady(member);
+        awaitProcessedRegistration();
 
         member.reportLeader(1, OptionalLong.empty());
-        until(() -> gateway.leaderReportCount() >= 3);
-        member.clearLeaderReport();
-        until(() -> clients.get(0).leader().leader().isEmpty());
+        until(() -> gateway.leaderReportCount() >= 3 && client.leader().leader().isEmpty());
 
         int sent = gateway.leaderReportCount();
         awaitHeartbeats(5);
@@ -344,8 +361,8 @@ class ClusterMemberTest {
     @Test
     void b9_anUnreadyMember_staysUnreadyInANewRegistry_andLeadsAgainWhenItIsReady() throws Exception {
         gateway.heartbeatInterval(FAST);
-        ClusterMember member = onDisk(1);
-        GatewayClient reader = clients.get(0);
+        GatewayClient reader = closeLater(WithoutTimeouts.client(gateway, 1).build());
+        ClusterMember member = reader.join(NODE, EpochFile.in(disk), listener);
         assertThatThrownBy(() -> member.setReady(false)).hasMessageContaining("has never been ready");
         becomeReady(member);
         member.reportLeader(1, OptionalLong.of(5));
@@ -508,6 +525,11 @@ class ClusterMemberTest {
         Eventually.await().pollInterval(Duration.ofMillis(2)).until(condition);
     }
 
+    /** A session repeats its reports when it processes its registration, and sends its first heartbeat after that. */
+    private void awaitProcessedRegistration() {
+        until(() -> gateway.heartbeatCount(1) > 0);
+    }
+
     private void awaitHeartbeats(int count) {
         int before = gateway.heartbeatCount(1);
         until(() -> gateway.heartbeatCount(1) >= before + count);
@@ -526,7 +548,10 @@ class ClusterMemberTest {
     }
 
     private GatewayClient client(int id) {
-        GatewayClient client = gateway.client(id);
+        return closeLater(gateway.client(id));
+    }
+
+    private GatewayClient closeLater(GatewayClient client) {
         clients.add(client);
         return client;
     }

@@ -276,8 +276,9 @@ class ClusterWatchTest {
 
     @Test
     void r2_heartbeatAtAStaleGateway_leavesTheViewOld() {
-        client.register(NODE);
+        // Set the age first, or a late reply to the session's first heartbeat would confirm the view.
         gateway.stateAge(Duration.ofMinutes(1));
+        client.register(NODE);
         ClusterWatch watch = watch();
         RetryingCalls calls = GatewayChannel.callsOf(client.channel());
 

@@ -23,6 +23,7 @@ import io.rollcall.testing.TestPorts;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HealthCheckRequest;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.channels.ClosedChannelException;
@@ -231,12 +232,15 @@ class GatewayClientTest {
             gateway.close();
             // Accept either status. Closing the gateway causes UNAVAILABLE, but on a busy machine a heartbeat may
             // already have failed with DEADLINE_EXCEEDED.
-            await().until(() ->
-                    listener.callbacks.get(listener.callbacks.size() - 1).startsWith("outage"));
-            String outage = listener.callbacks.get(listener.callbacks.size() - 1);
+            String outage = await().until(
+                            () -> listener.callbacks.get(listener.callbacks.size() - 1),
+                            last -> last.startsWith("outage"));
             assertThat(outage).isIn("outage UNAVAILABLE", "outage DEADLINE_EXCEEDED");
 
-            try (FakeGateway successor = FakeGateway.startAt(gateway.port())) {
+            // Netty releases the port shortly after the server has closed.
+            try (FakeGateway successor = await().pollDelay(Duration.ZERO)
+                    .ignoreException(UncheckedIOException.class)
+                    .until(() -> FakeGateway.startAt(gateway.port()), started -> true)) {
                 await().until(() -> successor.isRegistered(7));
                 // Poll, because the gateway records the registration slightly before the node's listener is notified.
                 await().untilAsserted(() ->

@@ -496,7 +496,9 @@ class SharedCasesTest {
             String caller, int lease, Status.Code code, Integer requested, double min, double max) {
         FakeGateway gateway = closeLater(FakeGateway.start());
         gateway.heartbeatInterval(Duration.ofSeconds(lease).dividedBy(10)); // The fake's lease is ten intervals.
-        GatewayClient client = closeLater(gateway.client(7));
+        // A heartbeat times out after one interval, which a short lease makes too short for a busy machine.
+        GatewayClient client =
+                closeLater(lease < 100 ? WithoutTimeouts.client(gateway, 7).build() : gateway.client(7));
         if (caller.equals("session")) {
             register(client, new SessionListener() {});
         } else {

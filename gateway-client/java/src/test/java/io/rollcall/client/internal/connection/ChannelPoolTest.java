@@ -164,10 +164,9 @@ class ChannelPoolTest {
 
         nanos.addAndGet(MAX_FAILBACK_DELAY.toNanos());
         call();
-        await().until(() -> pool.preferred() == first);
-        assertThat(second.isRetired())
-                .as("the second channel is retired, so that its streams reopen on the primary")
-                .isTrue();
+        await().alias("the second channel is retired, so that its streams reopen on the primary")
+                .until(second::isRetired);
+        assertThat(pool.preferred()).isSameAs(first);
     }
 
     @Test

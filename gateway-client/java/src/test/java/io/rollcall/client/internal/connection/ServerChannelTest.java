@@ -153,15 +153,21 @@ class ServerChannelTest {
     private ServerSocket listenSilently() {
         gateway.close();
         // Netty releases the port shortly after the server has closed.
-        return await().ignoreException(BindException.class)
+        return await().pollDelay(Duration.ZERO)
+                .ignoreException(BindException.class)
                 .until(
                         () -> new ServerSocket(gateway.port(), 50, InetAddress.getLoopbackAddress()),
                         ServerSocket::isBound);
     }
 
+    /** Until Netty has released the gateway's port, a connection would be accepted and reset instead of refused. */
+    private void closePort() throws IOException {
+        listenSilently().close();
+    }
+
     @Test
     void newConnection_afterARefusal_survivesMissedDeadlines_untilTheHandshakeTimeout() throws IOException {
-        gateway.close();
+        closePort();
         assertThatThrownBy(this::call).hasMessageStartingWith("UNAVAILABLE");
         try (ServerSocket listener = listenSilently()) {
             new HeartbeatStream(server, (stream, cause) -> {});
@@ -222,8 +228,8 @@ class ServerChannelTest {
     }
 
     @Test
-    void closedPort_isNeverATimeout() {
-        gateway.close();
+    void closedPort_isNeverATimeout() throws IOException {
+        closePort();
         var stub = GatewayServiceGrpc.newBlockingStub(server.channel());
         now.set(HandshakeTimeout.LOWEST_MAX.toNanos());
 
