@@ -129,8 +129,10 @@ class AdminClientTest {
     @Test
     void theHandshake_offersHttp1_soThatALoadBalancerCanSelectTheConsole() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            AtomicLong nanos = new AtomicLong();
             FutureTask<byte[]> clientHello = new FutureTask<>(() -> {
                 try (Socket connection = server.accept()) {
+                    nanos.set(TIMEOUT.toNanos()); // The first attempt has had its full time, and leaves none to retry.
                     DataInputStream record = new DataInputStream(connection.getInputStream());
                     record.skipNBytes(3); // The type and the version precede the length (RFC 8446 §5.1).
                     return record.readNBytes(record.readUnsignedShort());
@@ -139,9 +141,7 @@ class AdminClientTest {
             new Thread(clientHello).start();
             String url = "https://127.0.0.1:" + server.getLocalPort();
             AdminFile file = new AdminFile(Path.of("admin.json"), url, List.of(), null, "token");
-            AtomicLong nanos = new AtomicLong();
-            LongSupplier noTimeToRetry = () -> nanos.addAndGet(TIMEOUT.toNanos());
-            AdminClient client = new AdminClient(file, TIMEOUT, delay -> {}, noTimeToRetry, output());
+            AdminClient client = new AdminClient(file, TIMEOUT, delay -> {}, nanos::get, output());
 
             assertThatThrownBy(() -> client.send("POST", "/namespaces", Map.of()))
                     .isInstanceOf(AdminException.class);
@@ -207,7 +207,9 @@ class AdminClientTest {
             AtomicLong nanos = new AtomicLong();
             AdminClient.Pause pause = delay -> {
                 waited.add(Long.toString(delay.toSeconds()));
-                nanos.addAndGet(delay.toNanos());
+                // Only the first wait advances the clock. The remaining time also limits a request in real time, and
+                // a second wait would leave only one second for the last request.
+                nanos.compareAndSet(0, delay.toNanos());
             };
             AdminClient client = new AdminClient(file, TIMEOUT, pause, nanos::get, output());
 

@@ -91,8 +91,9 @@ class AdsRelayTest implements AdsRelay.Listener {
     private ServerCall.Listener<byte[]> serve(ServerCall<byte[], byte[]> stream, Metadata headers) {
         stream.sendHeaders(new Metadata());
         stream.request(1);
-        call.complete(stream);
+        // Record the call before a test can obtain it, because the test may then clear the queue.
         atGateway.add("authorization " + headers.containsKey(authorization()));
+        call.complete(stream);
         return new ServerCall.Listener<>() {
             @Override
             public void onMessage(byte[] request) {
