@@ -434,11 +434,16 @@ class GatewayCase(unittest.TestCase):
         # Cleanups run in reverse order, so this check runs after the test's clients have been closed.
         self.addCleanup(self._assert_no_leaked_threads, set(threading.enumerate()))
         if not LONG:
-            # Increase the client's heartbeat timeout, because on a busy machine a call can take longer than the
-            # default of one second.
-            patch = mock.patch("rollcall._internal.session.session_loop._MIN_CALL_TIMEOUT", TIMEOUT)
-            patch.start()
-            self.addCleanup(patch.stop)
+            # On a busy machine, a heartbeat can take longer than its default of one second, and the last call of a
+            # node that stops can take longer than its three seconds.
+            for name in (
+                "_internal.session.session_loop._MIN_CALL_TIMEOUT",
+                "_internal.session.session_loop._LEAVE_TIMEOUT",
+                "legacy._client._SHUTDOWN_TIMEOUT",
+            ):
+                patch = mock.patch(f"rollcall.{name}", TIMEOUT)
+                patch.start()
+                self.addCleanup(patch.stop)
 
     def _assert_no_leaked_threads(self, before: Set[threading.Thread]) -> None:
         def leaked_threads() -> List[str]:

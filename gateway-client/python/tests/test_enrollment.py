@@ -3,6 +3,7 @@
 import contextlib
 import itertools
 import logging
+import math
 import os
 import queue
 import socket
@@ -139,6 +140,7 @@ class EnrollmentTest(GatewayCase):
         session, bundle = client.register("10.0.0.1", 5000), (directory / "bundle.pem").read_text()
         self.gateway.administer(f"/{self.name}/rotate-ca")
 
+        eventually(lambda: client._update_check._due_at != math.inf, "the schedule of the check")
         client._update_check._due_at = time.monotonic()  # The check's own call would be made only after a day.
         session._loop.heartbeat()
 

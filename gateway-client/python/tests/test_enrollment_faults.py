@@ -44,6 +44,11 @@ def read_only(directory):
         directory.chmod(0o700)
 
 
+def without_retries():
+    """Makes an enrollment give up after one attempt. A timeout of 0 would also limit that attempt to one second."""
+    return mock.patch("rollcall._internal.enrollment.enrollment.retry_delay", return_value=TIMEOUT)
+
+
 class FakeEnrollmentCase(unittest.TestCase):
     def setUp(self):
         parent = tempfile.TemporaryDirectory(prefix="rollcall-python")
@@ -62,6 +67,10 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
             self.assertNotIn(SECRET, traceback.format_exc() + repr(e))
             return e
         self.fail("the enrollment has succeeded")
+
+    def assert_attempt_fails(self, fragment, token=None):
+        with without_retries():
+            return self.assert_fails(fragment, token)
 
     def assert_only_key_remains(self):
         self.assertEqual(["key.pem"], os.listdir(self.directory))
@@ -116,11 +125,11 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
     def test_a_token_with_only_loopback_addresses_is_named_as_the_cause(self):
         for addresses in (["localhost:1"], ["127.0.1.1:1", "[::1]:1"]):
             token = with_addresses(self.server.token, *addresses)
-            self.assertTrue(self.assert_fails("only loopback addresses", token, timeout=0).is_transient)
+            self.assertTrue(self.assert_attempt_fails("only loopback addresses", token).is_transient)
         mixed = with_addresses(self.server.token, "localhost:1", "0.0.0.0:1")
-        self.assertNotIn("loopback", str(self.assert_fails("0.0.0.0:1", mixed, timeout=0)))
+        self.assertNotIn("loopback", str(self.assert_attempt_fails("0.0.0.0:1", mixed)))
         self.server.refuse(503, "wrong_master_key")
-        self.assertNotIn("loopback", str(self.assert_fails("wrong_master_key", timeout=0)))
+        self.assertNotIn("loopback", str(self.assert_attempt_fails("wrong_master_key")))
         self.server.served_ca = "another program"
         self.assertFalse(self.assert_fails("only loopback addresses").is_transient)
 
@@ -160,7 +169,7 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
         self.assertEqual(3, len(self.server.claims[1:]))
 
     def test_an_error_keeps_its_fields_when_it_is_pickled(self):
-        error = self.assert_fails("localhost:1", with_addresses(self.server.token, "localhost:1"), timeout=0)
+        error = self.assert_attempt_fails("localhost:1", with_addresses(self.server.token, "localhost:1"))
         copy = pickle.loads(pickle.dumps(error))
         self.assertIsInstance(copy, CredentialsError)
         self.assertEqual((str(error), "unreachable", True), (str(copy), copy.reason, copy.is_transient))
@@ -195,7 +204,7 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
             ):
                 with self.subTest(failures), mock.patch("socket.getaddrinfo", return_value=entries):
                     with mock.patch("rollcall._internal.connection.https._connect_to_ip", side_effect=failures):
-                        self.assert_fails(f"is unreachable: {reported}", timeout=0)
+                        self.assert_attempt_fails(f"is unreachable: {reported}")
 
     @long_form
     def test_the_second_address_is_tried_if_the_first_fails(self):
@@ -244,8 +253,7 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
     def test_credentials_that_are_invalid_on_this_clock_report_the_skew(self):
         self.server.lifetime = 30
         for self.server.clock_offset, message in ((280, "behind the gateway's"), (-100, "ahead of the gateway's")):
-            with mock.patch("rollcall._internal.enrollment.enrollment.retry_delay", return_value=TIMEOUT):
-                error = self.assert_fails(message)
+            error = self.assert_attempt_fails(message)
             self.assertEqual(("clock_skew", True), (error.reason, error.is_transient))
             self.assert_only_key_remains()
 

@@ -140,14 +140,15 @@ class FaultTest(GatewayCase):
     def test_permanent_session_failure_is_reported_once_and_retried_when_a_file_changes(self):
         relay = self.relay(self.shared())
         listener = RecordingListener()
-        session = self.client_of(self.directory, relay.target).register("10.0.0.1", 5000, listener=listener)
-        # Replace the file between two heartbeats, because a change during a failing call is a reason to retry it.
-        eventually(lambda: not session._loop._awaits_first_heartbeat, "the first heartbeat")
         ca_file = self.directory / "ca.pem"
         good = ca_file.read_bytes()
-        shutil.copy(self.untrusted.certs / "gateway" / "ca.pem", ca_file)
-        session._heartbeat_interval = 0.1
-        eventually(lambda: len(listener.events) == 2, "the listener is notified of the failure")
+        # Replace the file between two heartbeats, because a change during a failing call is a reason to retry it.
+        with mock.patch("rollcall._internal.session.grid.delay", return_value=3600):
+            session = self.client_of(self.directory, relay.target).register("10.0.0.1", 5000, listener=listener)
+            eventually(lambda: not session._loop._awaits_first_heartbeat, "the first heartbeat")
+            shutil.copy(self.untrusted.certs / "gateway" / "ca.pem", ca_file)
+            session._loop.send_heartbeat_soon()
+            eventually(lambda: len(listener.events) == 2, "the listener is notified of the failure")
         self.assertIn(f"{ca_file} does not contain that CA", listener.events[1])
         attempts = relay.accepted
         other = self.client(2, self.shared().target).register("10.0.0.2", 5000)

@@ -84,6 +84,8 @@ class MemberTest(GatewayCase):
     def ready(self, node_id, target=None, **options):
         member = self.join(node_id, target, **options)
         member.report_ready(member.wait_for_start())
+        # A bootstrap node becomes ready without its watch, so it may not have a view yet.
+        member.wait_for_view(lambda view: node_id in view.nodes, timeout=TIMEOUT)
         return member
 
     def assert_waits_for(self, member, expected):
@@ -197,7 +199,7 @@ class MemberTest(GatewayCase):
         self.assertEqual((False, [1]), (start.is_bootstrap, [node.id for node in start.members]))
         self.assertEqual([1], [node.id for node in second.view.ready_members])
         second.report_ready(start)
-        eventually(lambda: [node.id for node in first.view.ready_members] == [1, 2], "two ready members")
+        first.wait_for_view(lambda view: [node.id for node in view.ready_members] == [1, 2], timeout=TIMEOUT)
         start = first.wait_for_start()
         self.assertEqual((False, [2]), (start.is_bootstrap, [node.id for node in start.members]))
 
@@ -337,7 +339,7 @@ class MemberTest(GatewayCase):
         listener, operator = RecordingListener(), self.operator(self.gateway)
         member = self.ready(1, epoch_file=self.file, listener=listener)
         operator.reset_bootstrap("test", epoch=1, force=True)
-        eventually(lambda: listener.events[-1] == "epoch ended", "the listener is notified")
+        eventually(lambda: listener.events[-1:] == ["epoch ended"], "the listener is notified")
         self.assert_epoch_ended(True, member.wait_for_start)
         returned = self.join(1, epoch_file=self.file)
         eventually(lambda: returned.state is SessionState.EPOCH_ENDED, "the returning member is refused")

@@ -53,7 +53,8 @@ class OutageTest(GatewayCase):
         relay = self.relay(self.shared(SHORT_LEASES))
         session = self.client(1, relay.target)._register_eligible("10.0.0.1", 5000, listener=self.listener)
         self.assertTrue(session.registration.is_bootstrap)
-        session.report_leader(1, term=1)
+        # If the short lease expires first, the gateway refuses the report until the node has registered again.
+        eventually(lambda: session.report_leader(1, term=1).accepted, "the node is a member")
         registry = session.registration.revision.registry_id
         relay.cut()
         eventually(lambda: session.disconnected_since, "the outage is noticed", SOON)

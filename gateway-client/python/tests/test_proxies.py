@@ -15,7 +15,7 @@ from unittest import mock
 from fake_enrollment import with_addresses
 from harness import TIMEOUT, GatewayCase, eventually, long_form, needs, reserve_ports, untrusted_files
 from rollcall import EnrollmentError, GatewayClient, GatewayError, enroll
-from test_enrollment_faults import FakeEnrollmentCase
+from test_enrollment_faults import FakeEnrollmentCase, without_retries
 from test_renewal import make_due
 
 
@@ -49,8 +49,8 @@ class ProxyRuleTest(FakeEnrollmentCase):
             with GatewayClient(target, untrusted_files().node(1), timeout=TIMEOUT) as client:
                 with self.assertRaises(GatewayError) as call:
                     client.stats()
-            with self.assertRaises(EnrollmentError) as enrollment:
-                enroll(with_addresses(self.server.token, target), self.directory, timeout=0)
+            with without_retries(), self.assertRaises(EnrollmentError) as enrollment:
+                enroll(with_addresses(self.server.token, target), self.directory, timeout=TIMEOUT)
         return call.exception, enrollment.exception
 
     def assert_proxied(self, target, user=None):

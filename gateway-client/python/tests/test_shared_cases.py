@@ -85,6 +85,8 @@ class SharedCasesTest(unittest.TestCase):
         self.assertEqual(int(expected), losses)
 
     @cases("session-listeners")
+    # A heartbeat that timed out would cause an outage, and could lose the only reply that reports the event.
+    @mock.patch("rollcall._internal.session.session_loop._MIN_CALL_TIMEOUT", TIMEOUT)
     def test_session_whose_listener_raises_continues_or_ends(self, event, thrown, state):
         gateway, listener = self.gateway(), mock.create_autospec(SessionListener, instance=True)
         session = self.client(gateway.target).register("10.0.0.1", 5000, listener=listener)
@@ -343,7 +345,8 @@ class SharedCasesTest(unittest.TestCase):
         gateway.state.update(revision=1 if revision == "same" else 2, state_age_ms=int(state_age) * 1000)
         before = time.monotonic()
         session._loop._step()
-        self.assertEqual(confirms == "true", watch.age < time.monotonic() - before)
+        with mock.patch("rollcall._internal.watch.watch.time", monotonic=lambda: before):
+            self.assertEqual(confirms == "true", watch.age < 0)  # Negative if the view was confirmed after "before".
 
     def test_heartbeat_follows_each_registration_and_update_immediately(self):
         gateway = self.gateway()
