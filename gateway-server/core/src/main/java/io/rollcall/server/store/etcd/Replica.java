@@ -60,8 +60,9 @@ final class Replica implements Etcd.Listener, AutoCloseable {
      *
      * @param etcdRevision the etcd revision of the commit
      * @param revision the namespace's revision after the commit
+     * @param isTombstone whether this is no commit, but this gateway's own removal of the commit key
      */
-    private record LatestCommit(long etcdRevision, long revision) {}
+    private record LatestCommit(long etcdRevision, long revision, boolean isTombstone) {}
 
     /** @param onStop runs when etcd was rolled back or has a format that this gateway version cannot read */
     Replica(
@@ -92,6 +93,8 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     }
 
     private void applySnapshot(Snapshot snapshot) {
+        // The snapshot may be older than a tombstone. The follower must then learn of the removal from the new watch.
+        commits.values().removeIf(LatestCommit::isTombstone);
         damaged.clear();
         damaged.addAll(snapshot.damaged().keySet());
         // A namespace is damaged if its state could not be read from etcd. The key that holds its latest commit may
@@ -128,7 +131,7 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     /** Returns the etcd revision of a namespace's latest commit, or 0 if the namespace has no commits. */
     long lastCommit(NamespaceName namespace) {
         LatestCommit last = commits.get(namespace);
-        return last == null ? 0 : last.etcdRevision();
+        return last == null || last.isTombstone() ? 0 : last.etcdRevision();
     }
 
     /**
@@ -138,17 +141,20 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     void committed(NamespaceName namespace, long etcdRevision, long revision) {
         commits.merge(
                 namespace,
-                new LatestCommit(etcdRevision, revision),
+                new LatestCommit(etcdRevision, revision, false),
                 (known, own) -> known.etcdRevision() > own.etcdRevision() ? known : own);
     }
 
     /**
-     * Records that a namespace's commit key was removed at an etcd revision. Returns false if this gateway already knew
-     * that, or has since committed to a new namespace of the same name.
+     * Records that this gateway has removed a namespace's commit key at an etcd revision. The watch may not have
+     * delivered the namespace's commits yet, and would take them for new ones. A tombstone therefore stays until the
+     * watch delivers the removal.
      */
-    synchronized boolean forgotten(NamespaceName namespace, long etcdRevision) {
-        LatestCommit last = commits.get(namespace);
-        return last != null && last.etcdRevision() <= etcdRevision && commits.remove(namespace, last);
+    synchronized void forgotten(NamespaceName namespace, long etcdRevision) {
+        damaged.remove(namespace);
+        commits.computeIfPresent(
+                namespace,
+                (name, last) -> last.etcdRevision() > etcdRevision ? last : new LatestCommit(etcdRevision, 0, true));
     }
 
     /**
@@ -233,16 +239,24 @@ final class Replica implements Etcd.Listener, AutoCloseable {
         }
     }
 
-    /** Holds the lock, so that the writer cannot commit to a new namespace before the follower has been notified. */
+    /**
+     * Notifies the follower that a commit key was removed, unless this gateway has removed it, or has since committed
+     * to a new namespace of the same name. Holds the lock, so that the writer cannot commit to a new namespace before
+     * the follower has been notified.
+     */
     private synchronized void followForgetting(NamespaceName namespace, long etcdRevision) {
-        if (forgotten(namespace, etcdRevision)) {
+        LatestCommit last = commits.get(namespace);
+        if (last == null || last.etcdRevision() > etcdRevision) {
+            return;
+        }
+        if (commits.remove(namespace, last) && !last.isTombstone()) {
             damaged.remove(namespace);
             Objects.requireNonNull(follower).forgotten(namespace);
         }
     }
 
     private void applyCommit(NamespaceName namespace, KeyValue value) throws IOException {
-        LatestCommit known = commits.getOrDefault(namespace, new LatestCommit(0, 0));
+        LatestCommit known = commits.getOrDefault(namespace, new LatestCommit(0, 0, false));
         // Skip a commit that this gateway has already recorded, unless the namespace is damaged (its state could not be
         // read). When this gateway erases a damaged namespace, it records the erasing commit itself. The watch event
         // for that commit must still reach the code below, which stops treating the namespace as damaged.

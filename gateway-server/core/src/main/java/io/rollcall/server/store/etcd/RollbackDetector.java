@@ -219,7 +219,10 @@ public final class RollbackDetector {
         if (event.getType() == Event.EventType.PUT || event.getKv().getKey().startsWith(keys.slots())) {
             remember(event.getKv());
         } else {
-            seen.remove(keys.name(event.getKv().getKey()));
+            // This gateway may have written the key again before the watch has delivered the deletion.
+            seen.computeIfPresent(
+                    keys.name(event.getKv().getKey()),
+                    (name, last) -> last.modRevision() > event.getKv().getModRevision() ? last : null);
         }
     }
 

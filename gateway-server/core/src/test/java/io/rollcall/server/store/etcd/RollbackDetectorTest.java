@@ -291,6 +291,23 @@ class RollbackDetectorTest {
     }
 
     @Test
+    void aDeletionThatTheWatchDeliversLate_doesNotHideTheLossOfALaterCommit() throws IOException {
+        createRegistry();
+        commit(alpha.register(1, 1));
+        RollbackDetector detector = start("a");
+        long deleted = write(Requests.delete(keys.commit(alpha.name())));
+        long committed = commit(alpha.register(2, 2));
+        detector.committed(
+                alpha.name(), new SeenKeys.Version(committed, alpha.state().revision(), 1), List.of());
+        detector.changed(etcd.etcd.since(keys.watched(), deleted).get(0));
+        detector.check();
+
+        restore(deleted);
+
+        assertThatThrownBy(detector::check).isInstanceOf(RolledBackException.class);
+    }
+
+    @Test
     void aNamespaceThatAnOperatorDeletesWhileTheGatewayRuns_isNoRollback() throws IOException {
         createRegistry();
         commit(alpha.register(1, 1));
