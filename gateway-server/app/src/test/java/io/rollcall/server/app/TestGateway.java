@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.access.auth.LastRefusals;
 import io.rollcall.server.admin.AdminConsole;
 import io.rollcall.server.admin.backend.advice.NamespaceIssues;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.NamespaceConfig;
@@ -57,6 +58,7 @@ public final class TestGateway implements AutoCloseable {
         dependencies.recordDecorator = unused -> records;
         dependencies.watchdogLimit = WATCHDOG_SECONDS;
         dependencies.consoleTiming = timing;
+        dependencies.sampleInterval = Duration.ofDays(1); // A timer's samples would shift those that a test adds.
         gateway = Gateway.start(config, dependencies);
         registry = gateway.nodes.registry();
         audit = gateway.gateways.cluster().audit();
@@ -108,13 +110,18 @@ public final class TestGateway implements AutoCloseable {
 
     private Instant now() {
         Runnable hook = onSummary;
-        if (hook != null
-                && StackWalker.getInstance().walk(frames -> frames.map(StackWalker.StackFrame::getClassName)
-                        .takeWhile(name -> !name.equals(LastRefusals.class.getName()))
-                        .anyMatch(NamespaceIssues.class.getName()::equals))) {
+        if (hook != null && isSummarizing()) {
             hook.run();
         }
         return (stoppedAt == null ? Instant.now() : stoppedAt).plus(offset);
+    }
+
+    /** The incident recorder also finds issues, on its own thread, but it does not use the facade. */
+    private static boolean isSummarizing() {
+        List<String> callers = StackWalker.getInstance().walk(frames -> frames.map(StackWalker.StackFrame::getClassName)
+                .takeWhile(name -> !name.equals(LastRefusals.class.getName()))
+                .toList());
+        return callers.contains(NamespaceIssues.class.getName()) && callers.contains(AdminFacade.class.getName());
     }
 
     /**
