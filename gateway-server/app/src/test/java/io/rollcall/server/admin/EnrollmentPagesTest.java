@@ -213,7 +213,7 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
     @Test
     void theInputOfARefusedForm_isNotInAnotherUsersRefresh() throws IOException {
         Browser other = fixture.signedIn();
-        fixture.awaitAnnounced(admin, "files");
+        fixture.awaitAnnounced();
         assertResponse(submit(admin, "/connect", "uses", "a-private-typo"), 422, "value=\"a-private-typo\"");
         assertThat(other.get("/connect", "HX-Request", "true").body())
                 .contains("Create join token")

@@ -114,8 +114,8 @@ class EventStreamsTest {
     @Test
     void streamsOverTheLimit_get503_untilOneCloses() throws Exception {
         Duration pingInterval = LiveTimings.defaults().pingInterval();
-        try (GatewayFixture fixture = console(
-                new LiveTimings(3, Duration.ofMillis(20), Duration.ZERO, Duration.ofHours(1), pingInterval))) {
+        try (GatewayFixture fixture =
+                console(new LiveTimings(3, Duration.ofMillis(20), Duration.ZERO, Duration.ofHours(1), pingInterval))) {
             Browser browser = fixture.signedIn();
             List<Browser.Stream> streams = new ArrayList<>();
             for (int stream = 0; stream < 3; stream++) {

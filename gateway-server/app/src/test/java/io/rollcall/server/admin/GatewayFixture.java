@@ -359,15 +359,10 @@ public final class GatewayFixture implements AutoCloseable {
                 .asText();
     }
 
-    /** Waits until the console has announced all earlier changes. Registers a node in {@code spare} to find out. */
-    public void awaitAnnounced(Browser admin, String spare) throws IOException {
-        audit.records();
-        try (Browser.Stream stream = admin.events("/api/v1/namespaces/" + spare + "/events")) {
-            Waiting.await().until(() -> stream.lines().contains("event: hello"));
-            join(spare, TestNode.node(1));
-            String revision = ":" + state(spare).revision() + "}";
-            Waiting.await().until(() -> stream.lines().stream().anyMatch(line -> line.endsWith(revision)));
-        }
+    /** Waits until the console has announced all earlier changes, and dropped the cached pages that they outdate. */
+    public void awaitAnnounced() throws IOException {
+        audit.flush();
+        console.broadcaster().tickNow().join();
     }
 
     /** Makes the audit log unwritable until the result is closed, and lets the gateway notice that. */

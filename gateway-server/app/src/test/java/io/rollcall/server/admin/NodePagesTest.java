@@ -117,7 +117,10 @@ class NodePagesTest extends GatewayConsoleTest {
         fixture.register("alpha", 7, nodes(3));
         continueAsViewerOfAlpha();
         String full = fragment("/namespaces/alpha");
-        fixture.awaitAnnounced(fixture.signedIn(), "beta"); // Events outside alpha must not affect this test.
+        // Events outside alpha must not affect this test.
+        fixture.signedIn();
+        fixture.join("beta", TestNode.node(1));
+        fixture.awaitAnnounced();
         String shown = Pattern.compile("data-hash=\"([0-9a-f]+)\"")
                 .matcher(full.substring(0, full.indexOf("id=\"namespace-nodes\"")))
                 .results()
@@ -137,7 +140,7 @@ class NodePagesTest extends GatewayConsoleTest {
      */
     private void continueAsViewerOfAlpha() throws IOException {
         Browser viewer = fixture.signedIn("anna", "viewer", "alpha");
-        fixture.awaitAnnounced(browser, "beta");
+        fixture.awaitAnnounced();
         browser = viewer;
     }
 
@@ -163,7 +166,7 @@ class NodePagesTest extends GatewayConsoleTest {
     void charts_appearWithTheFirstNode_beforeItIsSampled() throws IOException {
         assertThat(browser.get("/namespaces/alpha").body()).doesNotContain("Joins and leaves");
         fixture.register("alpha", 7, nodes(1));
-        fixture.awaitAnnounced(browser, "beta");
+        fixture.awaitAnnounced();
         assertThat(fragment("/namespaces/alpha")).contains("Joins and leaves").doesNotContain("NaN");
     }
 
@@ -366,7 +369,7 @@ class NodePagesTest extends GatewayConsoleTest {
     @Test
     void aFailedNodesPage_startsWithWhatHappened_andAReadyNodesPageWithItsRegistration() throws IOException {
         fixture.register("alpha", 7, List.of(TestNode.node(1), TestNode.failed(2)));
-        fixture.awaitAnnounced(browser, "beta");
+        fixture.awaitAnnounced();
 
         assertThat(browser.get("/namespaces/alpha/nodes/2").body())
                 .containsSubsequence(

@@ -216,7 +216,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
 
     @Test
     void i1_countsAndRevisions_coverOnlyVisibleNamespaces() throws Exception {
-        fixture.awaitAnnounced(globalAdmin, FROM_FILE);
+        fixture.awaitAnnounced();
         long ownRevision = fixture.state("alpha").revision();
         assertThat(tenantAdmin.get("/").body())
                 .contains(
@@ -300,7 +300,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
 
     @Test
     void i1_anotherTenantsChange_doesNotInvalidateCachedPages() throws Exception {
-        fixture.awaitAnnounced(globalAdmin, FROM_FILE);
+        fixture.awaitAnnounced();
         String cached = fetch(tenantAdmin, "/", "HX-Request", "true");
         // A new rendering would show these samples, which are not announced.
         fixture.gateway.sample(5);

@@ -23,7 +23,6 @@ import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.audit.AuditEvent;
 import io.rollcall.server.store.audit.AuditReader.ListedRecord;
 import io.rollcall.server.store.audit.AuditSource;
-import io.rollcall.server.store.audit.ConsoleRecords;
 import io.rollcall.server.store.audit.TestLog;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
@@ -381,7 +380,6 @@ class DeletedNamesTest {
         void collectAfter(Duration time) throws Exception {
             // Expired records are deleted only once after the clock has jumped, and the gateway's timer may be first to
             // do that. Write the queued records before the jump, and let a deletion that is in progress finish.
-            new ConsoleRecords(audit, dir.resolve(directory)).flush();
             TestLog.maintain(audit);
             elapsed = elapsed.plus(time);
             TestLog.maintain(audit);

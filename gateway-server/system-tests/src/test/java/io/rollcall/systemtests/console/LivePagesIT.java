@@ -81,7 +81,7 @@ class LivePagesIT extends ChromiumIT {
         page.waitForCondition(() -> !held.isEmpty());
 
         fixture.callWithExpiredToken("alpha", 1);
-        fixture.awaitAnnounced(fixture.signedIn(), "orders-raft");
+        fixture.awaitAnnounced();
         Locator refusal = page.locator("a[href='/events/" + fixture.eventId("kind=refusal") + "']");
         assertThat(refusal).hasCount(0);
         held.get(0).resume();

@@ -75,7 +75,11 @@ class LintScriptIT {
     }
 
     private void assertSkipped(String reason) throws Exception {
-        assertThat(lint("", 0)).singleElement().asString().startsWith("Skipped ").contains(reason);
+        assertThat(lint("", 0))
+                .singleElement()
+                .asString()
+                .startsWith("Skipped ")
+                .contains(reason);
         assertThat(lint("true", 1)).last().asString().contains("CI must not skip");
     }
 

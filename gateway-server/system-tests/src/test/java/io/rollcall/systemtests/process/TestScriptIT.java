@@ -63,9 +63,17 @@ class TestScriptIT {
         }
         Files.writeString(scripts.resolve("lib.sh"), LIBRARY);
         Map<String, String> variables = Map.of(
-                "install-test-tools", "INSTALL", "install-linters", "LINTERS", "test-python", "PYTHON_TESTS", "lint", "LINT");
+                "install-test-tools",
+                "INSTALL",
+                "install-linters",
+                "LINTERS",
+                "test-python",
+                "PYTHON_TESTS",
+                "lint",
+                "LINT");
         for (var fake : variables.entrySet()) {
-            Path file = Files.writeString(scripts.resolve(fake.getKey()), "#!/bin/sh\neval \"$" + fake.getValue() + "\"");
+            Path file =
+                    Files.writeString(scripts.resolve(fake.getKey()), "#!/bin/sh\neval \"$" + fake.getValue() + "\"");
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
         }
     }

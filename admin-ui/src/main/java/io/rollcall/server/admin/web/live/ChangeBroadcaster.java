@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -115,7 +116,12 @@ public final class ChangeBroadcaster implements AutoCloseable {
         return groups.values().stream().flatMap(StreamGroup::streams).toList();
     }
 
-    void tickOnce() {
+    /** Runs an additional tick. The result completes when the changes that are marked now have been processed. */
+    public CompletableFuture<Void> tickNow() {
+        return CompletableFuture.runAsync(this::tickOnce, scheduler);
+    }
+
+    private void tickOnce() {
         boolean isBehind = freshness.isBehind();
         streams().stream().filter(stream -> isBehind || !stream.isPermitted()).forEach(EventStream::close);
         long now = ticker.read();

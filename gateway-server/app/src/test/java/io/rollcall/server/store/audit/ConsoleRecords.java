@@ -34,10 +34,7 @@ public record ConsoleRecords(Audit audit, Path dataDir) {
 
     /** Returns when all events that have been queued so far are in the log. */
     public void flush() throws IOException {
-        audit.trail().flush();
-        // The gateway's writer may have emptied the queue without having committed the events yet. An empty
-        // transaction waits for that commit.
-        audit.trail().commitWith(List.of(), connection -> {});
+        TestLog.flush(audit);
     }
 
     private static Optional<String> describe(JsonNode record) {

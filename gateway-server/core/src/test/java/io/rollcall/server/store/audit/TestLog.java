@@ -63,11 +63,19 @@ public final class TestLog implements AutoCloseable {
         return log;
     }
 
+    /** Returns when all events that a running gateway has queued so far are in its log. */
+    static void flush(Audit audit) throws IOException {
+        audit.trail().flush();
+        // The gateway's writer may have emptied the queue without having committed the events yet. An empty
+        // transaction waits for that commit.
+        audit.trail().commitWith(List.of(), connection -> {});
+    }
+
     /** Makes a running gateway's log delete its expired records and write a checkpoint now. */
     public static void maintain(Audit audit) throws InterruptedException, ExecutionException {
         audit.maintenance
                 .submit(() -> {
-                    audit.trail().flush();
+                    flush(audit);
                     audit.retention.enforce();
                     audit.checkpoints.writeIfChanged();
                     return null;

@@ -116,12 +116,12 @@ class ChangeBroadcasterTest {
     private void join(String namespace, int id) {
         fixture.join(namespace, TestNode.node(id));
         broadcaster.changed(namespace);
-        broadcaster.tickOnce();
+        broadcaster.tickNow().join();
     }
 
     private void tickAfter(Duration time) {
         ticker.advance(time);
-        broadcaster.tickOnce();
+        broadcaster.tickNow().join();
     }
 
     private static String changed(String namespace, long revision) {
