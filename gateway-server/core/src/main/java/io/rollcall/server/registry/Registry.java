@@ -250,8 +250,12 @@ public final class Registry implements AutoCloseable {
         }
 
         @Override
-        public void forgotten(NamespaceName name) {
-            writer.schedule(() -> discard(name));
+        public void forgotten(NamespaceName name, long upTo) {
+            writer.schedule(() -> {
+                if (revision(name) <= upTo) {
+                    discard(name);
+                }
+            });
         }
 
         @Override

@@ -167,8 +167,11 @@ public interface RegistryStore extends AutoCloseable {
         /**
          * Called when a gateway has {@linkplain RegistryStore#forget removed} a namespace from the store. If this
          * gateway has missed some changes, it may never have received the namespace's erasure.
+         *
+         * @param upTo the highest revision that the removed namespace can have had. A state with a higher revision
+         *     belongs to a new namespace of the same name, and is kept.
          */
-        void forgotten(NamespaceName namespace);
+        void forgotten(NamespaceName namespace, long upTo);
 
         /**
          * Called when a namespace's stored data cannot be read. Commits to that namespace are not reported again until

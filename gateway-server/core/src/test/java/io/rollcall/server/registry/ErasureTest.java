@@ -118,7 +118,7 @@ class ErasureTest {
         registry.serve(ALPHA);
         assertThat(registry.find(ALPHA)).isEmpty();
 
-        store.follower().forgotten(ALPHA);
+        store.follower().forgotten(ALPHA, Long.MAX_VALUE);
         registry.turn();
         assertThat(registry.of(ALPHA).state().isEmpty()).isTrue();
         assertThat(registry.revision(ALPHA)).isEqualTo(100);

@@ -226,7 +226,7 @@ class SharedStoreTest {
     void w1_aReader_neverGetsAnOlderStateThanItHasSeen() throws Exception {
         List<LogEntry> entries = entriesFromAnotherGateway(1, 2);
         long seen = entries.get(entries.size() - 1).revision();
-        // The clock of this registry stands still, so the read cannot time out before the commit arrives.
+        // The clock of this registry does not advance, so the read cannot time out before the commit arrives.
         SharedStore standbyStore = new SharedStore();
         SteppedRegistry standby =
                 new SteppedRegistry(standbyStore, new RecordingAuditSink(), List.of(ALPHA), List.of(), () -> 0);

@@ -1,6 +1,7 @@
 package io.rollcall.server.store.audit;
 
 import com.google.common.collect.Sets;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.audit.AuditEvent.Category;
 import io.rollcall.server.store.sqlite.AuditDatabase;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -76,6 +78,9 @@ public final class AuditReader implements AutoCloseable {
             SELECT total(bytes - (SELECT total(length(text)) FROM audit_record WHERE chain = name))
             FROM audit_chain WHERE name = ?""";
 
+    /** A query can scan the whole log, which must not hold up a shutdown. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
     private final Path database;
     private final BlockingQueue<Connection> idle = new ArrayBlockingQueue<>(MAX_IDLE_CONNECTIONS);
 
@@ -85,7 +90,7 @@ public final class AuditReader implements AutoCloseable {
      */
     private final ReadWriteLock closing = new ReentrantReadWriteLock();
 
-    private boolean isClosed;
+    private volatile boolean isClosed;
 
     AuditReader(Path database) {
         this.database = database;
@@ -279,7 +284,7 @@ public final class AuditReader implements AutoCloseable {
             try {
                 return query.run(connection);
             } finally {
-                if (!idle.offer(connection)) {
+                if (isClosed || !idle.offer(connection)) {
                     connection.close();
                 }
             }
@@ -290,19 +295,19 @@ public final class AuditReader implements AutoCloseable {
         }
     }
 
-    /** Waits for the running queries, and makes later ones fail. */
+    /** Makes later queries fail, and waits for the running ones, but no longer than {@link #CLOSE_TIMEOUT}. */
     @Override
     public void close() throws IOException {
-        closing.writeLock().lock();
+        isClosed = true;
+        if (Uninterruptibles.tryLockUninterruptibly(closing.writeLock(), CLOSE_TIMEOUT)) {
+            closing.writeLock().unlock();
+        }
         try {
-            isClosed = true;
             for (Connection connection = idle.poll(); connection != null; connection = idle.poll()) {
                 connection.close();
             }
         } catch (SQLException e) {
             throw new IOException("a connection to " + database + " cannot be closed", e);
-        } finally {
-            closing.writeLock().unlock();
         }
     }
 }

@@ -154,7 +154,9 @@ final class Replica implements Etcd.Listener, AutoCloseable {
         damaged.remove(namespace);
         commits.computeIfPresent(
                 namespace,
-                (name, last) -> last.etcdRevision() > etcdRevision ? last : new LatestCommit(etcdRevision, 0, true));
+                (name, last) -> last.etcdRevision() > etcdRevision
+                        ? last
+                        : new LatestCommit(etcdRevision, last.revision(), true));
     }
 
     /**
@@ -240,18 +242,21 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     }
 
     /**
-     * Notifies the follower that a commit key was removed, unless this gateway has removed it, or has since committed
-     * to a new namespace of the same name. Holds the lock, so that the writer cannot commit to a new namespace before
-     * the follower has been notified.
+     * Notifies the follower that a commit key was removed, unless this gateway has since committed to a new namespace
+     * of the same name.
+     *
+     * <p>If this gateway has removed the key itself, a reload at the same moment may have returned the namespace to the
+     * follower, which must therefore be notified too. The writer may already be committing to a new namespace then.
      */
     private synchronized void followForgetting(NamespaceName namespace, long etcdRevision) {
         LatestCommit last = commits.get(namespace);
         if (last == null || last.etcdRevision() > etcdRevision) {
             return;
         }
-        if (commits.remove(namespace, last) && !last.isTombstone()) {
+        if (commits.remove(namespace, last)) {
             damaged.remove(namespace);
-            Objects.requireNonNull(follower).forgotten(namespace);
+            Objects.requireNonNull(follower)
+                    .forgotten(namespace, last.isTombstone() ? last.revision() : Long.MAX_VALUE);
         }
     }
 

@@ -138,7 +138,7 @@ final class EtcdStoreFixture implements Follower, AutoCloseable {
     }
 
     @Override
-    public void forgotten(NamespaceName namespace) {
+    public void forgotten(NamespaceName namespace, long upTo) {
         forgotten.add(namespace);
     }
 

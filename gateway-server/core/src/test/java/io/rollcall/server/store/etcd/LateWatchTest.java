@@ -2,6 +2,7 @@ package io.rollcall.server.store.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.rollcall.etcd.Event;
 import io.rollcall.server.cluster.ownership.SlotRules;
 import io.rollcall.server.cluster.ownership.SteppedGateway;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,7 +30,18 @@ class LateWatchTest {
     private static final int EVENTS = COMMITS + 2;
 
     private final EtcdKeys keys = new EtcdKeys("/rollcall/");
-    private final ReliableEtcd connection = new ReliableEtcd();
+    private final ReliableEtcd connection = new ReliableEtcd() {
+        /** A reload reads the history through a watch, and waits for its events. */
+        @Override
+        public WatchHandle watch(ByteString prefix, long from, Listener listener) {
+            if (listener instanceof Replica) {
+                return super.watch(prefix, from, listener);
+            }
+            listener.changed(etcd.since(prefix, from));
+            listener.progressed(etcd.revision());
+            return () -> {};
+        }
+    };
     private EtcdStore store;
     private SteppedRegistry registry;
     private long start;
@@ -79,6 +92,23 @@ class LateWatchTest {
         assertThat(store.readRevision(alpha.name())).isEqualTo(successor.state().revision());
         assertThat(registry.registry().withData()).isEmpty();
         assertThat(connection.listeners).as("the watches, one for each reload").hasSize(1);
+    }
+
+    @Test
+    void aReloadFromJustBeforeTheNamespaceIsForgotten_doesNotBringItBack() throws IOException {
+        ScriptedNamespace alpha = newAlpha();
+        store.commit(List.of(alpha.register(1, 11).take()));
+        store.commit(List.of(alpha.erase()));
+        long afterSnapshot = connection.etcd.revision() + 1;
+        connection.listeners.get(0).compacted(start);
+
+        store.forget(alpha.name());
+        registry.turn();
+        assertThat(registry.registry().names()).as("after the reload").contains(alpha.name());
+        connection.listeners.get(1).changed(connection.etcd.since(keys.watched(), afterSnapshot));
+        registry.turn();
+
+        assertThat(registry.registry().names()).doesNotContain(alpha.name());
     }
 
     private ScriptedNamespace newAlpha() {
