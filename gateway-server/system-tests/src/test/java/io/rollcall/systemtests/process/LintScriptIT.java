@@ -42,6 +42,7 @@ class LintScriptIT {
         fake("bin/node", "echo 20");
         fake(ESLINT, "true");
         Files.createDirectories(root.resolve("gateway-client/python"));
+        Files.createDirectory(root.resolve(".git"));
         Files.copy(Checkout.path("scripts/lint"), root.resolve("scripts/lint"));
         Files.writeString(root.resolve("scripts/lib.sh"), Files.readString(Checkout.path("scripts/lib.sh")) + LIBRARY);
     }
@@ -72,6 +73,13 @@ class LintScriptIT {
         fake("bin/node", "echo 18");
 
         assertSkipped("needs Node.js 20 or later, not 18");
+    }
+
+    @Test
+    void aSourceArchive_isASkipThatFailsInCi() throws Exception {
+        Files.delete(root.resolve(".git"));
+
+        assertSkipped("not a Git checkout");
     }
 
     private void assertSkipped(String reason) throws Exception {
