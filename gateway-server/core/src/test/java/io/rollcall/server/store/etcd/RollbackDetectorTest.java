@@ -300,7 +300,6 @@ class RollbackDetectorTest {
         detector.committed(
                 alpha.name(), new SeenKeys.Version(committed, alpha.state().revision(), 1), List.of());
         detector.changed(etcd.etcd.since(keys.watched(), deleted).get(0));
-        detector.check();
 
         restore(deleted);
 
