@@ -1,7 +1,6 @@
 package io.rollcall.server.admin.account;
 
 import io.rollcall.server.store.DataDirectory;
-import io.rollcall.server.store.sqlite.UnreleasedData;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -35,9 +34,6 @@ public record PasswordReset(Path dataDir, Duration timeout, SecureRandom random)
     public Result run() throws IOException, InterruptedException {
         DataDirectory.requireNotRootForOtherUser(dataDir);
         boolean isRunning = DataDirectory.isLocked(dataDir);
-        if (!isRunning) {
-            UnreleasedData.requireNone(dataDir);
-        }
         ResetRequest request = new ResetRequest(dataDir);
         String password = request.submit(random);
         if (isRunning) {

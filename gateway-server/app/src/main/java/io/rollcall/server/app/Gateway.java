@@ -56,8 +56,8 @@ public final class Gateway implements AutoCloseable {
     private final Reloader reloader;
 
     /**
-     * Creates all parts and starts serving. Waits for as long as etcd is unavailable. If this method throws, it
-     * leaves no resource open.
+     * Creates all parts and starts serving. Waits for as long as etcd is unavailable, or gateways with an older storage
+     * format use it. If this method throws, it leaves no resource open.
      *
      * @throws IOException if a native library, a file, a port or the store cannot be used
      * @throws IllegalArgumentException if a certificate, key or trust bundle is invalid; the message names the file

@@ -63,6 +63,8 @@ class RecordFixturesTest {
     /** A Kubernetes rule omits this part if the JVM's trust store verifies its key set. */
     private static final String OPTIONAL_PART = "/settings/kubernetes/jwks-ca";
 
+    private static final List<Sample> ALL_FORMATS = samplesOfAllFormats();
+
     private final FakeRecordStore store = new FakeRecordStore();
 
     record Sample(Kind kind, String key, String json) {
@@ -81,7 +83,19 @@ class RecordFixturesTest {
     }
 
     static List<Sample> samples() {
-        return StoredFixtures.lines("records.txt").stream()
+        return samples(StoredFixtures.newest());
+    }
+
+    static List<Sample> samplesOfAllFormats() {
+        return StoredFixtures.formats().stream()
+                .flatMap(format -> samples(format).stream())
+                .filter(sample -> !PLAIN.contains(sample.kind()))
+                .distinct()
+                .toList();
+    }
+
+    private static List<Sample> samples(String format) {
+        return StoredFixtures.lines(format, "records.txt").stream()
                 .map(line -> line.split(" ", 3))
                 .map(parts -> new Sample(Kind.valueOf(parts[0]), parts[1], parts[2]))
                 .toList();
@@ -117,6 +131,19 @@ class RecordFixturesTest {
     @MethodSource("jsonSamples")
     void aRecord_isRead_andWrittenBackUnchanged(Sample sample) throws Exception {
         assertThat(StoredRecords.toJson(sample.read())).isEqualTo(sample.json());
+    }
+
+    /** Compares the content, because a gateway that cannot read its incidents deletes them, and starts as usual. */
+    @ParameterizedTest
+    @MethodSource("samplesOfAllFormats")
+    void d4_aRecordOfAnyFormat_isLoadedWhole(Sample sample) throws Exception {
+        store.put(sample.kind(), sample.key(), sample.json());
+
+        StoredRecords<?> records = new StoredRecords<>(new DamagedRecords(store), sample.kind(), typeOf(sample.kind()));
+
+        String loaded = StoredRecords.toJson(records.get(sample.key()).orElseThrow());
+        assertThat(StoredFixtures.lost(JSON.readTree(sample.json()), JSON.readTree(loaded)))
+                .isEmpty();
     }
 
     @Test
@@ -160,9 +187,10 @@ class RecordFixturesTest {
     }
 
     /** A record under a key that the gateway no longer looks up would restrict nothing. */
-    @Test
-    void e4_theStoredRestrictions_areFoundUnderTheirKeys() throws IOException {
-        samples().forEach(sample -> store.put(sample.kind(), sample.key(), sample.json()));
+    @ParameterizedTest
+    @MethodSource("io.rollcall.server.testing.StoredFixtures#formats")
+    void e4_theStoredRestrictions_areFoundUnderTheirKeys(String format) throws IOException {
+        samples(format).forEach(sample -> store.put(sample.kind(), sample.key(), sample.json()));
         GatewayBudget budget = TestQuotas.unlimitedBudget();
         Clock clock = Clock.systemUTC();
         Namespaces namespaces = new Namespaces(store, (record, before, after) -> {}, budget, clock);
@@ -211,7 +239,8 @@ class RecordFixturesTest {
             variants.add(
                     sample.json().replace('"' + name + "\":", "\"%s\":%s,\"%1$s\":".formatted(name, root.at(field))));
             if (!MAP.matcher(field.head().toString()).matches()
-                    && !field.toString().equals(OPTIONAL_PART)) {
+                    && !field.toString().equals(OPTIONAL_PART)
+                    && !isAdded(sample, field)) {
                 variants.add(edit(root, field, parent -> parent.remove(name)));
             }
             if (!nullable.contains(name)) {
@@ -223,6 +252,19 @@ class RecordFixturesTest {
             assertThatThrownBy(new Sample(sample.kind(), sample.key(), variant)::read, "%s", variant)
                     .hasMessageContaining("is damaged or from a newer release");
         }
+    }
+
+    /** Returns whether the same record lacks the field in an older format. */
+    private static boolean isAdded(Sample sample, JsonPointer field) throws IOException {
+        for (Sample older : ALL_FORMATS) {
+            if (older.kind() == sample.kind() && older.key().equals(sample.key())) {
+                JsonNode parent = JSON.readTree(older.json()).at(field.head());
+                if (parent.isObject() && !parent.has(field.last().getMatchingProperty())) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private static List<JsonPointer> fields(JsonNode node, JsonPointer path) {

@@ -1,6 +1,5 @@
 package io.rollcall.server.cluster;
 
-import com.google.common.base.Throwables;
 import com.google.common.io.Closer;
 import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.config.GatewayConfig;
@@ -11,9 +10,6 @@ import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.liveness.Leases;
 import io.rollcall.server.store.audit.Audit;
-import io.rollcall.server.store.etcd.EtcdClient;
-import io.rollcall.server.store.etcd.EtcdException;
-import io.rollcall.server.store.sqlite.UnreleasedData;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -37,7 +33,6 @@ public interface Cluster extends Reloadable, AutoCloseable {
      * @throws IOException if a store or the audit log cannot be used, in which case nothing is left open
      */
     static Cluster open(BasePart base, Path dataDir) throws IOException {
-        UnreleasedData.requireNone(dataDir);
         Closer resources = Closer.create();
         try {
             return base.config().isShared()
@@ -82,17 +77,6 @@ public interface Cluster extends Reloadable, AutoCloseable {
      * @throws IllegalArgumentException if other gateways could not reach this gateway at that address
      */
     void checkAddress(GatewayConfig changed);
-
-    /** Returns whether a startup has failed only because the shared store is temporarily unavailable. */
-    static boolean isOutage(Throwable failure) {
-        return Throwables.getCausalChain(failure).stream()
-                .anyMatch(cause -> cause instanceof EtcdException etcd && etcd.isTemporary());
-    }
-
-    /** Checks that the shared store responds, without opening or changing anything. */
-    static void checkStore(GatewayConfig config) throws IOException {
-        EtcdClient.open(config).close();
-    }
 
     default Audit audit() {
         return storage().audit();

@@ -49,6 +49,7 @@ import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.EtcdRecordStore;
 import io.rollcall.server.store.etcd.EtcdRegistry;
 import io.rollcall.server.store.etcd.EtcdStore;
+import io.rollcall.server.store.etcd.FormatKey;
 import io.rollcall.server.store.etcd.KeyListener;
 import io.rollcall.server.store.etcd.SeenRevision;
 import io.rollcall.server.store.records.RecordStore;
@@ -107,17 +108,18 @@ final class EtcdCluster implements Cluster {
         PeerPortTls.requireConfigured(config);
         EtcdClient etcd = EtcdClient.open(config);
         resources.register(etcd::close);
+        EtcdKeys keys = new EtcdKeys(config.get(Setting.ETCD_PREFIX));
+        // Opening the audit log migrates it. While this gateway waits for older ones, the previous version must still
+        // be
+        // able to start in this data directory.
+        FormatKey.requireNewest(etcd, keys);
         Audit audit = Audit.open(base, dataDir, null);
         resources.register(audit::close);
         AuditSink auditSink = audit.limitWriteTime();
         SecureRandom random = new SecureRandom();
         SeenRevision seen = SeenRevision.in(dataDir, random);
         String self = seen.gateway();
-        EtcdKeys keys = new EtcdKeys(config.get(Setting.ETCD_PREFIX));
-        SlotRules rules = SlotRules.of(
-                config.get(Setting.CLUSTER_LEASE_TTL),
-                config.get(Setting.CLUSTER_GRACE)
-                        .orElse(Comparators.min(config.get(Setting.HEARTBEAT_INTERVAL), MAX_DEFAULT_GRACE)));
+        SlotRules rules = rules(config);
         EtcdStore.TimeSource time = EtcdStore.TimeSource.real(ticker);
         // OwnershipLoop and EtcdMaintenance each get their own thread, because both can block while they call etcd.
         SharedTimer ownershipTimer = new SharedTimer("gateway-claims");
@@ -149,7 +151,7 @@ final class EtcdCluster implements Cluster {
 
         // This gateway's membership and ownership
         publisher = new MemberPublisher(etcd, keys, self, lease, clock, ticker);
-        loop = new OwnershipLoop(rules, store, slots, membership, lease, publisher, ownershipTimer);
+        loop = new OwnershipLoop(store, slots, membership, lease, publisher, ownershipTimer);
 
         // The addresses that this gateway advertises. They are chosen only after etcd has responded, because the
         // default may be the local address from which this machine reaches etcd.
@@ -188,6 +190,13 @@ final class EtcdCluster implements Cluster {
                 0,
                 WriteHealth.INTERVAL_MILLIS,
                 TimeUnit.MILLISECONDS);
+    }
+
+    static SlotRules rules(GatewayConfig config) {
+        return SlotRules.of(
+                config.get(Setting.CLUSTER_LEASE_TTL),
+                config.get(Setting.CLUSTER_GRACE)
+                        .orElse(Comparators.min(config.get(Setting.HEARTBEAT_INTERVAL), MAX_DEFAULT_GRACE)));
     }
 
     static void checkCredentials(GatewayConfig config, Clock clock, Problems problems) {

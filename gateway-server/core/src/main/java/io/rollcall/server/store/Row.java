@@ -43,9 +43,8 @@ import org.jspecify.annotations.Nullable;
  *   …},"status":"ACTIVE", …}
  * </pre>
  *
- * Decoding is strict: a missing or unknown field is treated as corruption, because every intended format change comes
- * with a new schema version. Renaming a stored field therefore requires a migration; {@code StoredFormatTest} detects
- * such a change.
+ * A null component is omitted, so a nullable component can be added in a new {@link StorageFormat}, and is null in the
+ * rows of older ones. Any other missing or unknown field is treated as corruption.
  */
 public final class Row<T> {
     private static final JsonMapper MAPPER = JsonMapper.builder()

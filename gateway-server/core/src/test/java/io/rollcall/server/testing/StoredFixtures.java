@@ -1,36 +1,88 @@
 package io.rollcall.server.testing;
 
+import com.fasterxml.jackson.core.JsonPointer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.store.StorageFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the literal samples of stored data, and finds the parts of a format that they do not cover. */
 public final class StoredFixtures {
+    public static final Path ROOT = Checkout.path("gateway-server/core/src/test/resources/stored");
+
     private final Set<String> declared = new TreeSet<>();
     private final Set<String> covered = new HashSet<>();
 
     private StoredFixtures() {}
 
-    /** Returns the lines of a fixture, without its comments. */
+    /**
+     * Returns the directory of each {@link StorageFormat}, oldest first. Its name has the numbers for SQLite, etcd and
+     * backups.
+     */
+    public static List<String> formats() {
+        return IntStream.rangeClosed(0, StorageFormat.SQLITE.newest() - StorageFormat.SQLITE.oldest())
+                .mapToObj(raised -> Arrays.stream(StorageFormat.values())
+                        .map(format -> Integer.toString(format.oldest() + raised))
+                        .collect(Collectors.joining("-")))
+                .toList();
+    }
+
+    public static String newest() {
+        return Iterables.getLast(formats());
+    }
+
+    /** Returns the lines of a fixture of the newest format, without its comments. */
     public static List<String> lines(String file) {
+        return lines(newest(), file);
+    }
+
+    public static List<String> lines(String directory, String file) {
         try {
-            return Files.readAllLines(Checkout.path("gateway-server/core/src/test/resources/stored/" + file)).stream()
+            return Files.readAllLines(ROOT.resolve(directory).resolve(file)).stream()
                     .filter(line -> !line.startsWith("#") && !line.startsWith("--"))
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Returns the JSON pointers of the values in {@code before} that are missing or different in {@code after}. */
+    public static List<String> lost(JsonNode before, JsonNode after) {
+        return leaves(before, "")
+                .filter(pointer -> !before.at(pointer).equals(after.at(pointer)))
+                .toList();
+    }
+
+    private static Stream<String> leaves(JsonNode node, String pointer) {
+        if (node.isEmpty()) {
+            return Stream.of(pointer);
+        }
+        return node.isArray()
+                ? IntStream.range(0, node.size()).boxed().flatMap(i -> leaves(node.get(i), pointer + "/" + i))
+                : node.propertyStream()
+                        .flatMap(field -> leaves(
+                                field.getValue(),
+                                JsonPointer.compile(pointer)
+                                        .appendProperty(field.getKey())
+                                        .toString()));
     }
 
     /**

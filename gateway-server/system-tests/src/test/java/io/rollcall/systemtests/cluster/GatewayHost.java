@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
-import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.ClusterConfig;
@@ -17,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import javax.tools.ToolProvider;
 
 /**
  * A {@link TestNetwork} host that runs one gateway. The gateway has its own certificates and keeps its files across
@@ -45,7 +43,7 @@ final class GatewayHost implements AutoCloseable {
         arguments.addAll(options);
         issue("tls-", CertificateSpec.server("CN=gateway").address(host.address()));
         issue("peer-", DevCerts.peer(toString()));
-        start(GatewayJvm.CLASS_PATH);
+        start();
         try {
             new ClusterConfig(certs.configuration(), "").applyOnce(AdminCli.at(gateway, host.address())::apply);
         } catch (RuntimeException | Error e) {
@@ -62,26 +60,9 @@ final class GatewayHost implements AutoCloseable {
                 + Files.writeString(dir.resolve(optionPrefix + "key.pem"), issued.keyPem()));
     }
 
-    /**
-     * Simulates the next release by compiling a variant of the gateway with {@code StoredFormat.NEWEST} increased by
-     * one. Returns the class path of that variant.
-     */
-    static String nextBuild(Path dir) throws IOException {
-        String source = Files.readString(
-                Checkout.path("gateway-server/core/src/main/java/io/rollcall/server/store/etcd/StoredFormat.java"));
-        Path changed = Files.writeString(
-                Files.createDirectories(dir).resolve("StoredFormat.java"),
-                source.replace("int NEWEST = ", "int NEWEST = 1 + "));
-        assertThat(ToolProvider.getSystemJavaCompiler()
-                        .run(null, null, null, "-proc:none", "-d", dir.toString(), changed.toString()))
-                .isZero();
-        return dir + ":" + GatewayJvm.CLASS_PATH;
-    }
-
-    /** Starts the gateway from the given class path, and waits until it is ready. */
-    void start(String classPath) {
-        ChildProcess process =
-                new GatewayJvm().wrappedIn(host.exec()).classPath(classPath).run(arguments);
+    /** Starts the gateway, and waits until it is ready. */
+    void start() {
+        ChildProcess process = new GatewayJvm().wrappedIn(host.exec()).run(arguments);
         started.add(process);
         gateway = new GatewayProcess(process, certs, dir.resolve("data"));
     }

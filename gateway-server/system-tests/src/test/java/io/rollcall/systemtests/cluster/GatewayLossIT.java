@@ -6,9 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
-import io.rollcall.server.store.etcd.StoredFormat;
 import io.rollcall.server.testing.EtcdProcess;
-import io.rollcall.systemtests.harness.GatewayJvm;
 import io.rollcall.systemtests.harness.HaProxy;
 import io.rollcall.systemtests.harness.RunningGateway;
 import io.rollcall.systemtests.harness.TestNetwork;
@@ -35,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests that a gateway cluster survives the loss of any one gateway. The setup has three gateways on separate hosts, a
  * three-member etcd, HAProxy, and {@link BusyNamespace namespaces under load}. Gateways are killed, paused,
- * partitioned, drained and upgraded, and etcd members are killed. Each fault lasts until every node has received
+ * partitioned, drained and restarted, and etcd members are killed. Each fault lasts until every node has received
  * another heartbeat acknowledgment. That can happen only if the remaining gateways take over.
  *
  * <p>By default, the test has 60 nodes and injects each fault once. With {@code -Drollcall.large=true}, it has 2,000
@@ -133,7 +131,7 @@ class GatewayLossIT {
             awaitProgress("etcd " + (member + 1) + " killed");
             etcd.members().get(member).start();
         }
-        drainAndUpgrade();
+        drainAndRestart();
 
         namespaces.forEach(BusyNamespace::awaitWatchers);
         namespaces.forEach(BusyNamespace::assertNothingWasLost);
@@ -158,7 +156,7 @@ class GatewayLossIT {
     private void kill(GatewayHost host) throws Exception {
         host.gateway().close();
         awaitProgress(host + " killed");
-        host.start(GatewayJvm.CLASS_PATH);
+        host.start();
     }
 
     private void pause(GatewayHost host) throws Exception {
@@ -198,31 +196,15 @@ class GatewayLossIT {
         host.host().cutOffFromOtherHosts(false);
     }
 
-    /**
-     * Performs a rolling upgrade, and verifies that the new storage format is not written until all gateways can read
-     * it.
-     */
-    private void drainAndUpgrade() throws Exception {
-        String nextBuild = GatewayHost.nextBuild(dir.resolve("next"));
-        String nextFormat = "\"format\":" + (StoredFormat.newest() + 1);
+    /** Follows the steps of a rolling upgrade. */
+    private void drainAndRestart() throws Exception {
         for (GatewayHost host : hosts) {
-            assertThat(lastCommits())
-                    .as("the new format is not used while %s cannot read it", host)
-                    .doesNotContain(nextFormat);
             assertThat(host.gateway().process().terminate()).isZero();
             awaitProgress(host + " drained");
-            host.start(nextBuild);
+            host.start();
             host.gateway().awaitReadiness(200);
         }
-        await("commits in the next format")
-                .atMost(TIMEOUT)
-                .pollInterval(Duration.ofSeconds(1))
-                .until(() -> lastCommits().contains(nextFormat));
-        awaitProgress("all upgraded");
-    }
-
-    private String lastCommits() throws Exception {
-        return etcd.ctl("get", "--prefix", "/rollcall/w/ns/", "--command-timeout=30s");
+        awaitProgress("all restarted");
     }
 
     /**

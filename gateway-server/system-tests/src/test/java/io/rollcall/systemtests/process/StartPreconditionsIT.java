@@ -86,14 +86,14 @@ class StartPreconditionsIT {
     }
 
     @Test
-    void d3_theDirectoryOfAnUnreleasedBuild_isRefused_evenWithAnotherStore() throws Exception {
+    void d3_aStoreFromBeforeTheFirstRelease_isRefused_evenIfItHoldsOnlyTheAccounts() throws Exception {
         startAndStop();
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + database());
                 Statement statement = connection.createStatement()) {
             statement.execute("PRAGMA user_version = 7");
         }
         for (String store : List.of("sqlite", "memory")) {
-            assertThat(startupError("--store=" + store)).contains("written by an unreleased build", "new data-dir");
+            assertThat(startupError("--store=" + store)).contains("has schema version 7", "new data-dir");
         }
         assertThat(dir.resolve("data/audit.db")).doesNotExist();
     }

@@ -9,6 +9,7 @@ import io.rollcall.server.access.https.PemIdentity;
 import io.rollcall.server.access.https.limits.Requester;
 import io.rollcall.server.base.config.GatewayConfig;
 import java.io.IOException;
+import java.util.function.Supplier;
 
 /**
  * A temporary server that listens on the console port during startup. The real console cannot start until the store is
@@ -20,14 +21,17 @@ final class StartupProbes implements AutoCloseable {
 
     private final Javalin server;
 
-    /** @throws IOException if the certificate is unusable, or the port cannot be bound */
-    StartupProbes(GatewayConfig config) throws IOException {
+    /**
+     * @param notReadyText returns the text of a response with status 503, which anyone can read
+     * @throws IOException if the certificate is unusable, or the port cannot be bound
+     */
+    StartupProbes(GatewayConfig config, Supplier<String> notReadyText) throws IOException {
         HttpsServer https = HttpsServer.ofConsole(config, HttpsConnector.tls(PemIdentity.read(config)));
         server = Javalin.create(javalin -> {
             https.configure(
                     javalin, NO_BODY, request -> Requester.PROBE, ClientLimits.defaults(), Ticker.systemTicker());
             javalin.routes.before(ctx -> {
-                HealthProbes.respond(ctx, HealthProbes.LIVE.equals(ctx.path()), "not ready");
+                HealthProbes.respond(ctx, HealthProbes.LIVE.equals(ctx.path()), notReadyText.get());
                 ctx.skipRemainingHandlers();
             });
         });

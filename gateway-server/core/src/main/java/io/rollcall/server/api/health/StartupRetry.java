@@ -2,7 +2,7 @@ package io.rollcall.server.api.health;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.base.config.GatewayConfig;
-import io.rollcall.server.cluster.Cluster;
+import io.rollcall.server.cluster.StoreAvailability;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -10,9 +10,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Retries the gateway's startup if it has failed because etcd is unavailable. Startup calls etcd in many places, so
- * this class repeats the whole startup instead of retrying each call. A failed attempt leaves nothing open, so
- * repeating it is as safe as restarting the process. Must be used by only one thread.
+ * Retries the gateway's startup if it has failed because etcd is unavailable, or because gateways of an older version
+ * may still use it. Startup calls etcd in many places, so this class repeats the whole startup instead of retrying each
+ * call. A failed attempt leaves nothing open, so repeating it is as safe as restarting the process. Must be used by only
+ * one thread.
  */
 public final class StartupRetry {
     private static final Logger log = LoggerFactory.getLogger(StartupRetry.class);
@@ -22,6 +23,9 @@ public final class StartupRetry {
     private final GatewayConfig config;
     private final Ticker ticker;
     private long nextLogAt;
+
+    /** What an upgrade is waiting for, or an empty string if the gateway waits for etcd. The probes' threads read it. */
+    private volatile String upgradeStep = "";
 
     /** One attempt to start, which leaves nothing open if it fails. */
     public interface Attempt<T> {
@@ -40,7 +44,7 @@ public final class StartupRetry {
             try {
                 return attempt.start();
             } catch (IOException | RuntimeException e) {
-                if (!Cluster.isOutage(e)) {
+                if (!isTemporary(e)) {
                     throw e;
                 }
                 awaitStore(e);
@@ -48,30 +52,47 @@ public final class StartupRetry {
         }
     }
 
+    private static boolean isTemporary(Exception failure) {
+        return StoreAvailability.isOutage(failure) || StoreAvailability.isUpgrade(failure);
+    }
+
     private void awaitStore(Exception firstFailure) throws IOException {
-        StartupProbes probes = new StartupProbes(config);
-        try (probes) {
-            pauseAfter(firstFailure);
+        report(firstFailure);
+        StartupProbes probes = new StartupProbes(
+                config, () -> upgradeStep.isEmpty() ? "not ready" : "not ready: waiting for older gateways to stop");
+        try (probes;
+                StoreAvailability store = new StoreAvailability(config, ticker)) {
             while (true) {
+                pause();
                 try {
-                    Cluster.checkStore(config);
+                    store.check();
                     return;
                 } catch (IOException e) {
-                    if (!Cluster.isOutage(e)) {
+                    if (!isTemporary(e)) {
                         throw e;
                     }
-                    pauseAfter(e);
+                    report(e);
                 }
             }
         }
     }
 
-    private void pauseAfter(Exception failure) throws InterruptedIOException {
+    /** Logs each step of an upgrade at once, and repeats the reason for the wait once per minute. */
+    private void report(Exception failure) {
+        String step = StoreAvailability.isUpgrade(failure) ? String.valueOf(failure.getMessage()) : "";
         long now = ticker.read();
-        if (now - nextLogAt >= 0) {
+        if (now - nextLogAt >= 0 || !step.equals(upgradeStep)) {
             nextLogAt = now + REMINDER_INTERVAL.toNanos();
-            log.warn("waiting for etcd, without which this gateway cannot start: {}", failure.getMessage());
+            if (step.isEmpty()) {
+                log.warn("waiting for etcd, without which this gateway cannot start: {}", failure.getMessage());
+            } else {
+                log.warn("waiting to start: {}", step);
+            }
         }
+        upgradeStep = step;
+    }
+
+    private static void pause() throws InterruptedIOException {
         try {
             Thread.sleep(RETRY_DELAY.toMillis());
         } catch (InterruptedException e) {

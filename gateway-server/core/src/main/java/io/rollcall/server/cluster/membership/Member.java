@@ -3,8 +3,8 @@ package io.rollcall.server.cluster.membership;
 import com.google.protobuf.ByteString;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.store.Row;
+import io.rollcall.server.store.StorageFormat;
 import io.rollcall.server.store.etcd.ChecksummedValue;
-import io.rollcall.server.store.etcd.StoredFormat;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param console the address to which browsers connect
  * @param peers the address to which other gateways connect
  * @param peerId the SPIFFE ID that the gateway presents on its peer port
- * @param format the newest {@link StoredFormat} that the gateway can read
+ * @param format the {@link StorageFormat} that the gateway writes
  * @param settings a hash of the gateway's value for each setting that must match on all gateways, by the setting's name
  * @param cannotWrite whether the gateway cannot write its audit log, and would refuse all changes as an owner
  * @param deletions the IDs of the unfinished namespace deletions that the gateway has seen. A deletion completes only

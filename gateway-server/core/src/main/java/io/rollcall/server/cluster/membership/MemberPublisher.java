@@ -6,10 +6,10 @@ import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
 import io.rollcall.net.HostPort;
 import io.rollcall.process.Version;
+import io.rollcall.server.store.StorageFormat;
 import io.rollcall.server.store.etcd.Etcd;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.Requests;
-import io.rollcall.server.store.etcd.StoredFormat;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -129,7 +129,7 @@ public final class MemberPublisher {
                 peerAddress,
                 peerId,
                 Version.current(),
-                StoredFormat.newest(),
+                StorageFormat.ETCD.newest(),
                 startedAt,
                 settings,
                 !isWritable,

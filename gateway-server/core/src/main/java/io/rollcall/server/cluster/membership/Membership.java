@@ -6,7 +6,6 @@ import io.rollcall.etcd.KeyValue;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.KeyListener;
-import io.rollcall.server.store.etcd.StoredFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -93,21 +92,6 @@ public final class Membership implements KeyListener {
     public boolean isRunning(String peerId) {
         return running.values().stream()
                 .anyMatch(member -> peerId.equals(member.gateway().peerId()));
-    }
-
-    /**
-     * Returns the newest storage format that all running gateways can read, according to their membership records.
-     *
-     * <p>A record disappears when its etcd lease expires, even if its gateway is still running. If this gateway's own
-     * record is missing, the same may have happened to a gateway that runs an older version. The method then returns
-     * the oldest format, which every version can read.
-     */
-    public int commonFormat() {
-        int min = running.values().stream()
-                .mapToInt(member -> member.gateway().format())
-                .min()
-                .orElse(StoredFormat.FIRST);
-        return running.containsKey(self) ? min : StoredFormat.FIRST;
     }
 
     /** Returns the names of the settings whose values differ between this gateway and any other. */

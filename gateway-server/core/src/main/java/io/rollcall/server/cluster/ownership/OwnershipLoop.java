@@ -27,7 +27,6 @@ public final class OwnershipLoop {
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
 
-    private final SlotRules rules;
     private final EtcdStore store;
     private final SlotClaimer slots;
     private final Membership membership;
@@ -39,14 +38,12 @@ public final class OwnershipLoop {
 
     /** @param timer a dedicated thread, because the loop can block on etcd for seconds */
     public OwnershipLoop(
-            SlotRules rules,
             EtcdStore store,
             SlotClaimer slots,
             Membership membership,
             GatewayLease lease,
             MemberPublisher publisher,
             ScheduledExecutorService timer) {
-        this.rules = rules;
         this.store = store;
         this.slots = slots;
         this.membership = membership;
@@ -96,9 +93,8 @@ public final class OwnershipLoop {
     void tick() throws IOException {
         if (store.isReplicating()) {
             slots.tick();
-            store.format().raise(membership.commonFormat(), rules.rebalanceDelay());
         }
-        // Check isReplicating() again. While the calls above were blocked, the etcd watch may have detected that etcd
+        // Check isReplicating() again. While the call above was blocked, the etcd watch may have detected that etcd
         // was rolled back to an earlier state. This gateway must then no longer write to etcd.
         if (store.isReplicating()) {
             publisher.publish(slots.hasSteppedDown(), store.appliedRevision());

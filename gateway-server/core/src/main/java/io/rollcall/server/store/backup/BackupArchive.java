@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.hash.Hashing;
+import io.rollcall.server.store.StorageFormat;
 import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.store.sqlite.StoreCopy;
 import io.rollcall.server.store.sqlite.UnusableDatabaseException;
@@ -29,22 +30,18 @@ import org.jspecify.annotations.Nullable;
  * The format of a backup, which is a ZIP file with two entries. ZIP's checksums cover both entries.
  *
  * <ul>
- * <li>{@code backup.json} holds the version of the format, and the time at which the backup was made.
+ * <li>{@code backup.json} holds the number of the {@link StorageFormat}, and the time at which the backup was made.
  * <li>{@code registry.db} is an SQLite database with the registry and the other stored records, such as accounts. It
  *     does not contain the audit log.
  * </ul>
  */
 final class BackupArchive {
-    /** The version of the archive's format. Lower versions were written only by unreleased builds, and are refused. */
-    private static final int FORMAT = 13;
-
     private static final String MANIFEST = "backup.json";
     private static final String REGISTRY = "registry.db";
 
     private static final byte[] ZIP_START = {'P', 'K', 3, 4};
     private static final byte[] ZIP_END = {'P', 'K', 5, 6};
     private static final int ZIP_END_RECORD_BYTES = 22;
-    private static final byte[] SQLITE_START = "SQLite format 3".getBytes(StandardCharsets.US_ASCII);
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -57,7 +54,8 @@ final class BackupArchive {
     record Verified(BackupContent content, String sha256) {}
 
     static byte[] write(BackupContent content, SecureRandom random) throws IOException {
-        Manifest manifest = new Manifest(FORMAT, content.time().toString());
+        Manifest manifest =
+                new Manifest(StorageFormat.BACKUP.newest(), content.time().toString());
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (TemporaryDirectory temporary = new TemporaryDirectory();
                 ZipOutputStream zip = new ZipOutputStream(bytes)) {
@@ -85,13 +83,10 @@ final class BackupArchive {
 
     /** @param name describes the input in error messages */
     static Verified read(InputStream in, String name) throws IOException {
-        PushbackInputStream input = new PushbackInputStream(in, SQLITE_START.length);
-        byte[] head = input.readNBytes(SQLITE_START.length);
+        PushbackInputStream input = new PushbackInputStream(in, ZIP_START.length);
+        byte[] head = input.readNBytes(ZIP_START.length);
         input.unread(head);
         try (TemporaryDirectory temporary = new TemporaryDirectory()) {
-            if (startsWith(head, SQLITE_START)) {
-                throw unsupported(name, "it is an SQLite database, like the backups of some unreleased builds");
-            }
             if (!startsWith(head, ZIP_START)) {
                 throw unusable(name, head.length == 0 ? "it is empty" : "it is not a ZIP file", null);
             }
@@ -113,12 +108,7 @@ final class BackupArchive {
         try (ZipInputStream entries = new ZipInputStream(new ByteArrayInputStream(zip), StandardCharsets.ISO_8859_1)) {
             requireEntry(entries, MANIFEST);
             JsonNode manifest = JSON.readTree(entries.readAllBytes());
-            if (manifest.path("format").asInt() > FORMAT) {
-                throw unusable(name, "it was written by a newer version", null);
-            }
-            if (manifest.path("format").asInt() < FORMAT) {
-                throw unsupported(name, "it was written by an unreleased build");
-            }
+            requireReadable(manifest.path("format").asInt(), name);
             if (!manifest.hasNonNull("time")) {
                 throw unusable(name, MANIFEST + " is incomplete", null);
             }
@@ -130,6 +120,18 @@ final class BackupArchive {
         } catch (JsonProcessingException e) {
             // Omit the parser's message, which may quote a secret.
             throw unusable(name, MANIFEST + " is malformed", null);
+        }
+    }
+
+    private static void requireReadable(int format, String name) throws IOException {
+        String problem = name + " is not a usable backup (it has format " + format + ", but ";
+        if (format > StorageFormat.BACKUP.newest()) {
+            throw new IOException(problem + "this version reads only formats up to " + StorageFormat.BACKUP.newest()
+                    + "); restore it with the newer version that wrote it, or use a backup from before the upgrade");
+        }
+        if (format < StorageFormat.BACKUP.oldest()) {
+            throw new IOException(problem + "the oldest released format is " + StorageFormat.BACKUP.oldest()
+                    + "); use another backup");
         }
     }
 
@@ -155,9 +157,5 @@ final class BackupArchive {
     private static IOException unusable(String name, String problem, @Nullable Exception cause) {
         return new IOException(
                 name + " is not a usable backup (" + problem + "); copy the file again, or use another backup", cause);
-    }
-
-    private static IOException unsupported(String name, String problem) {
-        return new IOException(name + " is not a usable backup (" + problem + "); use a backup that this version made");
     }
 }

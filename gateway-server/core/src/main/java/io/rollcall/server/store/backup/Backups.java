@@ -15,7 +15,6 @@ import io.rollcall.server.store.audit.AuditSource;
 import io.rollcall.server.store.etcd.EtcdRegistry;
 import io.rollcall.server.store.etcd.SeenRevision;
 import io.rollcall.server.store.records.RecordStore.Kind;
-import io.rollcall.server.store.sqlite.UnreleasedData;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -164,7 +163,6 @@ public record Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom
         records.add(record.toRaw());
         DataDirectory lock = DataDirectory.lockForCommand(dataDir);
         try (lock) {
-            UnreleasedData.requireNone(dataDir);
             store.restore(new StoreContent(backup.store().namespaces(), records), record);
         }
         return describeRestore(backup, record.registry()) + resumeAlerts(backup.time());

@@ -11,6 +11,7 @@ import io.rollcall.server.registry.NodeMap;
 import io.rollcall.server.registry.leader.LeaderRegister;
 import io.rollcall.server.store.Row;
 import io.rollcall.server.store.Row.LogEntryBody;
+import io.rollcall.server.store.StorageFormat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,7 @@ import java.util.Optional;
  * @param nodes the number of nodes, used to detect that a node's key is missing from etcd
  * @param ended the number of nodes that have at least one ended session
  * @param entries the latest log entries, ending at {@code revision}
- * @param format the {@link StoredFormat} of this record and of the node records in the same commit
+ * @param format the {@link StorageFormat} of this record and of the node records in the same commit
  */
 record Commit(
         long revision,
@@ -43,8 +44,7 @@ record Commit(
      * @param entries the namespace's latest log entries, which may be empty. The last entry must have the same revision
      *     as {@code after}.
      */
-    static ByteString write(NamespaceName namespace, NamespaceState after, List<LogEntry> entries, int format)
-            throws IOException {
+    static ByteString write(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) throws IOException {
         Commit commit = new Commit(
                 after.revision(),
                 after.nodes().size(),
@@ -53,14 +53,14 @@ record Commit(
                 after.leader(),
                 after.branches().oldestFirst(),
                 entries.stream().map(LogEntryBody::of).toList(),
-                format);
+                StorageFormat.ETCD.newest());
         return ChecksummedValue.write(ROW, namespace.value(), 0, commit);
     }
 
     /** @throws IOException if the value is corrupt or was written in a newer format */
     static Commit read(NamespaceName namespace, ByteString value) throws IOException {
         Commit commit = ChecksummedValue.read(ROW, namespace.value(), 0, value);
-        StoredFormat.requireSupported(commit.format);
+        FormatKey.requireNotTooNew(commit.format);
         return commit;
     }
 
@@ -68,11 +68,10 @@ record Commit(
      * Like {@link #read}, but returns empty if the value is corrupt. The caller need not report the corruption, because
      * {@link Snapshot} does so when it loads the namespace.
      */
-    static Optional<Commit> readIfIntact(NamespaceName namespace, ByteString value)
-            throws StoredFormat.TooNewException {
+    static Optional<Commit> readIfIntact(NamespaceName namespace, ByteString value) throws FormatKey.TooNewException {
         try {
             return Optional.of(read(namespace, value));
-        } catch (StoredFormat.TooNewException e) {
+        } catch (FormatKey.TooNewException e) {
             throw e;
         } catch (IOException e) {
             return Optional.empty();

@@ -14,7 +14,7 @@ import java.util.Optional;
  *
  * <pre>
  *   w/meta            the registry id
- *   w/format          the storage format
+ *   w/format          the number of the storage format
  *   w/slot/2a         the owner of slot 42 (a slot is a group of namespaces); attached to the owner's lease
  *   w/gateway/ID      a running gateway; attached to its lease
  *   w/last/ID         a copy of a gateway's latest w/gateway/ID, which outlasts the lease
@@ -69,7 +69,7 @@ public record EtcdKeys(String prefix) {
         return key("w/console/" + gateway);
     }
 
-    ByteString format() {
+    public ByteString format() {
         return key("w/format");
     }
 

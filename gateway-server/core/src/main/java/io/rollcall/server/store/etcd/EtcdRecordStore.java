@@ -2,6 +2,7 @@ package io.rollcall.server.store.etcd;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
+import io.rollcall.etcd.Compare;
 import io.rollcall.etcd.Event;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.RequestOp;
@@ -36,6 +37,7 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
     private final EtcdKeys keys;
     private final ReplicaFreshness freshness;
     private final RollbackDetector rollbacks;
+    private final Compare formatNotRaised;
     private final List<WatchedRecords> watched = new CopyOnWriteArrayList<>();
     private volatile boolean isClosed;
 
@@ -43,7 +45,9 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
      * @param freshness tracks how far this store's etcd watches have advanced, to detect that the cached records are
      *     stale
      */
-    public EtcdRecordStore(Etcd etcd, EtcdKeys keys, ReplicaFreshness freshness, RollbackDetector rollbacks) {
+    public EtcdRecordStore(Etcd etcd, EtcdKeys keys, ReplicaFreshness freshness, RollbackDetector rollbacks)
+            throws IOException {
+        this.formatNotRaised = FormatKey.notRaisedLater(etcd, keys);
         this.etcd = etcd;
         this.keys = keys;
         this.freshness = freshness;
@@ -210,11 +214,12 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
 
     /**
      * Reads each record and compares it with its expected value. If all of them match, writes the changes in one
-     * transaction, which succeeds only if none of the records has been modified since it was read.
+     * transaction, which succeeds only if none of the records has been modified since it was read, and the storage
+     * format is still this version's.
      */
     @Override
     public boolean commit(List<Change> changes) throws IOException {
-        TxnRequest.Builder request = TxnRequest.newBuilder();
+        TxnRequest.Builder request = TxnRequest.newBuilder().addCompare(formatNotRaised);
         for (Change change : changes) {
             Stored stored = Requests.retry(ATTEMPTS, e -> true, () -> read(change.kind(), change.key()));
             if (!Objects.equals(stored.json(), change.expected())) {

@@ -55,7 +55,7 @@ public record EtcdRegistry(Etcd etcd, EtcdKeys keys) {
     }
 
     private void requireRegistry() throws IOException {
-        StoredFormat.requireReleased(etcd, keys);
+        FormatKey.read(etcd, keys);
         if (!RegistryPresence.check(etcd, keys)) {
             throw noRegistry();
         }
@@ -89,9 +89,11 @@ public record EtcdRegistry(Etcd etcd, EtcdKeys keys) {
         try {
             // Along with the mark, write the key that holds the registry ID again, with the same value. Any write to
             // that key stops the gateways that are still running. If another process is also running adopt-restore, the
-            // write makes that process's remaining transactions fail.
+            // write makes that process's remaining transactions fail. The format is raised, because the adoption writes
+            // records as this version does.
             RequestOp mark = Requests.put(keys.rollbackMarker(), meta.getValue(), 0);
-            long marked = commit(meta.getModRevision(), List.of(mark, Requests.put(keys.meta(), meta.getValue(), 0)));
+            RequestOp sameId = Requests.put(keys.meta(), meta.getValue(), 0);
+            long marked = commit(meta.getModRevision(), List.of(mark, sameId, FormatKey.putNewest(keys)));
 
             List<RawRecord> tokens = records(Kind.JOIN_TOKEN);
             List<RequestOp> puts = new ArrayList<>();

@@ -46,7 +46,6 @@ public record EtcdRestore(Etcd etcd, EtcdKeys keys) {
     public void run(StoreContent content, String registryId) throws IOException {
         ByteString id = ByteString.copyFromUtf8(registryId);
         List<TxnRequest> batches = batches(content, id);
-        StoredFormat.requireReleased(etcd, keys);
         long earlierMarker = etcd.get(keys.restoreMarker()).getModRevision();
         if (earlierMarker == 0 && RegistryPresence.hasData(etcd, keys)) {
             throw new IOException("etcd under " + keys.prefix() + " already has data; restore into a new etcd-prefix");
@@ -74,7 +73,7 @@ public record EtcdRestore(Etcd etcd, EtcdKeys keys) {
                 .addCompare(Requests.hasModRevision(keys.meta(), 0))
                 .addCompare(Requests.hasModRevision(keys.restoreMarker(), earlierMarker))
                 .addSuccess(Requests.put(keys.restoreMarker(), id, 0))
-                .addSuccess(StoredFormat.putNewest(keys))
+                .addSuccess(FormatKey.putNewest(keys))
                 .addSuccess(Requests.deleteAll(keys.commits()))
                 .addSuccess(Requests.deleteAll(keys.rows()))
                 .addSuccess(Requests.deleteAll(keys.records()));
@@ -111,7 +110,7 @@ public record EtcdRestore(Etcd etcd, EtcdKeys keys) {
                 puts.add(Requests.put(
                         keys.node(name, id), StoredNode.of(state, id).write(name, id), 0));
             }
-            puts.add(Requests.put(keys.commit(name), Commit.write(name, state, List.of(), StoredFormat.newest()), 0));
+            puts.add(Requests.put(keys.commit(name), Commit.write(name, state, List.of()), 0));
         }
         for (RawRecord record : content.records()) {
             puts.add(EtcdRecordStore.put(keys, record.forGatewayCluster()));

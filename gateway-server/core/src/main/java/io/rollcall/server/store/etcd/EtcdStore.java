@@ -65,7 +65,6 @@ public final class EtcdStore implements RegistryStore {
     private final ReplicaFreshness freshness;
     private final RollbackDetector rollbacks;
     private final Replica replica;
-    private final StoredFormat format;
     /**
      * Maps the number of each slot (a group of namespaces with one owner) to this gateway's most recent claim to own
      * that slot.
@@ -113,7 +112,7 @@ public final class EtcdStore implements RegistryStore {
      * @param seen the files that record what this gateway has seen in etcd
      * @param listeners receive the changes to etcd keys that gateways watch but that are not part of the registry, such
      *     as the keys that name the owners of slots
-     * @throws IOException if etcd is unreachable or was rolled back
+     * @throws IOException if etcd is unreachable or was rolled back, or the registry has another format
      */
     public EtcdStore(
             Etcd etcd,
@@ -124,18 +123,17 @@ public final class EtcdStore implements RegistryStore {
             SecureRandom random,
             TimeSource timeSource)
             throws IOException {
-        StoredFormat.requireSupported(keys, List.of(etcd.get(keys.format())));
         this.etcd = etcd;
         this.keys = keys;
         this.registryId = RegistryPresence.findOrCreate(etcd, keys, seen, random);
+        FormatKey.requireNewest(etcd, keys);
         this.rollbacks = new RollbackDetector(etcd, keys, seen);
         rollbacks.start(registryId);
         this.random = random;
         this.timeSource = timeSource;
         this.slots = slots;
-        this.format = new StoredFormat(etcd, keys, timeSource);
         this.freshness = new ReplicaFreshness(etcd, keys, timeSource);
-        this.replica = new Replica(etcd, keys, format, listeners, freshness, rollbacks, slots::abandon);
+        this.replica = new Replica(etcd, keys, listeners, freshness, rollbacks, slots::abandon);
         this.unclaimed = new Claim(0, RegistryIds.newBranch(random));
     }
 
@@ -166,11 +164,6 @@ public final class EtcdStore implements RegistryStore {
     @Override
     public Limits limits() {
         return LIMITS;
-    }
-
-    /** Returns the object that determines the format in which gateways write the registry. */
-    public StoredFormat format() {
-        return format;
     }
 
     /**
@@ -369,7 +362,7 @@ public final class EtcdStore implements RegistryStore {
         for (NamespaceChanges changes : batch) {
             ByteString key = keys.commit(changes.namespace());
 
-            ByteString commit = Commit.write(changes.namespace(), changes.after(), changes.entries(), format.written());
+            ByteString commit = Commit.write(changes.namespace(), changes.after(), changes.entries());
             request.addCompare(Requests.hasModRevision(key, replica.lastCommit(changes.namespace())))
                     .addSuccess(Requests.put(key, commit, 0))
                     .addFailure(Requests.read(key));

@@ -19,7 +19,6 @@ final class RegistryPresence {
      * creates a new registry.
      */
     static String findOrCreate(Etcd etcd, EtcdKeys keys, SeenRevision seen, SecureRandom random) throws IOException {
-        StoredFormat.requireReleased(etcd, keys);
         if (!check(etcd, keys)) {
             seen.requireNoRegistrySeen(keys.prefix());
         }
@@ -28,7 +27,7 @@ final class RegistryPresence {
                 .addCompare(Requests.hasModRevision(keys.meta(), 0))
                 .addCompare(Requests.hasModRevision(keys.restoreMarker(), 0))
                 .addSuccess(Requests.put(keys.meta(), ByteString.copyFromUtf8(newId), 0))
-                .addSuccess(StoredFormat.putNewest(keys))
+                .addSuccess(FormatKey.putNewest(keys))
                 .addFailure(Requests.read(keys.meta()))
                 .build());
         String id = response.getSucceeded() ? newId : idIn(response);

@@ -35,7 +35,6 @@ final class Replica implements Etcd.Listener, AutoCloseable {
 
     private final Etcd etcd;
     private final EtcdKeys keys;
-    private final StoredFormat format;
     private final List<KeyListener> listeners;
     private final ReplicaFreshness.Cursor cursor;
     private final RollbackDetector rollbacks;
@@ -68,14 +67,12 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     Replica(
             Etcd etcd,
             EtcdKeys keys,
-            StoredFormat format,
             List<KeyListener> listeners,
             ReplicaFreshness freshness,
             RollbackDetector rollbacks,
             Runnable onStop) {
         this.etcd = etcd;
         this.keys = keys;
-        this.format = format;
         this.listeners = List.copyOf(listeners);
         this.cursor = freshness.cursor(keys.watched());
         this.rollbacks = rollbacks;
@@ -110,7 +107,6 @@ final class Replica implements Etcd.Listener, AutoCloseable {
                         stored == null ? 0 : stored.state().revision());
             }
         }
-        snapshot.watched().forEach(format::apply);
         appliedRevision = Math.max(appliedRevision, snapshot.revision());
     }
 
@@ -193,7 +189,7 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     }
 
     private void stopOrReload(IOException failure) {
-        if (failure instanceof RolledBackException || failure instanceof StoredFormat.TooNewException) {
+        if (failure instanceof RolledBackException || failure instanceof FormatKey.TooNewException) {
             stop(failure);
         } else {
             log.error("cannot read a commit from etcd; reloading the registry", failure);
@@ -233,8 +229,7 @@ final class Replica implements Etcd.Listener, AutoCloseable {
         } else if (key.equals(keys.meta())) {
             throw rollbacks.detected("another gateway has detected the rollback, or the registry id has changed");
         } else if (key.equals(keys.format())) {
-            StoredFormat.requireSupported(keys, List.of(value));
-            format.apply(value);
+            FormatKey.requireNotTooNew(keys, List.of(value));
         } else {
             rollbacks.changed(event);
             listeners.forEach(listener -> listener.changed(event));
@@ -318,7 +313,7 @@ final class Replica implements Etcd.Listener, AutoCloseable {
                 snapshot.damaged().forEach(follower::damaged);
                 watchAfter(snapshot);
                 return;
-            } catch (RolledBackException | StoredFormat.TooNewException e) {
+            } catch (RolledBackException | FormatKey.TooNewException e) {
                 stop(e);
             } catch (IOException e) {
                 if (!lastFailure.equals(e.toString())) {
@@ -337,10 +332,8 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     }
 
     /**
-     * Stops replicating because etcd was rolled back, or because the other gateways have switched to a storage format
-     * that this version cannot read. The gateways normally switch only to a format that all of them support. However,
-     * if this gateway's membership record is missing from etcd for a while, the others do not know that it is running,
-     * and may switch anyway.
+     * Stops replicating because etcd was rolled back, or because a newer gateway has raised the storage format. That
+     * happens only if this gateway's membership record was missing from etcd for a long time.
      */
     private void stop(IOException cause) {
         stopCause = cause;
@@ -352,7 +345,7 @@ final class Replica implements Etcd.Listener, AutoCloseable {
 
     /** Returns whether the registry has switched to a storage format that this gateway version cannot read. */
     boolean isOutdated() {
-        return stopCause instanceof StoredFormat.TooNewException;
+        return stopCause instanceof FormatKey.TooNewException;
     }
 
     /** Returns whether etcd was rolled back since this gateway started. */

@@ -59,7 +59,7 @@ record Snapshot(
     static Snapshot read(Etcd etcd, EtcdKeys keys) throws IOException {
         List<KeyValue> watched = new ArrayList<>();
         long revision = forEach(etcd, keys.watched(), 0, watched::add);
-        StoredFormat.requireSupported(keys, watched);
+        FormatKey.requireNotTooNew(keys, watched);
         Map<NamespaceName, String> damaged = new HashMap<>();
         Map<NamespaceName, Rows> rows = rows(etcd, keys, revision, damaged);
         Map<NamespaceName, NamespaceState> states = new HashMap<>();
@@ -69,7 +69,7 @@ record Snapshot(
                 try {
                     Commit last = Commit.read(namespace, value.getValue());
                     states.put(namespace, state(namespace, last, rows.getOrDefault(namespace, new Rows())));
-                } catch (StoredFormat.TooNewException e) {
+                } catch (FormatKey.TooNewException e) {
                     throw e;
                 } catch (IOException e) {
                     damaged.put(namespace, String.valueOf(e.getMessage()));

@@ -3,22 +3,36 @@ package io.rollcall.server.store.records;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import java.lang.reflect.RecordComponent;
 import org.jspecify.annotations.Nullable;
 
 /** Makes Jackson refuse a record component that is null or missing, unless the component is {@link Nullable}. */
-public final class RequiredComponents extends JacksonAnnotationIntrospector {
+public class RequiredComponents extends JacksonAnnotationIntrospector {
     @Override
     public JsonSetter.Value findSetterInfo(Annotated member) {
-        if (member instanceof AnnotatedParameter parameter
-                && parameter.getDeclaringClass().isRecord()) {
-            RecordComponent component = parameter.getDeclaringClass().getRecordComponents()[parameter.getIndex()];
-            if (!component.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
-                return JsonSetter.Value.forValueNulls(Nulls.FAIL, Nulls.FAIL);
-            }
+        RecordComponent component = componentOf(member);
+        return component != null && !component.getAnnotatedType().isAnnotationPresent(Nullable.class)
+                ? JsonSetter.Value.forValueNulls(Nulls.FAIL, Nulls.FAIL)
+                : super.findSetterInfo(member);
+    }
+
+    /** Also refuses a nullable component that is missing, unless it is an {@link AddedField}. */
+    static final class WithExplicitNulls extends RequiredComponents {
+        @Override
+        public @Nullable Boolean hasRequiredMarker(AnnotatedMember member) {
+            RecordComponent component = componentOf(member);
+            return component == null ? null : !component.isAnnotationPresent(AddedField.class);
         }
-        return super.findSetterInfo(member);
+    }
+
+    /** Returns null unless the member is a parameter of a record's constructor. */
+    private static @Nullable RecordComponent componentOf(Annotated member) {
+        return member instanceof AnnotatedParameter parameter
+                        && parameter.getDeclaringClass().isRecord()
+                ? parameter.getDeclaringClass().getRecordComponents()[parameter.getIndex()]
+                : null;
     }
 }

@@ -51,14 +51,13 @@ public final class StoredRecords<T> {
 
     /**
      * The JSON mapper for stored records. It writes only a Java record's components. It refuses unknown and missing
-     * fields, because ignoring such a field could undo a revocation. Null values are written explicitly, so even an
-     * optional field is never missing.
+     * fields, because ignoring such a field could undo a revocation. Null values are written explicitly, so an
+     * optional field is missing only if it is an {@link AddedField}.
      */
     private static final ObjectMapper JSON = JsonMapper.builder()
             .addModule(new JavaTimeModule())
             .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
-            .annotationIntrospector(new RequiredComponents())
-            .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
+            .annotationIntrospector(new RequiredComponents.WithExplicitNulls())
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .visibility(PropertyAccessor.GETTER, Visibility.NONE)

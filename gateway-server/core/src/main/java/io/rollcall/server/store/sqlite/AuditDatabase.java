@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Objects;
 
 /**
@@ -19,8 +18,6 @@ public final class AuditDatabase {
 
     /** The name of the file in the data directory that identifies the audit log's database and latest checkpoint. */
     public static final String HEAD_FILE = "audit.head";
-
-    private static final Schema SCHEMA = new Schema(List.of(Schema.AUDIT_TABLES));
 
     private AuditDatabase() {}
 
@@ -42,7 +39,7 @@ public final class AuditDatabase {
     public static Database open(Path directory) throws IOException {
         DatabaseFile file = new DatabaseFile(
                 DatabaseFile.resolve(directory, FILE), "restart the gateway, which then starts a new audit log");
-        Connection connection = Sqlite.openOrCreate(file, SCHEMA);
+        Connection connection = Sqlite.openOrCreate(file, Schema.ofAuditLog());
         return new Database(file, connection);
     }
 

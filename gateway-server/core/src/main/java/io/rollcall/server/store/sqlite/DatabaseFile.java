@@ -2,6 +2,7 @@ package io.rollcall.server.store.sqlite;
 
 import io.rollcall.server.base.system.FileFailure;
 import io.rollcall.server.base.system.OwnerOnly;
+import io.rollcall.server.store.StorageFormat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -117,18 +118,11 @@ record DatabaseFile(Path path, String recoveryAdvice) {
         }
     }
 
-    /**
-     * Throws if the schema version in the file's header shows that a development build from before the first release
-     * wrote the database. Only the header is read, so SQLite does not open or modify the file.
-     */
-    void requireReleasedSchema() throws IOException {
-        requireReleasedSchema(headerField(USER_VERSION_OFFSET));
-    }
-
+    /** Throws if a schema version is older than the first release's. Version 0 is a database without tables. */
     void requireReleasedSchema(long version) throws IOException {
-        if (version > 0 && version < Schema.FIRST_VERSION) {
-            throw new IOException(path + " was written by an unreleased build (schema version " + version
-                    + "), which this version cannot read; nothing was changed. Use a new data-dir");
+        if (version > 0 && version < StorageFormat.SQLITE.oldest()) {
+            throw new IOException(path + " has schema version " + version + ", but the oldest released version is "
+                    + StorageFormat.SQLITE.oldest() + "; nothing was changed. Use a new data-dir");
         }
     }
 
@@ -211,7 +205,7 @@ record DatabaseFile(Path path, String recoveryAdvice) {
         if (application != LIVE && application != BACKUP && application != 0) {
             throw new IOException(path + " is another program's database; use a different --data-dir");
         }
-        requireReleasedSchema();
+        requireReleasedSchema(ByteBuffer.wrap(header).getInt(USER_VERSION_OFFSET));
     }
 
     IOException missing() {

@@ -1,15 +1,20 @@
 package io.rollcall.server.store.sqlite;
 
 import io.rollcall.server.store.Row;
+import io.rollcall.server.store.StorageFormat;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * The database tables and their migrations. Each migration step runs in a transaction that also increments SQLite's
- * {@code user_version}. Steps are only ever appended, never changed.
+ * {@code user_version}. A released step never changes.
+ *
+ * <p>A step changes only tables and indexes. It must not convert the JSON in a row, because that would not reach the
+ * same records in etcd or in a backup, and would break the hash chains of the audit log.
  *
  * <pre>
  *   table        key                         content
@@ -27,15 +32,11 @@ import java.util.stream.Stream;
  *
  * A {@code body} column contains JSON (see {@link Row}). A {@code checksum} column covers the row's key and body.
  *
- * @param steps the SQL statements of each version. The first step creates {@link #FIRST_VERSION} in an empty
- *     database, and each further step upgrades it by one version.
+ * @param steps the SQL statements of each version. The first step creates the oldest {@link StorageFormat} in an
+ *     empty database, and each further step upgrades it by one version.
  */
 record Schema(List<List<String>> steps) {
-    /**
-     * The schema version that the first migration step creates. Lower versions were used only by development builds
-     * before the first release.
-     */
-    static final int FIRST_VERSION = 20;
+    private static final int FIRST_VERSION = StorageFormat.SQLITE.oldest();
 
     private static final List<String> STORE_TABLES = List.of(
             "CREATE TABLE registry (one INTEGER PRIMARY KEY CHECK (one = 1), id TEXT NOT NULL) STRICT",
@@ -57,7 +58,7 @@ record Schema(List<List<String>> steps) {
      * index, someone could block the audit log by inserting a row with a hash chain's next sequence number. Every later
      * write of the gateway would conflict with that row.
      */
-    static final List<String> AUDIT_TABLES = List.of(
+    private static final List<String> AUDIT_TABLES = List.of(
             """
             CREATE TABLE audit_record (
               id INTEGER PRIMARY KEY, chain TEXT NOT NULL, seq INTEGER NOT NULL,
@@ -75,12 +76,26 @@ record Schema(List<List<String>> steps) {
               name TEXT PRIMARY KEY, namespace_id TEXT NOT NULL, after_number INTEGER NOT NULL
             ) STRICT, WITHOUT ROWID""");
 
-    static final List<List<String>> STEPS =
-            List.of(Stream.concat(STORE_TABLES.stream(), AUDIT_TABLES.stream()).toList());
+    // The statements that lead to each version. A version in which only records have changed needs no entry.
+    private static final Map<Integer, List<String>> STORE_STEPS = Map.of(FIRST_VERSION, STORE_TABLES);
+    private static final Map<Integer, List<String>> AUDIT_STEPS = Map.of(FIRST_VERSION, AUDIT_TABLES);
 
-    /** Returns the schema this program reads and writes. */
+    /** Returns the schema of a database that holds the store and the audit log. */
     static Schema current() {
-        return new Schema(STEPS);
+        return of(List.of(STORE_STEPS, AUDIT_STEPS));
+    }
+
+    /** Returns the schema of a database that holds only the audit log. */
+    static Schema ofAuditLog() {
+        return of(List.of(AUDIT_STEPS));
+    }
+
+    private static Schema of(List<Map<Integer, List<String>>> parts) {
+        return new Schema(IntStream.rangeClosed(FIRST_VERSION, StorageFormat.SQLITE.newest())
+                .mapToObj(version -> parts.stream()
+                        .flatMap(part -> part.getOrDefault(version, List.of()).stream())
+                        .toList())
+                .toList());
     }
 
     /**

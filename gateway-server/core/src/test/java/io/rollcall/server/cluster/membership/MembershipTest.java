@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.store.Row;
+import io.rollcall.server.store.StorageFormat;
 import io.rollcall.server.store.etcd.ChecksummedValue;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.ReliableEtcd;
 import io.rollcall.server.store.etcd.Requests;
-import io.rollcall.server.store.etcd.StoredFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,10 +35,6 @@ class MembershipTest {
             Instant at) {}
 
     private void publish(String id, Map<String, String> settings, boolean isLeaving) throws IOException {
-        publish(id, StoredFormat.FIRST, settings, isLeaving);
-    }
-
-    private void publish(String id, int format, Map<String, String> settings, boolean isLeaving) throws IOException {
         Member member = new Member(
                 id,
                 "",
@@ -46,7 +42,7 @@ class MembershipTest {
                 new HostPort(id, 1),
                 id,
                 "1",
-                format,
+                StorageFormat.ETCD.newest(),
                 Instant.EPOCH,
                 settings,
                 false,
@@ -124,17 +120,5 @@ class MembershipTest {
         assertThat(gateways.leaseOf("b", new HostPort("b", 2))).isEmpty();
         assertThat(gateways.leaseOf("c", new HostPort("b", 1))).isEmpty();
         assertThat(gateways.leaseOf("a", new HostPort("a", 1))).isEmpty();
-    }
-
-    @Test
-    void theCommonFormat_isTheLowest_includingLeavingGateways() throws IOException {
-        publish("b", 6, Map.of(), false);
-        assertThat(gateways.commonFormat())
-                .as("this gateway's own record is missing")
-                .isEqualTo(StoredFormat.FIRST);
-        publish("a", 6, Map.of(), false);
-        assertThat(gateways.commonFormat()).isEqualTo(6);
-        publish("c", 5, Map.of(), true);
-        assertThat(gateways.commonFormat()).isEqualTo(5);
     }
 }

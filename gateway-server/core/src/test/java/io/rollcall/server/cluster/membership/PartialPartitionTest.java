@@ -3,7 +3,7 @@ package io.rollcall.server.cluster.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.net.HostPort;
-import io.rollcall.server.store.etcd.StoredFormat;
+import io.rollcall.server.store.StorageFormat;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -87,7 +87,7 @@ class PartialPartitionTest {
                         new HostPort(id, 1),
                         id,
                         "1",
-                        StoredFormat.FIRST,
+                        StorageFormat.ETCD.newest(),
                         Instant.ofEpochSecond(ids.indexOf(id)),
                         Map.of(),
                         reports.contains("full:" + id),

@@ -46,7 +46,7 @@ public final class SteppedGateway {
         slots = new SlotClaimer(rules, etcd, keys, lease, membership, time, background);
         store = new EtcdStore(etcd, keys, seen, slots, List.of(membership, slots), random, time);
         lease.acquire();
-        loop = new OwnershipLoop(rules, store, slots, membership, lease, publisher, UNUSED_TIMER);
+        loop = new OwnershipLoop(store, slots, membership, lease, publisher, UNUSED_TIMER);
     }
 
     public void tick() throws IOException {

@@ -24,7 +24,7 @@ class PeerWireTest {
         file.getMessageTypes().forEach(this::describe);
         file.getEnumTypes().forEach(this::describe);
 
-        assertThat(lines).hasSameElementsAs(StoredFixtures.lines("peer.txt"));
+        assertThat(lines).hasSameElementsAs(StoredFixtures.lines(".", "peer.txt"));
     }
 
     private void describe(MethodDescriptor method) {

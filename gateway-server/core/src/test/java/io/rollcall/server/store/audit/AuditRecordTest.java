@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests the record format, which third parties must be able to verify without Rollcall. */
 class AuditRecordTest {
@@ -44,6 +46,9 @@ class AuditRecordTest {
         Stream<String> categories = Stream.of(AuditEvent.Category.values()).map(category -> "category " + category);
 
         assertThat(Stream.concat(events, categories)).hasSameElementsAs(StoredFixtures.lines("audit.txt"));
+        for (String format : StoredFixtures.formats()) {
+            assertThat(StoredFixtures.lines("audit.txt")).containsAll(StoredFixtures.lines(format, "audit.txt"));
+        }
     }
 
     @Test
@@ -61,9 +66,10 @@ class AuditRecordTest {
     }
 
     /** A verifier that overlooked the heads in a stored checkpoint would accept a log that has lost a whole chain. */
-    @Test
-    void aStoredCheckpoint_verifies_andRevealsAMissingChain() {
-        List<String> stored = StoredFixtures.lines("audit-log.txt");
+    @ParameterizedTest
+    @MethodSource("io.rollcall.server.testing.StoredFixtures#formats")
+    void aStoredCheckpoint_verifies_andRevealsAMissingChain(String format) {
+        List<String> stored = StoredFixtures.lines(format, "audit-log.txt");
         List<String> withoutFirst = stored.subList(1, stored.size());
 
         assertThat(TestLog.verify(stored, null)).isEqualTo("ok");

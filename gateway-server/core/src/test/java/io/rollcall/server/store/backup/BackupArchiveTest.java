@@ -3,6 +3,7 @@ package io.rollcall.server.store.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.server.store.StorageFormat;
 import io.rollcall.server.store.backup.SampleData.State;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -62,15 +63,16 @@ class BackupArchiveTest {
 
     /** Existing backups have these names, so this test must not be adapted to a change of the format. */
     @Test
-    void theFirstFormat_isReadable_andAllOthersAreRefused(@TempDir Path dir) throws IOException {
+    void theFirstFormat_isReadable_andOlderAndUnknownOnesAreRefused(@TempDir Path dir) throws IOException {
         Path registry = SampleData.registryCopy(dir.resolve("backup.db"));
+        int next = StorageFormat.BACKUP.newest() + 1;
         String manifest = "{\"format\":13,\"time\":\"2030-01-02T03:04:05Z\"}";
         assertThat(read(zip(manifest, registry))).isEqualTo(State.of(SampleData.NEW));
-        assertThatThrownBy(() -> read(zip("{\"format\":14,\"other\":1}", registry)))
-                .hasMessageContaining("written by a newer version");
+        assertThatThrownBy(() -> read(zip("{\"format\":" + next + ",\"other\":1}", registry)))
+                .hasMessageContainingAll("it has format " + next, "the newer version that wrote it");
         assertThatThrownBy(() -> read(zip(manifest.replace(":13,", ":12,"), registry)))
-                .hasMessageContaining("written by an unreleased build");
-        assertThatThrownBy(() -> BackupArchive.read(registry)).hasMessageContainingAll("SQLite database", "unreleased");
+                .hasMessageContaining("it has format 12, but the oldest released format is 13");
+        assertThatThrownBy(() -> BackupArchive.read(registry)).hasMessageContaining("not a ZIP file");
         assertThatThrownBy(() -> read(zip("{\"format\":13}", registry))).hasMessageContaining("is incomplete");
     }
 

@@ -174,9 +174,9 @@ class EtcdBackupTest {
     }
 
     @Test
-    void d3_aRegistryOfAnUnreleasedBuild_isNotReplaced() throws IOException {
+    void d3_aRegistryWithoutAFormat_isNotReplaced() throws IOException {
         put(ByteString.copyFromUtf8(keys.prefix() + "w/meta"));
-        assertThatThrownBy(() -> restore(etcd, NEW)).hasMessageContaining("written by an unreleased build");
+        assertThatThrownBy(() -> restore(etcd, NEW)).hasMessageContaining("already has data");
     }
 
     @Test

@@ -17,6 +17,8 @@ import io.rollcall.server.store.etcd.EtcdRestore;
 import io.rollcall.server.store.etcd.Requests;
 import io.rollcall.server.store.etcd.StoreInternals;
 import io.rollcall.server.store.sqlite.SqliteLibrary;
+import io.rollcall.server.store.sqlite.SqliteStore;
+import io.rollcall.server.store.sqlite.StoreCopy;
 import io.rollcall.server.testing.SharedEtcd;
 import io.rollcall.server.testing.StoredFixtures;
 import java.io.ByteArrayInputStream;
@@ -24,6 +26,7 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -32,19 +35,24 @@ import java.sql.Statement;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Pins the formats of a backup, of the SQLite database and of etcd. CONTRIBUTING.md explains how to change them. */
 class RegistryFixturesTest {
     @TempDir
     private Path dir;
 
-    @Test
-    void aBackup_isRead_andWrittenBackUnchanged() throws Exception {
-        byte[] written = SampleData.archive(readBackup());
+    @ParameterizedTest
+    @MethodSource("io.rollcall.server.testing.StoredFixtures#formats")
+    void aBackup_isRead_andWrittenBackWithTheSameRows(String format) throws Exception {
+        byte[] written = SampleData.archive(readBackup(format));
 
         try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(written))) {
             assertThat(zip.getNextEntry().getName()).isEqualTo("backup.json");
@@ -53,15 +61,40 @@ class RegistryFixturesTest {
             Files.copy(zip, dir.resolve("written.db"));
             assertThat(zip.getNextEntry()).isNull();
         }
-        assertThat(dump("written.db")).containsExactlyElementsOf(dump("registry.db"));
+        assertThat(rows("written.db")).containsExactlyElementsOf(rows("registry.db"));
+        if (format.equals(StoredFixtures.newest())) {
+            assertThat(schema("written.db")).containsExactlyElementsOf(schema("registry.db"));
+        }
     }
 
-    @Test
-    void theKeysInEtcd_areRead_andWrittenBackUnchanged() throws Exception {
+    @ParameterizedTest
+    @MethodSource("io.rollcall.server.testing.StoredFixtures#formats")
+    void d4_aStore_opensWhole_andGetsTheNewestSchema(String format) throws Exception {
+        State expected = State.of(readBackup(format));
+        List<String> rows = rows("registry.db");
+        try (Connection database = connect("registry.db");
+                Statement statement = database.createStatement()) {
+            statement.execute("PRAGMA application_id = 0x526F6C6C"); // The fixture is marked as part of a backup.
+        }
+
+        try (SqliteStore store = SqliteStore.open(dir, new SecureRandom())) {
+            StoreContent copy = StoreCopy.read(dir.resolve("registry.db"));
+            assertThat(State.of(new StoreContent(store.load(), copy.records()))).isEqualTo(expected);
+        }
+
+        assertThat(rows("registry.db")).containsExactlyElementsOf(rows);
+        SqliteStore.open(Files.createDirectory(dir.resolve("new")), new SecureRandom())
+                .close();
+        assertThat(schema("registry.db")).containsExactlyElementsOf(schema("new/registry.db"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.rollcall.server.testing.StoredFixtures#formats")
+    void d4_theKeysInEtcd_areReadWhole_andTheNewestAreWrittenBackUnchanged(String format) throws Exception {
         String source = "/" + UUID.randomUUID() + "/";
         String target = "/" + UUID.randomUUID() + "/";
         TxnRequest.Builder fixture = TxnRequest.newBuilder();
-        for (String line : lines("etcd.txt")) {
+        for (String line : lines(format, "etcd.txt")) {
             String[] parts = line.split(" ", 2);
             fixture.addSuccess(
                     Requests.put(ByteString.copyFromUtf8(source + parts[0]), ByteString.copyFromUtf8(parts[1]), 0));
@@ -72,7 +105,10 @@ class RegistryFixturesTest {
             etcd.range(Requests.all(ByteString.copyFromUtf8(source)).build());
             etcd.txn(fixture.build());
             StoreContent content = new EtcdRegistry(etcd, new EtcdKeys(source)).read();
-            assertThat(State.of(content)).isEqualTo(State.of(readBackup()));
+            assertThat(State.of(content)).isEqualTo(State.of(readBackup(format)));
+            if (!format.equals(StoredFixtures.newest())) {
+                return;
+            }
 
             new EtcdRestore(etcd, new EtcdKeys(target)).run(content, "registry1");
 
@@ -98,32 +134,34 @@ class RegistryFixturesTest {
         assertThat(Files.readString(file)).isEqualTo(stored);
     }
 
-    @Test
-    void theFixtures_haveEveryFieldAndConstant() throws Exception {
+    @ParameterizedTest
+    @MethodSource("io.rollcall.server.testing.StoredFixtures#formats")
+    void eachRow_isWrittenBackUnchanged_andTheNewestHaveEveryFieldAndConstant(String format) throws Exception {
         List<Object> values = new ArrayList<>();
-        readBackup().store().namespaces().values().forEach(stored -> values.add(Row.NamespaceBody.of(stored.state())));
+        readBackup(format)
+                .store()
+                .namespaces()
+                .values()
+                .forEach(stored -> values.add(Row.NamespaceBody.of(stored.state())));
         values.add(roundTrip(Row.BRANCH, "alpha", 1, "de37c3f1 {\"number\":-5}"));
-        for (String line : lines("etcd.txt")) {
+        for (String line : lines(format, "etcd.txt")) {
             String[] parts = line.split(" ", 2);
             if (parts[0].startsWith("r/alpha/")) {
                 int id = Integer.parseInt(parts[0].substring("r/alpha/".length()), 16);
                 values.add(roundTrip(codec("store.etcd.StoredNode", "ROW"), "alpha", id, parts[1]));
             }
         }
-        values.add(roundTrip(codec("store.etcd.Commit", "ROW"), "alpha", 0, clusterValue("commit")));
-        values.add(roundTrip(codec("cluster.membership.Member", "ROW"), "", 0, clusterValue("gateway")));
-        values.add(roundTrip(codec("store.etcd.SeenRevision", "ROW"), "", 0, clusterValue("etcd.json")));
-        values.add(roundTrip(codec("store.etcd.SeenRevision", "KEYS_ROW"), "", 0, clusterValue("etcd-keys.json")));
+        Map<String, String> cluster = lines(format, "cluster.txt").stream()
+                .map(line -> line.split(" ", 2))
+                .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1]));
+        values.add(roundTrip(codec("store.etcd.Commit", "ROW"), "alpha", 0, cluster.get("commit")));
+        values.add(roundTrip(codec("cluster.membership.Member", "ROW"), "", 0, cluster.get("gateway")));
+        values.add(roundTrip(codec("store.etcd.SeenRevision", "ROW"), "", 0, cluster.get("etcd.json")));
+        values.add(roundTrip(codec("store.etcd.SeenRevision", "KEYS_ROW"), "", 0, cluster.get("etcd-keys.json")));
 
-        assertThat(StoredFixtures.uncovered(values)).isEmpty();
-    }
-
-    private static String clusterValue(String name) {
-        return lines("cluster.txt").stream()
-                .filter(line -> line.startsWith(name + " "))
-                .findFirst()
-                .orElseThrow()
-                .substring(name.length() + 1);
+        if (format.equals(StoredFixtures.newest())) {
+            assertThat(StoredFixtures.uncovered(values)).isEmpty();
+        }
     }
 
     /** Returns a private codec, whose name for the row is part of each checksum. */
@@ -140,15 +178,15 @@ class RegistryFixturesTest {
         return value;
     }
 
-    private BackupContent readBackup() throws IOException, SQLException {
+    private BackupContent readBackup(String format) throws IOException, SQLException {
         try (Connection database = connect("registry.db");
                 Statement statement = database.createStatement()) {
             statement.execute("PRAGMA synchronous = OFF");
-            for (String sql : lines("registry.sql")) {
+            for (String sql : lines(format, "registry.sql")) {
                 statement.execute(sql);
             }
         }
-        byte[] zip = BackupArchiveTest.zip(lines("backup.json").get(0), dir.resolve("registry.db"));
+        byte[] zip = BackupArchiveTest.zip(lines(format, "backup.json").get(0), dir.resolve("registry.db"));
         return BackupArchive.read(new ByteArrayInputStream(zip), "the fixture").content();
     }
 
@@ -157,11 +195,18 @@ class RegistryFixturesTest {
         return DriverManager.getConnection("jdbc:sqlite:" + dir.resolve(file));
     }
 
-    /** Returns the header, the schema and all rows, except for the registry id, which is random. */
-    private List<String> dump(String file) throws IOException, SQLException {
+    private List<String> schema(String file) throws IOException, SQLException {
         try (Connection database = connect(file)) {
-            List<String> dump = query(database, "SELECT * FROM pragma_application_id, pragma_user_version");
-            dump.addAll(query(database, "SELECT sql FROM sqlite_schema ORDER BY name"));
+            List<String> schema = query(database, "SELECT * FROM pragma_application_id, pragma_user_version");
+            schema.addAll(query(database, "SELECT sql FROM sqlite_schema ORDER BY name"));
+            return schema;
+        }
+    }
+
+    /** Returns all rows, except for the registry id, which is random. */
+    private List<String> rows(String file) throws IOException, SQLException {
+        try (Connection database = connect(file)) {
+            List<String> dump = new ArrayList<>();
             String tables = "SELECT name FROM sqlite_schema WHERE type = 'table' AND name != 'registry' ORDER BY name";
             for (String table : query(database, tables)) {
                 dump.addAll(query(database, "SELECT * FROM " + table));

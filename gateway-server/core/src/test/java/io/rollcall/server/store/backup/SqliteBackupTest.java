@@ -13,10 +13,10 @@ import io.rollcall.server.store.audit.AuditSource;
 import io.rollcall.server.store.backup.SampleData.State;
 import io.rollcall.server.store.etcd.SeenRevision;
 import io.rollcall.server.store.etcd.StoreInternals;
+import io.rollcall.server.store.sqlite.AuditDatabase;
 import io.rollcall.server.store.sqlite.Queries;
 import io.rollcall.server.store.sqlite.SqliteStore;
 import io.rollcall.server.store.sqlite.StoreCopy;
-import io.rollcall.server.store.sqlite.UnreleasedData;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -58,7 +58,6 @@ class SqliteBackupTest {
 
     /** Opens the directory in the same order as a gateway. */
     private State start(Path data) throws IOException {
-        UnreleasedData.requireNone(data);
         SqliteStore.requireNotLost(data);
         try (SqliteStore store = SqliteStore.open(data, random)) {
             return State.of(new StoreContent(
@@ -139,20 +138,22 @@ class SqliteBackupTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"registry.db, 1", "registry.db, 8", "console.db, 8", "audit.db, 8"})
-    void d3_aDatabaseOfAnUnreleasedBuild_isRefused_andLeftUntouched(String name, int version) throws Exception {
+    @CsvSource({"registry.db, 1", "registry.db, 19", "audit.db, 19"})
+    void d3_aDatabaseFromBeforeTheFirstRelease_isRefused_andLeftUntouched(String name, int version) throws Exception {
         Path data = withOldState("data");
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + data.resolve(name))) {
             Queries.execute(connection, "PRAGMA user_version = " + version);
         }
         byte[] content = Files.readAllBytes(data.resolve(name));
         List<String> files = files(data, "");
-        String reason = name + " was written by an unreleased build";
+        String reason = name + " has schema version " + version + ", but the oldest released version is 20";
 
-        assertThatThrownBy(() -> restore(data, NEW)).hasMessageContaining(reason);
+        assertThatThrownBy(() -> restore(data, NEW)).hasMessageContaining("already has data");
         assertThat(files(data, "")).hasSameElementsAs(files);
-        assertThatThrownBy(() -> start(data)).hasMessageContaining(reason);
-        if (name.equals("registry.db")) {
+        if (name.equals("audit.db")) {
+            assertThatThrownBy(() -> AuditDatabase.open(data)).hasMessageContaining(reason);
+        } else {
+            assertThatThrownBy(() -> start(data)).hasMessageContaining(reason);
             assertThatThrownBy(() -> backups(data).backUp(dir.resolve("backup")))
                     .hasMessageContaining(reason);
         }

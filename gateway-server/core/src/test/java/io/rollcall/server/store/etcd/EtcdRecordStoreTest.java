@@ -162,7 +162,7 @@ class EtcdRecordStoreTest {
     }
 
     /** Returns another gateway's store, whose first transaction is replaced with the given code. */
-    private EtcdRecordStore withFirstTransaction(Transaction first) {
+    private EtcdRecordStore withFirstTransaction(Transaction first) throws IOException {
         ReliableEtcd shared = etcd;
         return StoreInternals.recordStore(
                 new ReliableEtcd() {

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on a real etcd that a gateway never starts on an incomplete registry, such as an unfinished restore (D3). */
@@ -90,7 +90,7 @@ class EtcdRegistryTest {
     private void beginRestore() throws IOException {
         etcd.txn(TxnRequest.newBuilder()
                 .addSuccess(Requests.put(keys.restoreMarker(), ByteString.copyFromUtf8("0123"), 0))
-                .addSuccess(StoredFormat.putNewest(keys))
+                .addSuccess(FormatKey.putNewest(keys))
                 .build());
     }
 
@@ -114,9 +114,10 @@ class EtcdRegistryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"w/meta,", "w/meta, 4", "import,", "import, 4"})
-    void d3_theKeysOfAnUnreleasedBuild_areRefused_andLeftUntouched(String key, String format) throws IOException {
-        put(keys.key(key), "0123");
+    @NullSource
+    @ValueSource(strings = {"4", "15"})
+    void d3_aFormatFromBeforeTheFirstRelease_isRefused_andLeftUntouched(String format) throws IOException {
+        put(keys.meta(), "0123");
         put(keys.key("restore/0123/00000000"), "");
         if (format != null) {
             put(keys.format(), format);
@@ -126,10 +127,10 @@ class EtcdRegistryTest {
         for (Executable use : List.<Executable>of(
                 () -> startGateway(etcd),
                 registry::read,
-                () -> registry.adopt(random, Instant.now(), (records, restore) -> records),
-                () -> restore(Map.of()))) {
-            assertThatThrownBy(use::execute).hasMessageContainingAll("unreleased build", "new etcd-prefix");
+                () -> registry.adopt(random, Instant.now(), (records, restore) -> records))) {
+            assertThatThrownBy(use::execute).hasMessageContainingAll("oldest released format is 16", "new etcd-prefix");
         }
+        assertThatThrownBy(() -> restore(Map.of())).hasMessageContaining("already has data");
         assertThat(etcd.range(Requests.all(keys.all()).build()).getKvsList()).isEqualTo(before);
     }
 

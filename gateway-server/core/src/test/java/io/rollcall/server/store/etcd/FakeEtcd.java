@@ -129,9 +129,11 @@ public final class FakeEtcd {
     private boolean holds(Compare compare) {
         KeyValue value = keys.get(compare.getKey());
         long modRevision = value == null ? 0 : value.getModRevision();
-        return compare.getResult() == Compare.CompareResult.EQUAL
-                ? modRevision == compare.getModRevision()
-                : modRevision > compare.getModRevision();
+        return switch (compare.getResult()) {
+            case EQUAL -> modRevision == compare.getModRevision();
+            case LESS -> modRevision < compare.getModRevision();
+            default -> modRevision > compare.getModRevision();
+        };
     }
 
     private void put(PutRequest put) {

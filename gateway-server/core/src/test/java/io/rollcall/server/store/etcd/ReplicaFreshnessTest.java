@@ -23,7 +23,7 @@ class ReplicaFreshnessTest {
     private final TestTicker clock = new TestTicker();
     private final ReplicaFreshness own = new ReplicaFreshness(etcd, keys, clock);
     private final ReplicaFreshness peer = new ReplicaFreshness(etcd, keys, clock);
-    private final EtcdRecordStore peerStore = StoreInternals.recordStore(etcd, keys, peer);
+    private EtcdRecordStore peerStore;
     private Etcd.Listener accounts;
     private Etcd.Listener blocks;
     private Etcd.Listener peerAccounts;
@@ -33,6 +33,7 @@ class ReplicaFreshnessTest {
         EtcdRecordStore store = StoreInternals.recordStore(etcd, keys, own);
         accounts = watch(store, Kind.ACCOUNT);
         blocks = watch(store, Kind.CERTIFICATE_BLOCK);
+        peerStore = StoreInternals.recordStore(etcd, keys, peer);
         peerAccounts = watch(peerStore, Kind.ACCOUNT);
     }
 

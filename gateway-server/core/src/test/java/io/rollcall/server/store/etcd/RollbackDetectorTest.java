@@ -83,7 +83,7 @@ class RollbackDetectorTest {
     }
 
     private long commit(ScriptedNamespace namespace) throws IOException {
-        ByteString value = Commit.write(namespace.name(), namespace.state(), List.of(), StoredFormat.FIRST);
+        ByteString value = Commit.write(namespace.name(), namespace.state(), List.of());
         return write(Requests.put(keys.commit(namespace.name()), value, 0));
     }
 
@@ -175,7 +175,7 @@ class RollbackDetectorTest {
         RollbackDetector detector = start("a");
         ScriptedNamespace other =
                 new ScriptedNamespace("alpha").startAs(2).register(2, 1).register(3, 1);
-        Commit commit = Commit.read(other.name(), Commit.write(other.name(), other.state(), List.of(), 1));
+        Commit commit = Commit.read(other.name(), Commit.write(other.name(), other.state(), List.of()));
 
         assertThatThrownBy(() -> detector.received(other.name(), 100, commit, List.of()))
                 .isInstanceOf(RolledBackException.class);

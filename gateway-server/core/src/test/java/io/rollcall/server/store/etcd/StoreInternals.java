@@ -36,12 +36,12 @@ public final class StoreInternals {
     }
 
     /** Returns a record store that does not belong to a gateway. */
-    public static EtcdRecordStore recordStore(Etcd etcd, String prefix) {
+    public static EtcdRecordStore recordStore(Etcd etcd, String prefix) throws IOException {
         EtcdKeys keys = new EtcdKeys(prefix);
         return recordStore(etcd, keys, new ReplicaFreshness(etcd, keys, Ticker.systemTicker()));
     }
 
-    public static EtcdRecordStore recordStore(Etcd etcd, EtcdKeys keys, ReplicaFreshness freshness) {
+    public static EtcdRecordStore recordStore(Etcd etcd, EtcdKeys keys, ReplicaFreshness freshness) throws IOException {
         return new EtcdRecordStore(etcd, keys, freshness, new RollbackDetector(etcd, keys, SeenRevision.of("a")));
     }
 

@@ -75,8 +75,8 @@ class SchemaTest {
 
     @Test
     void aStoreOfTheFirstSchema_isReadableByLaterVersions() throws Exception {
-        Schema first = new Schema(Schema.STEPS.subList(0, 1));
-        List<List<String>> steps = new ArrayList<>(Schema.STEPS);
+        Schema first = new Schema(Schema.current().steps().subList(0, 1));
+        List<List<String>> steps = new ArrayList<>(Schema.current().steps());
         steps.add(List.of("CREATE TABLE later (a)"));
         try (Connection connection = Sqlite.connect(DatabaseFile.in(dir))) {
             first.upgrade(connection);

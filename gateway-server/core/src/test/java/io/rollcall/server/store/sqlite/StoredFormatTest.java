@@ -35,8 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Pins the on-disk format of existing deployments. If a test here fails after a change to a value class, that change
- * altered the stored format. Either preserve the format (with a DTO or an annotation) or add a migration step to
- * {@link Schema}.
+ * altered the stored format. CONTRIBUTING.md explains how to change it.
  */
 class StoredFormatTest {
     private static final Instant AT = Instant.parse("2026-11-01T12:00:00.000000001Z");

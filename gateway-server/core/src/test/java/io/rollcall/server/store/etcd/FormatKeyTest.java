@@ -1,12 +1,14 @@
 package io.rollcall.server.store.etcd;
 
-import static io.rollcall.server.store.etcd.StoredFormat.FIRST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.cluster.ownership.SlotRules;
 import io.rollcall.server.cluster.ownership.SteppedGateway;
 import io.rollcall.server.registry.SteppedRegistry;
+import io.rollcall.server.store.StorageFormat;
+import io.rollcall.server.store.records.RecordStore.Change;
+import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.testing.DiscardingAuditSink;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -16,37 +18,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests the conditions under which gateways switch to a newer {@link StoredFormat}. {@code GatewayLossIT} tests a
- * rolling upgrade of real gateways.
- */
-class RollingUpgradeTest {
-    private static final Duration STABLE_FOR = Duration.ofSeconds(30);
+/** Tests a gateway whose registry gets a newer format. {@code FormatFenceTest} tests the gateway that raises it. */
+class FormatKeyTest {
+    private static final int NEXT = StorageFormat.ETCD.newest() + 1;
 
     private final ReliableEtcd etcd = new ReliableEtcd();
     private final EtcdKeys keys = new EtcdKeys("/rollcall/");
-    private final StoredFormat format = new StoredFormat(etcd, keys, () -> etcd.now);
 
-    private int formatAfterAllSupport(int readByAll, Duration time) throws IOException {
-        etcd.range(Requests.get(keys.format())).getKvsList().forEach(format::apply);
-        format.raise(readByAll, STABLE_FOR);
-        etcd.advance(time);
-        format.raise(readByAll, STABLE_FOR);
-        etcd.range(Requests.get(keys.format())).getKvsList().forEach(format::apply);
-        return format.written();
-    }
-
-    @Test
-    void theFormat_risesOnceAllHaveSupportedItForAWhile_andNeverFalls() throws IOException {
-        open().store.close();
-        assertThat(formatAfterAllSupport(FIRST + 1, STABLE_FOR.minusSeconds(1))).isEqualTo(FIRST);
-        assertThat(formatAfterAllSupport(FIRST, STABLE_FOR))
-                .as("a gateway of an earlier version has rejoined")
-                .isEqualTo(FIRST);
-        assertThat(formatAfterAllSupport(FIRST + 1, STABLE_FOR.minusSeconds(1))).isEqualTo(FIRST);
-        assertThat(formatAfterAllSupport(FIRST + 1, Duration.ofSeconds(1))).isEqualTo(FIRST + 1);
-        assertThat(formatAfterAllSupport(FIRST, STABLE_FOR)).isEqualTo(FIRST + 1);
-        assertThat(formatAfterAllSupport(FIRST + 2, STABLE_FOR)).isEqualTo(FIRST + 2);
+    private void raiseFormat() throws IOException {
+        etcd.writeIf(keys.key("unused"), 0, FormatKey.put(keys, NEXT));
     }
 
     private SteppedGateway open() throws IOException {
@@ -63,12 +43,26 @@ class RollingUpgradeTest {
     @Test
     void anEarlierVersion_neitherStarts_norMakesABackup() throws IOException {
         open().store.close();
-        int next = formatAfterAllSupport(StoredFormat.newest() + 1, STABLE_FOR);
+        raiseFormat();
         assertThatThrownBy(this::open)
-                .hasMessageContaining("has format " + next)
+                .hasMessageContaining("has format " + NEXT)
                 .hasMessageContaining("run the same version");
         assertThatThrownBy(new EtcdRegistry(etcd, new EtcdKeys(keys.prefix()))::read)
-                .hasMessageContaining("has format " + next);
+                .hasMessageContaining("has format " + NEXT);
+    }
+
+    @Test
+    void d4_anEarlierVersionThatHasNotSeenTheUpgradeYet_cannotDeleteARecordThatItTakesForDamaged() throws IOException {
+        EtcdStore store = open().store;
+        EtcdRecordStore records = new EtcdRecordStore(etcd, keys, store.freshness(), store.rollbackDetector());
+        assertThat(records.commit(List.of(new Change(Kind.INCIDENTS, "alpha", null, "newer"))))
+                .isTrue();
+
+        raiseFormat();
+
+        assertThat(records.commit(List.of(new Change(Kind.INCIDENTS, "alpha", "newer", null))))
+                .isFalse();
+        assertThat(records.get(Kind.INCIDENTS, "alpha")).isEqualTo("newer");
     }
 
     @ParameterizedTest
@@ -79,7 +73,7 @@ class RollingUpgradeTest {
         gateway.tick();
         assertThat(gateway.loop.isIsolated()).isFalse();
 
-        formatAfterAllSupport(StoredFormat.newest() + 1, STABLE_FOR);
+        raiseFormat();
         Etcd.Listener replica = etcd.listeners.get(0);
         if (isCompacted) {
             replica.compacted(etcd.etcd.revision());
