@@ -7,6 +7,7 @@ import io.rollcall.client.internal.https.HttpsCall.Request;
 import io.rollcall.client.internal.https.HttpsCall.Response;
 import io.rollcall.net.HostPort;
 import io.rollcall.net.Route;
+import io.rollcall.process.Version;
 import io.rollcall.tls.ServerTrust;
 import java.io.IOException;
 import java.net.SocketException;
@@ -44,6 +45,9 @@ final class AdminClient {
     private static final Duration MIN_ATTEMPT_TIME = Duration.ofSeconds(1);
 
     private static final int MAX_RESPONSE_BYTES = 64 << 20;
+
+    /** The only release whose responses do not name its version. */
+    private static final String FIRST_RELEASE = "3d02498fc";
 
     /** The start of the JDK's messages for a connection that was closed before its TLS handshake had completed. */
     private static final String HANDSHAKE_CLOSED = "Remote host ";
@@ -250,7 +254,7 @@ final class AdminClient {
         String message = body.path("message").asText();
         String reason = body.path("error").asText("refused");
         throw switch (status) {
-            case 400 -> new AdminException(ExitCode.USAGE, reason, message);
+            case 400 -> new AdminException(ExitCode.USAGE, reason, message + describeVersions(response));
             case 401 ->
                 new AdminException(
                         ExitCode.CREDENTIALS,
@@ -273,6 +277,18 @@ final class AdminClient {
             case 503 -> new AdminException(ExitCode.UNREACHABLE, reason, message);
             default -> new AdminException(ExitCode.REFUSED, reason, message);
         };
+    }
+
+    /**
+     * Returns a sentence for a request that the gateway has not understood, or an empty string if the gateway has this
+     * program's version. A gateway of another version may lack a field, a key or a value.
+     */
+    private static String describeVersions(Response response) {
+        String gateway = response.header("Rollcall-Version").orElse(FIRST_RELEASE);
+        return gateway.equals(Version.current())
+                ? ""
+                : " (This program has version " + Version.current() + ", but the gateway has version " + gateway
+                        + ". If the command is correct, upgrade the older one.)";
     }
 
     private AdminException notTheApi(int status, boolean isChange) {

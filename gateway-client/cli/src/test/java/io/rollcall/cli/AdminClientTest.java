@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
+import io.rollcall.process.Version;
 import io.rollcall.testing.TestPorts;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -221,6 +222,35 @@ class AdminClientTest {
             }
             assertThat(waited).hasToString(waits == null ? "" : waits);
             responses.get();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Rollcall-Version: 7.1.0, 7.1.0", "Server: the first release, 3d02498fc", "Rollcall-Version: OWN,"})
+    void aRequestThatAnotherVersionRefuses_namesBothVersions(String header, String other) throws Exception {
+        CertificateAuthority ca =
+                CertificateAuthority.selfSigned(CertificateSpec.authority("CN=CA"), Clock.systemUTC());
+        try (ServerSocket server = tlsServer(ca.certificate(CertificateSpec.server("CN=gateway")))
+                .createServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            String headers = header.replace("OWN", Version.current()) + "\r\n\r\n";
+            FutureTask<Void> response = new FutureTask<>(() -> {
+                respond(server, "400 X\r\n" + headers + "{\"message\": \"note: unknown field\"}");
+                return null;
+            });
+            new Thread(response).start();
+            String url = "https://127.0.0.1:" + server.getLocalPort();
+            AdminFile file = new AdminFile(Path.of("admin.json"), url, List.of(ca.authority()), null, "token");
+            AdminClient client = new AdminClient(file, TIMEOUT, delay -> {}, () -> 0, output());
+
+            var failure = assertThatThrownBy(() -> client.send("POST", "/teams", Map.of("note", "x")));
+
+            if (other == null) {
+                failure.hasMessage("note: unknown field");
+            } else {
+                failure.hasMessageStartingWith("note: unknown field")
+                        .hasMessageContaining(Version.current() + ", but the gateway has version " + other);
+            }
+            response.get();
         }
     }
 

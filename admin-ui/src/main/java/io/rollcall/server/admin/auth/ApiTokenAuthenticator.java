@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.http.Context;
 import io.javalin.http.Header;
 import io.javalin.http.HttpStatus;
+import io.rollcall.process.Version;
 import io.rollcall.server.access.https.ClientNetwork;
 import io.rollcall.server.access.https.Problem;
 import io.rollcall.server.admin.ConsoleAudit;
@@ -26,6 +27,7 @@ import java.util.Optional;
  * cookie, is never sent automatically by a browser.
  */
 public final class ApiTokenAuthenticator {
+    private static final String VERSION = Version.current();
 
     private final ApiTokens tokens;
     private final AdminFacade.Factory facades;
@@ -52,6 +54,7 @@ public final class ApiTokenAuthenticator {
         if (found.isPresent()) {
             ApiToken token = found.get();
             tokens.recordUse(secret);
+            ctx.header("Rollcall-Version", VERSION);
             if (tokens.expiresSoon(token)) {
                 ctx.header(
                         "Rollcall-Token-Expires",
