@@ -5,7 +5,7 @@
 @if(!model.rows().isEmpty())
 <section class="card" aria-labelledby="h-unserved" data-testid="unserved">
     <h2 id="h-unserved">Not served</h2>
-    <p class="small">These namespaces still have data. A name cannot be used for a new namespace until its data is deleted.</p>
+    <p class="small">These namespaces still have data. @if(model.hasDamage())If it is damaged, keep the nodes running, and follow the advice on the <a href="/">overview</a>. @endif A name cannot be used for a new namespace until its data is deleted.</p>
     <table class="table stack">
         <thead><tr>
             <th scope="col">Name</th>

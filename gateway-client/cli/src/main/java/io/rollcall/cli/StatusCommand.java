@@ -211,7 +211,7 @@ final class StatusCommand extends EitherPortCommand.OnCluster {
             return super.call();
         }
         AdminClient api = client();
-        JsonNode all = await(() -> api.get("/namespaces?order=severity"), this::areHealthy);
+        JsonNode all = await(() -> withDamaged(api.get("/namespaces?order=severity")), this::areHealthy);
         if (output.isJson()) {
             all.path("namespaces").forEach(cluster -> output.json(Formats.withAge(cluster, api.age())));
         } else {
@@ -264,9 +264,21 @@ final class StatusCommand extends EitherPortCommand.OnCluster {
     }
 
     private boolean areHealthy(JsonNode all) {
-        return all.path("namespaces").valueStream().allMatch(this::passes)
-                && all.path("unserved").valueStream().noneMatch(it -> text(it, "cause")
-                        .equals("damaged"));
+        return all.path("namespaces").valueStream().allMatch(this::passes);
+    }
+
+    /** Puts the damaged namespaces first among the clusters. The gateway knows nothing of them but their names. */
+    private static JsonNode withDamaged(JsonNode all) {
+        List<ObjectNode> damaged = all.path("unserved")
+                .valueStream()
+                .filter(namespace -> text(namespace, "cause").equals("damaged"))
+                .map(namespace ->
+                        Json.object().put("name", text(namespace, "name")).put("health", "unknown"))
+                .toList();
+        for (int i = 0; i < damaged.size(); i++) {
+            all.withArrayProperty("namespaces").insert(i, damaged.get(i));
+        }
+        return all;
     }
 
     /**

@@ -62,7 +62,7 @@ record StatusText(Output output) {
         return List.of(
                 text(cluster, "name"),
                 text(cluster, "health"),
-                Formats.readyCount(cluster),
+                cluster.has("nodes") ? Formats.readyCount(cluster) : "-",
                 text(cluster, "software").isEmpty() ? "-" : text(cluster, "software"),
                 text(cluster.path("leader"), "node_id"),
                 Formats.ago(issues.at("/0/since")),

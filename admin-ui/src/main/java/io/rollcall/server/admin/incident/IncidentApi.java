@@ -26,7 +26,7 @@ public final class IncidentApi {
                         ctx,
                         facade(ctx)
                                 .of(ctx.pathParam("name"), from(ctx), MAX_PERIODS)
-                                .orElseThrow(Viewer::noSuchNamespace)));
+                                .orElseThrow(() -> Viewer.of(ctx).notServed(ctx.pathParam("name")))));
     }
 
     private static IncidentFacade facade(Context ctx) {

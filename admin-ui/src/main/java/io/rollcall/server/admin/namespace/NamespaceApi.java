@@ -115,7 +115,7 @@ public record NamespaceApi(Clock clock) {
         String name = ctx.pathParam("name");
         List<QuotaReport> quotas = Viewer.of(ctx).facade().namespaces().quotas(name);
         if (quotas.isEmpty()) {
-            throw Viewer.noSuchNamespace();
+            throw Viewer.of(ctx).notServed(name);
         }
         ctx.json(new JsonObject()
                 .put("namespace", name)

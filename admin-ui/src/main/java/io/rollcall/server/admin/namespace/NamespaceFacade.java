@@ -83,12 +83,23 @@ public final class NamespaceFacade {
      * Returns the namespaces that have stored data but that the gateway does not serve, because they are unconfigured,
      * damaged or being deleted. The list is ordered by name. This method never blocks.
      *
-     * <p>The list is empty unless the user may view all namespaces. A role in one of these namespaces is not enough,
-     * because a role refers to a namespace only by name. The role may be meant for a future namespace of that name,
-     * while the leftover data belongs to another tenant.
+     * <p>A role in one of these namespaces reveals only that it is damaged, because a role refers to a namespace only by
+     * name. The role may be meant for a future namespace of that name, while the leftover data belongs to another tenant.
      */
     public List<NamespaceDeleter.Unserved> unserved() {
-        return access.canViewAll() ? backend.deleter().unserved() : List.of();
+        if (access.canViewAll()) {
+            return backend.deleter().unserved();
+        }
+        return backend.registry().damaged().keySet().stream()
+                .filter(name -> isDamaged(name.value()))
+                .sorted()
+                .map(name -> new NamespaceDeleter.Unserved(name, NamespaceDeleter.Cause.DAMAGED, 0))
+                .toList();
+    }
+
+    /** Returns whether the user may view a namespace, and the gateway cannot read its data. */
+    public boolean isDamaged(String name) {
+        return access.visible(name).filter(backend.registry()::isDamaged).isPresent();
     }
 
     /**

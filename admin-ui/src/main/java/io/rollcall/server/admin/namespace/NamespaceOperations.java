@@ -115,7 +115,7 @@ final class NamespaceOperations {
                 && facade.managed(name).isEmpty()
                 && facade.namespaces().unserved().stream()
                         .noneMatch(stored -> stored.name().value().equals(name))) {
-            throw Viewer.noSuchNamespace();
+            throw viewer.notServed(name);
         }
         return name;
     }

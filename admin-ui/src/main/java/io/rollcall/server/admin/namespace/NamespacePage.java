@@ -57,7 +57,7 @@ public record NamespacePage(Pages pages, Clock clock) {
                         .folded(EventQuery.newest(MAX_CHANGES).inNamespace(name).ofKinds(EventKind.ACTIVITY)),
                 FleetMap.of(
                         RingDiagram.fits(detail.summary().cluster()) ? List.of() : List.of(detail.summary()), charts),
-                facade.incidents().of(name, Instant.MIN, MAX_PERIODS).orElseThrow(Viewer::noSuchNamespace),
+                facade.incidents().of(name, Instant.MIN, MAX_PERIODS).orElseThrow(() -> viewer.notServed(name)),
                 charts.history(name)
                         .map(hour -> HourCharts.of(hour, charts.gatewayHistory().interval(), gateway, now)),
                 facade.managed(name).isPresent(),

@@ -10,10 +10,14 @@ import java.util.List;
  */
 public record UnservedModel(List<NamespaceDeleter.Unserved> rows, boolean canDelete) {
 
+    public boolean hasDamage() {
+        return rows.stream().anyMatch(row -> row.cause() == Cause.DAMAGED);
+    }
+
     public static String label(Cause cause) {
         return switch (cause) {
             case UNCONFIGURED -> "No longer configured";
-            case DAMAGED -> "Data damaged";
+            case DAMAGED -> "Data damaged, health unknown";
             case DELETING -> "Being deleted";
         };
     }

@@ -18,6 +18,8 @@ import io.rollcall.server.admin.view.LeaderView;
 import io.rollcall.server.admin.view.NamespaceDetail;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.web.chart.ChartFacade;
+import io.rollcall.server.base.alarm.Alarm;
+import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Bootstrap;
@@ -33,8 +35,6 @@ import io.rollcall.server.tenant.team.Team;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * The gateway as one user may see and change it. Pages and API routes reach the core only through this class and the
@@ -183,7 +183,8 @@ public final class AdminFacade {
 
     /**
      * Returns the state of the gateway itself, as opposed to that of a namespace. Gateway-wide issues may mention any
-     * namespace, so they are omitted unless the user has access to all namespaces.
+     * namespace, so they are omitted unless the user has access to all namespaces. Other users see only that one of
+     * their own namespaces is damaged.
      */
     public GatewayView gateway() {
         return new GatewayView(
@@ -195,19 +196,25 @@ public final class AdminFacade {
                 backend.consoleAddress().get(),
                 backend.startedAt(),
                 Duration.between(backend.startedAt(), backend.clock().instant()),
-                access.canViewAll() ? gatewayIssues() : List.of());
+                gatewayIssues());
     }
 
     private List<Issue> gatewayIssues() {
-        Set<NamespaceName> served =
-                backend.registry().all().stream().map(NamespaceRegistry::name).collect(Collectors.toSet());
         return backend.alarms().all().stream()
-                .filter(alarm ->
-                        alarm.subject().namespace().filter(served::contains).isEmpty())
+                .filter(alarm -> access.canViewAll() || isDamageOfOwnNamespace(alarm))
+                .filter(alarm -> alarm.subject()
+                        .namespace()
+                        .flatMap(backend.registry()::find)
+                        .isEmpty())
                 .map(alarm -> NamespaceIssues.of(
                         alarm,
                         alarm.subject().namespace().map(name -> name + ": ").orElse("gateway: ")))
                 .toList();
+    }
+
+    private boolean isDamageOfOwnNamespace(Alarm alarm) {
+        return alarm.subject().type() == AlarmType.NAMESPACE_DAMAGED
+                && access.canView(alarm.subject().namespace().orElseThrow().value());
     }
 
     /**

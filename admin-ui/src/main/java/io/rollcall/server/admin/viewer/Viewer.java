@@ -2,7 +2,9 @@ package io.rollcall.server.admin.viewer;
 
 import io.javalin.http.ConflictResponse;
 import io.javalin.http.Context;
+import io.javalin.http.HttpResponseException;
 import io.javalin.http.NotFoundResponse;
+import io.javalin.http.ServiceUnavailableResponse;
 import io.rollcall.server.admin.view.NamespaceDetail;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -68,14 +70,14 @@ public record Viewer(Administrator administrator, AdminFacade facade, BooleanSup
         return new Viewer(administrator, facade.refreshed(), isValid);
     }
 
-    /** Returns a namespace and its nodes. Responds with 404 if it does not exist or this viewer may not see it. */
+    /** Returns a namespace and its nodes, or else responds with {@link #notServed}. */
     public NamespaceDetail namespace(String namespace) {
-        return facade.namespace(namespace).orElseThrow(Viewer::noSuchNamespace);
+        return facade.namespace(namespace).orElseThrow(() -> notServed(namespace));
     }
 
     /** Like {@link #namespace}, but omits the nodes. */
     public NamespaceSummary summary(String namespace) {
-        return facade.summary(namespace).orElseThrow(Viewer::noSuchNamespace);
+        return facade.summary(namespace).orElseThrow(() -> notServed(namespace));
     }
 
     /** Like {@link #namespace}, but responds with 409 if the namespace has an external CA. */
@@ -87,10 +89,15 @@ public record Viewer(Administrator administrator, AdminFacade facade, BooleanSup
 
     /** Like {@link #namespace}, but returns the stored record. */
     public NamespaceRecord record(String namespace) {
-        return facade.record(namespace).orElseThrow(Viewer::noSuchNamespace);
+        return facade.record(namespace).orElseThrow(() -> notServed(namespace));
     }
 
-    public static NotFoundResponse noSuchNamespace() {
+    /** Returns status 503 if a namespace is damaged, or 404 if it does not exist or this viewer may not see it. */
+    public HttpResponseException notServed(String namespace) {
+        if (facade.namespaces().isDamaged(namespace)) {
+            return new ServiceUnavailableResponse("The health of " + namespace + " is unknown, because its stored data"
+                    + " is damaged. Keep its nodes running. The gateway's alarm namespace_damaged has the next step.");
+        }
         return new NotFoundResponse("Namespace not found. It does not exist, or you have no role in it.");
     }
 

@@ -51,11 +51,7 @@ public final class NamespaceRegistry {
     /** This gateway's ownership of the namespace, or null if this gateway is not the owner. */
     private volatile @Nullable Ownership ownership;
 
-    /**
-     * Whether the namespace is damaged or is being deleted. The writer then refuses every command except
-     * {@link EraseNamespace}.
-     */
-    private volatile boolean isSuspended;
+    private volatile Suspension suspension = Suspension.NONE;
 
     private volatile NamespaceState state;
     private volatile NamespaceRuntime runtime = new NamespaceRuntime();
@@ -67,6 +63,14 @@ public final class NamespaceRegistry {
         this.state = state;
         this.wake = wake;
         this.barrier = new ReadBarrier(this, state.revision(), timeout);
+    }
+
+    /** Why the writer refuses every command except {@link EraseNamespace}, if it does. */
+    enum Suspension {
+        NONE,
+        DAMAGED,
+        /** Takes precedence over damage, so that the nodes of a deleted namespace stop. */
+        DELETING
     }
 
     /** A queued command with its caller and the future for its reply. */
@@ -101,12 +105,16 @@ public final class NamespaceRegistry {
         ownership = newOwnership;
     }
 
-    boolean isSuspended() {
-        return isSuspended;
+    Suspension suspension() {
+        return suspension;
     }
 
-    void setSuspended(boolean suspended) {
-        isSuspended = suspended;
+    boolean isSuspended() {
+        return suspension != Suspension.NONE;
+    }
+
+    void setSuspension(Suspension latest) {
+        suspension = latest;
     }
 
     /** Returns the error with which a standby refuses a request that only the namespace's owner can handle. */

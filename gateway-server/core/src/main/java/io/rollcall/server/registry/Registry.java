@@ -8,6 +8,7 @@ import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.base.threads.CatchAll;
 import io.rollcall.server.base.threads.ThreadHeartbeat;
+import io.rollcall.server.registry.NamespaceRegistry.Suspension;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import java.io.IOException;
 import java.time.Clock;
@@ -359,7 +360,11 @@ public final class Registry implements AutoCloseable {
             if (ownerships.containsKey(store.slot(name))) {
                 listeners.forEach(listener -> listener.demoted(name));
             }
-            listeners.forEach(listener -> listener.end(name));
+            if (isDamaged(name)) {
+                listeners.forEach(listener -> listener.endAsDamaged(name));
+            } else {
+                listeners.forEach(listener -> listener.end(name));
+            }
         }
     }
 
@@ -385,9 +390,10 @@ public final class Registry implements AutoCloseable {
     }
 
     private void updateSuspension(NamespaceName name) {
-        boolean isSuspended = deleting.contains(name) || damaged().containsKey(name);
-        getOrCreate(name).setSuspended(isSuspended);
-        if (isSuspended) {
+        Suspension ifKept = damaged().containsKey(name) ? Suspension.DAMAGED : Suspension.NONE;
+        NamespaceRegistry namespace = getOrCreate(name);
+        namespace.setSuspension(deleting.contains(name) ? Suspension.DELETING : ifKept);
+        if (namespace.isSuspended()) {
             stopServing(name);
         } else if (requested.contains(name)) {
             serve(name);
@@ -531,6 +537,16 @@ public final class Registry implements AutoCloseable {
         return all;
     }
 
+    /** Returns whether a namespace is among the {@link #damaged} ones, and is not being deleted. Never blocks. */
+    public boolean isDamaged(NamespaceName name) {
+        return suspensionOf(name) == Suspension.DAMAGED;
+    }
+
+    private Suspension suspensionOf(NamespaceName name) {
+        NamespaceRegistry namespace = known.get(name);
+        return namespace == null ? Suspension.NONE : namespace.suspension();
+    }
+
     /** Returns whether the namespace's registry data was readable, so that its {@link #revision} is known. */
     public boolean isReadable(NamespaceName name) {
         return !damaged.containsKey(name);
@@ -581,10 +597,7 @@ public final class Registry implements AutoCloseable {
     public NamespaceRegistry of(NamespaceName name) {
         NamespaceRegistry namespace = served.get(name);
         if (namespace == null) {
-            throw damaged().containsKey(name)
-                    ? Refusal.STORE_UNAVAILABLE.because(
-                            "the namespace's stored data is damaged; contact the gateway's administrator")
-                    : notServed();
+            throw notServed(suspensionOf(name));
         }
         return namespace;
     }
@@ -598,8 +611,10 @@ public final class Registry implements AutoCloseable {
         return (namespace != null ? namespace : getOrCreate(name)).runtime();
     }
 
-    static RefusedException notServed() {
-        return Refusal.NOT_PERMITTED.because("the namespace is not served by this gateway");
+    static RefusedException notServed(Suspension suspension) {
+        return suspension == Suspension.DAMAGED
+                ? RefusedException.namespaceDamaged()
+                : Refusal.NOT_PERMITTED.because("the namespace is not served by this gateway");
     }
 
     /** Returns the object that reports whether this gateway's copy of the state is up to date with the store. */

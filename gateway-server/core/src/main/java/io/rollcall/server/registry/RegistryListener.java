@@ -35,6 +35,11 @@ public interface RegistryListener {
      */
     default void end(NamespaceName namespace) {}
 
+    /** Called instead of {@link #end} if the namespace is no longer served only because its data is damaged. */
+    default void endAsDamaged(NamespaceName namespace) {
+        end(namespace);
+    }
+
     /**
      * Called on the writer thread when a batch has changed the namespace, after the state is visible to readers and
      * before any caller gets a reply. Must not block or throw.

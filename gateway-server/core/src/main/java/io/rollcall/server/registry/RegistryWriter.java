@@ -10,6 +10,7 @@ import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.base.threads.CatchAll;
 import io.rollcall.server.base.threads.ThreadHeartbeat;
 import io.rollcall.server.registry.NamespaceRegistry.Pending;
+import io.rollcall.server.registry.NamespaceRegistry.Suspension;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
 import java.io.IOException;
 import java.time.Duration;
@@ -256,14 +257,14 @@ final class RegistryWriter implements AutoCloseable {
     private void decide(NamespaceRegistry namespace, int maxCommands, List<Decision> decisions) {
         NamespaceState state = namespace.state();
         // A namespace is suspended while it is damaged or is being deleted. It then accepts only EraseNamespace, which
-        // is refused at any other time. Read the flag once for all commands, so that an erasure is never committed
+        // is refused at any other time. Read the value once for all commands, so that an erasure is never committed
         // together with other changes to the same namespace.
-        boolean isSuspended = namespace.isSuspended();
+        Suspension suspension = namespace.suspension();
         for (Pending<?> pending : namespace.dequeue(maxCommands)) {
             if (!namespace.isOwner()) {
                 pending.reply().completeExceptionally(NamespaceRegistry.notOwner());
-            } else if (isSuspended != pending.command() instanceof EraseNamespace) {
-                pending.reply().completeExceptionally(Registry.notServed());
+            } else if ((suspension == Suspension.NONE) == pending.command() instanceof EraseNamespace) {
+                pending.reply().completeExceptionally(Registry.notServed(suspension));
             } else if (inDoubt != null) {
                 pending.reply().completeExceptionally(notDurable());
             } else if (isRevoked.test(pending.identity())) {

@@ -168,6 +168,8 @@ public record TenantPart(
      */
     public DeletionService attach(BasePart base, Registry registry, Cluster cluster) throws IOException {
         registry.refuseCallers(policies::isRevoked);
+        policies.treatAsDamaged(
+                name -> registry.isDamaged(name) || updater.served().hasFailed(name));
         registry.startAt(name -> namespaces()
                 .find(name.value())
                 .map(NamespaceRecord::firstRevision)

@@ -9,6 +9,7 @@ import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.tenant.namespace.record.ManagedNamespace.Ref;
 import io.rollcall.server.testing.SharedEtcd;
 import io.rollcall.systemtests.harness.AuditLines;
+import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
 import io.rollcall.systemtests.harness.EnrollmentClient.Reply;
@@ -31,6 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Starts a gateway after records of some namespaces were damaged in its store (D3). */
 class DamagedRecordsIT {
     private static final List<String> DAMAGED = List.of("bad-ca", "bad-ca-field", "bad-definition", "bad-revocation");
+
+    private static final String TRANSIENT = "UNAVAILABLE STORE_UNAVAILABLE";
 
     @TempDir
     private Path dir;
@@ -69,8 +72,15 @@ class DamagedRecordsIT {
                 builder, (kind, key) -> SharedEtcd.get().ctl("put", prefix + "c/" + kind + "/" + key, "no checksum"));
     }
 
+    private static String refusal(EnrollingGateway gateway, Reply node) throws Exception {
+        try (MemberChannel channel = node.connect(gateway.gateway())) {
+            return StatsCalls.refusal(channel.channel());
+        }
+    }
+
     private void damageAndDelete(GatewayBuilder builder, Damage damage) throws Exception {
         Map<String, EnrollmentClient> nodes = new TreeMap<>();
+        Map<String, Reply> enrolled = new TreeMap<>();
         Map<String, Ref> refs = new TreeMap<>();
         Reply revoked;
         DeletionAdmin admin;
@@ -80,10 +90,8 @@ class DamagedRecordsIT {
                 gateway.createNamespace(name, NamespaceSettings.NONE);
                 refs.put(name, gateway.admin().managed(name).orElseThrow().ref());
                 nodes.put(name, new EnrollmentClient(name));
-                assertThat(nodes.get(name)
-                                .enroll(gateway.gateway(), gateway.token(name, 1))
-                                .identity())
-                        .isEqualTo("node/1");
+                enrolled.put(name, nodes.get(name).enroll(gateway.gateway(), gateway.token(name, 1)));
+                assertThat(enrolled.get(name).identity()).isEqualTo("node/1");
             }
             revoked = new EnrollmentClient("bad-revocation")
                     .enroll(gateway.gateway(), gateway.token("bad-revocation", 1));
@@ -100,17 +108,22 @@ class DamagedRecordsIT {
                 MemberChannel stolen = revoked.connect(gateway.gateway())) {
             admin = admin.at(gateway.gateway());
             assertThat(StatsCalls.refusal(intact.channel())).isEmpty();
-            assertThat(StatsCalls.refusal(stolen.channel())).isEqualTo("UNAVAILABLE");
+            assertThat(StatsCalls.refusal(stolen.channel())).isEqualTo(TRANSIENT);
             assertThat(new AuditLines(gateway.gateway().dataDir()).awaitRefusalOf(revoked.certificate()))
-                    .isEqualTo("KEY_NOT_ENROLLED");
+                    .isEqualTo("NAMESPACE_DAMAGED");
             assertThat(admin.unserved())
                     .isEqualTo(DAMAGED.stream().map(name -> name + " damaged").toList());
             for (String name : DAMAGED) {
                 gateway.gateway().awaitLogged(name + ": the namespace's stored data is damaged");
                 assertThat(nodes.get(name).renew(gateway.gateway(), "node/1").message())
                         .contains("damaged");
+                assertThat(refusal(gateway, enrolled.get(name))).as(name).isEqualTo(TRANSIENT);
+                assertThat(ConsoleHttp.scrape(gateway.gateway()))
+                        .contains("rollcall_health{health=\"unknown\",namespace=\"" + name + "\"} 1");
 
-                assertThat(admin.tryDelete(name).status()).isLessThan(300);
+                admin.delete(name);
+                // The gateway refuses the handshake, which has no reason in gRPC.
+                assertThat(refusal(gateway, enrolled.get(name))).as(name).isEqualTo("UNAVAILABLE");
                 gateway.createNamespace(name, NamespaceSettings.NONE);
 
                 assertThat(new EnrollmentClient(name)

@@ -164,6 +164,7 @@ public final class RefusalAdvice {
                 "send only the node's certificate and the intermediates that lead to its CA";
             case NAMESPACE_UNKNOWN ->
                 "compare the namespace in the certificate with the output of 'rollcall namespace list', and correct the certificate or add the namespace";
+            case NAMESPACE_DAMAGED -> "keep the node running, and follow the advice of the namespace's alarm";
             case CERTIFICATE_UNTRUSTED ->
                 "issue a certificate from a CA in the namespace's trust bundle;"
                         + " if the certificate's CA is missing from the bundle by mistake, add the CA";

@@ -120,7 +120,7 @@ public record ConnectPage(Pages pages, AuditedActions actions, Clock clock) {
     private View fileBasedView(Viewer viewer, String namespace, int node, Language language) {
         AdminFacade facade = viewer.facade();
         if (!namespace.isEmpty() && facade.summary(namespace).isEmpty()) {
-            throw Viewer.noSuchNamespace();
+            throw viewer.notServed(namespace);
         }
         Diagnosis diagnosis = facade.nodes().diagnosis(namespace, node);
         ConnectModel model = new ConnectModel(

@@ -18,7 +18,7 @@ public record EventStreams(ChangeBroadcaster broadcaster) {
         routes.get("/api/v1/namespaces/{name}/events", ctx -> {
             String name = ctx.pathParam("name");
             if (Viewer.of(ctx).facade().summary(name).isEmpty()) {
-                throw Viewer.noSuchNamespace();
+                throw Viewer.of(ctx).notServed(name);
             }
             open(ctx, Optional.of(name));
         });

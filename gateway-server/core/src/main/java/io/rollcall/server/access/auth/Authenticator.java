@@ -1,6 +1,7 @@
 package io.rollcall.server.access.auth;
 
 import io.rollcall.server.access.cert.CertificateRefusedException;
+import io.rollcall.server.access.cert.HandshakeFailure;
 import io.rollcall.server.access.token.TokenCache;
 import io.rollcall.server.access.token.TokenVerifier;
 import io.rollcall.server.access.token.VerifiedToken;
@@ -54,6 +55,8 @@ public record Authenticator(
      *     than once.
      * @return the connection, or null if the certificate is refused. In that case, every call on the connection must be
      *     refused, which {@link #identify} does when it is given null.
+     * @throws RefusedException if the certificate cannot be checked, because its namespace is damaged. Every call on
+     *     the connection must then get this refusal.
      */
     public @Nullable Connection opened(Supplier<X509Certificate[]> chain, String address, Runnable disconnect) {
         Connection connection;
@@ -61,9 +64,12 @@ public record Authenticator(
             X509Certificate[] sent = chain.get();
             connection = new Connection(trust.validate(sent), sent[0], chain, address, disconnect);
         } catch (CertificateRefusedException e) {
-            // The handshake has already checked the certificate, so this happens only if the client presented none, or
-            // if its certificate was revoked just after the handshake.
+            // The handshake has already checked the certificate, so this happens only if the client presented none, if
+            // its certificate was revoked just after the handshake, or if its namespace is damaged.
             listener.handshakeFailed(e.toHandshakeFailure(address));
+            if (e.reason() == HandshakeFailure.Reason.NAMESPACE_DAMAGED) {
+                throw RefusedException.namespaceDamaged();
+            }
             return null;
         } catch (CertificateEncodingException e) {
             throw new IllegalStateException("cannot encode a certificate that was just decoded", e);

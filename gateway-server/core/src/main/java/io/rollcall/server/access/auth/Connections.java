@@ -255,13 +255,19 @@ public final class Connections {
                                 "Disconnecting {} because its certificate is no longer valid: {}",
                                 connection.caller(),
                                 e.getMessage());
-                RefusedException reply = cause == Reason.KEY_NOT_ENROLLED || cause == Reason.KEY_SUPERSEDED
-                        ? Refusal.CREDENTIAL_REVOKED.because("this key is no longer enrolled: " + e.getMessage())
-                        : RefusedException.certificateRevoked();
-                throw close(connection, reply.diagnosedAs(cause, e.getMessage()));
+                throw close(connection, refusalFor(cause, e.getMessage()).diagnosedAs(cause, e.getMessage()));
             }
         }
         return policy;
+    }
+
+    private static RefusedException refusalFor(Reason cause, @Nullable String detail) {
+        return switch (cause) {
+            case NAMESPACE_DAMAGED -> RefusedException.namespaceDamaged();
+            case KEY_NOT_ENROLLED, KEY_SUPERSEDED ->
+                Refusal.CREDENTIAL_REVOKED.because("this key is no longer enrolled: " + detail);
+            default -> RefusedException.certificateRevoked();
+        };
     }
 
     /**

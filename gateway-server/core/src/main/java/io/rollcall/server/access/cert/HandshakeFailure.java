@@ -40,6 +40,8 @@ public record HandshakeFailure(
         CERTIFICATE_CHAIN_TOO_LONG(true),
         /** This gateway does not serve the trust domain or the namespace that the certificate's SPIFFE ID names. */
         NAMESPACE_UNKNOWN(true),
+        /** The gateway cannot tell whether the certificate is valid, because it cannot read the namespace's data. */
+        NAMESPACE_DAMAGED(true),
         /** No certification path leads to a trust anchor of the namespace. */
         CERTIFICATE_UNTRUSTED(true),
         /** The certificate or a CA in its path has expired. */

@@ -7,11 +7,15 @@ import io.netty.handler.ssl.util.LazyX509Certificate;
 import io.rollcall.server.access.auth.Authenticator;
 import io.rollcall.server.access.auth.Connection;
 import io.rollcall.server.base.error.RefusalInterceptor;
+import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.CallIdentity;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -27,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConnectionIdentifier extends ServerTransportFilter {
     private static final Attributes.Key<Connection> KEY = Attributes.Key.create("rollcall-connection");
+    private static final Attributes.Key<RefusedException> REFUSAL = Attributes.Key.create("rollcall-refusal");
+
+    /** Gives a client the time to read its refusal. If it were disconnected at once, it would reconnect in a loop. */
+    private static final Executor AFTER_REFUSAL = CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS, Runnable::run);
 
     private final Authenticator authenticator;
     private final Function<Attributes, Runnable> disconnectors;
@@ -56,6 +64,14 @@ public final class ConnectionIdentifier extends ServerTransportFilter {
         return connection.get(KEY);
     }
 
+    /** Throws the refusal, if any, that {@link Authenticator#opened} has thrown for this connection. */
+    static void requireNotRefused(Attributes connection) {
+        RefusedException refusal = connection.get(REFUSAL);
+        if (refusal != null) {
+            throw refusal;
+        }
+    }
+
     /**
      * Checks that a call's credentials are still valid before the gateway retries the call.
      *
@@ -73,8 +89,14 @@ public final class ConnectionIdentifier extends ServerTransportFilter {
     @Override
     public Attributes transportReady(Attributes transport) {
         Runnable disconnect = disconnectors.apply(transport);
-        Connection connection = authenticator.opened(
-                chain(transport.get(Grpc.TRANSPORT_ATTR_SSL_SESSION)), address(transport), disconnect);
+        Connection connection;
+        try {
+            connection = authenticator.opened(
+                    chain(transport.get(Grpc.TRANSPORT_ATTR_SSL_SESSION)), address(transport), disconnect);
+        } catch (RefusedException refusal) {
+            AFTER_REFUSAL.execute(disconnect);
+            return transport.toBuilder().set(REFUSAL, refusal).build();
+        }
         if (connection == null) {
             disconnect.run(); // No call can succeed on an unauthenticated connection.
             return transport;

@@ -37,6 +37,9 @@ public record IdentityInterceptor(
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         Connection connection = ConnectionIdentifier.connectionOf(call.getAttributes());
+        if (connection == null) {
+            ConnectionIdentifier.requireNotRefused(call.getAttributes());
+        }
         Authentication authentication = authenticator.identify(connection);
         RequiredCredentials required = requirements.apply(call.getMethodDescriptor());
         authenticator.requireNotBehind(authentication, required);

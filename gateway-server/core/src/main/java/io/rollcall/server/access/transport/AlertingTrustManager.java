@@ -25,6 +25,10 @@ import java.security.cert.X509Certificate;
  * <p>An untrusted certificate and an unknown namespace get the same alert, so that a client cannot find out which
  * namespaces exist. A running node stops when it receives {@code certificate_revoked} (I2), so that alert is sent only
  * if a certificate or key was explicitly revoked or blocked.
+ *
+ * <p>Clients take every alert for a fault of their certificate. If the namespace is damaged, the handshake therefore
+ * completes. That grants nothing: {@code Authenticator} validates the certificate again, and every call on the
+ * connection gets a transient error.
  */
 final class AlertingTrustManager extends ChainTrustManager {
     private final ChainTrustManager delegate;
@@ -38,7 +42,9 @@ final class AlertingTrustManager extends ChainTrustManager {
         try {
             delegate.checkClientTrusted(chain, authType);
         } catch (CertificateRefusedException e) {
-            throw new OpenSslCertificateException(e, verificationError(e.reason()));
+            if (e.reason() != Reason.NAMESPACE_DAMAGED) {
+                throw new OpenSslCertificateException(e, verificationError(e.reason()));
+            }
         }
     }
 

@@ -117,6 +117,9 @@ public final class ClientTrustManager extends ChainTrustManager {
         requireLeafFirst(chain);
         SpiffeId id = LeafValidator.identify(chain[0]);
         TrustPolicy policy = policies.find(id.caller().namespace());
+        if (policy == null) {
+            requireNotDamaged(id);
+        }
         if (policy == null || !policy.trustDomain().equals(id.trustDomain())) {
             throw new CertificateRefusedException(
                     Reason.NAMESPACE_UNKNOWN, "the certificate names an unknown trust domain or namespace");
@@ -135,7 +138,11 @@ public final class ClientTrustManager extends ChainTrustManager {
         }
         EnrolledKeys keys = policy.enrolledKeys().orElse(null);
         if (keys != null && !keys.contains(id.caller(), chain[0].getPublicKey())) {
-            throw switch (keys.absenceOf(id.caller(), chain[0].getPublicKey())) {
+            EnrolledKeys.Absence absence = keys.absenceOf(id.caller(), chain[0].getPublicKey());
+            if (absence != EnrolledKeys.Absence.REVOKED) {
+                requireNotDamaged(id);
+            }
+            throw switch (absence) {
                 case REVOKED ->
                     new CertificateRefusedException(Reason.KEY_REVOKED, "an administrator has revoked the key");
                 case SUPERSEDED ->
@@ -150,6 +157,12 @@ public final class ClientTrustManager extends ChainTrustManager {
         }
         cache.put(chainHash, validation);
         return validation;
+    }
+
+    private void requireNotDamaged(SpiffeId id) throws CertificateRefusedException {
+        if (policies.isDamaged(id.caller().namespace())) {
+            throw new CertificateRefusedException(Reason.NAMESPACE_DAMAGED, "the namespace's stored data is damaged");
+        }
     }
 
     /**

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ public final class TrustPolicies {
     private final Map<NamespaceName, TrustPolicy> active = new ConcurrentHashMap<>();
     private final Set<NamespaceName> external = new ConcurrentSkipListSet<>();
     private final AtomicLong generations = new AtomicLong();
+    private volatile Predicate<NamespaceName> isDamaged = namespace -> false;
     private volatile Runnable onChange = () -> {};
     private volatile Consumer<NamespaceName> onServed = namespace -> {};
     private volatile Consumer<NamespaceName> onDropped = namespace -> {};
@@ -67,6 +69,19 @@ public final class TrustPolicies {
      */
     public void onChange(Runnable listener) {
         onChange = listener;
+    }
+
+    /** Sets the condition for {@link #isDamaged}. It must not block. */
+    public void treatAsDamaged(Predicate<NamespaceName> condition) {
+        isDamaged = condition;
+    }
+
+    /**
+     * Returns whether some of a namespace's stored data cannot be read. A missing policy or enrolled key then does not
+     * prove that a caller has lost its access.
+     */
+    boolean isDamaged(NamespaceName namespace) {
+        return isDamaged.test(namespace);
     }
 
     /** Returns the namespace's active policy, or null if the namespace is not served. */

@@ -39,6 +39,7 @@ import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.health.ClusterHealth;
+import io.rollcall.server.registry.health.Health;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.audit.AuditTrail;
 import io.rollcall.server.store.backup.BackupStamp;
@@ -107,7 +108,7 @@ public final class GatewayMetrics implements AutoCloseable {
         this.healthGauge = new LabeledGauge(
                 meters,
                 "rollcall.health",
-                "Always 1, labeled with the cluster's health: empty, forming, healthy, degraded or down, or unknown while this gateway's state may be outdated.");
+                "Always 1, labeled with the cluster's health: empty, forming, healthy, degraded or down, or unknown while this gateway's state may be outdated or the namespace is damaged.");
         this.nodeGauge = new LabeledGauge(
                 meters,
                 "rollcall.nodes",
@@ -336,6 +337,9 @@ public final class GatewayMetrics implements AutoCloseable {
                 nodes.put(tags(namespace).and("state", state.label()), cluster.count(state));
             }
         }
+        registry.damaged().keySet().stream()
+                .filter(registry::isDamaged)
+                .forEach(name -> health.put(Tags.of("namespace", name.value(), "health", Health.UNKNOWN.label()), 1));
         healthGauge.set(health);
         nodeGauge.set(nodes);
     }

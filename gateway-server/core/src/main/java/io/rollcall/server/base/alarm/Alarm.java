@@ -120,8 +120,8 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         AUDIT_SHARE,
         /**
-         * A namespace's data is damaged, so it is not served, and backups fail. Restore a backup,
-         * or delete the namespace.
+         * A namespace's data is damaged, so it is not served, its health is unknown, and backups fail. Keep its nodes
+         * running, check the gateway's disk, and restart the gateway. If the damage remains, restore a backup.
          */
         NAMESPACE_DAMAGED,
         /**

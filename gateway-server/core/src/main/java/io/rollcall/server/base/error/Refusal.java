@@ -133,7 +133,10 @@ public enum Refusal {
     OUT_OF_MEMORY(Code.RESOURCE_EXHAUSTED),
     /** The namespace has been idle, and is about to be deleted. Retry, because the deletion may be canceled. */
     NAMESPACE_CLOSING(Code.UNAVAILABLE),
-    /** The change may or may not have been stored. Send the same request again. */
+    /**
+     * The store has failed, or the namespace's stored data is damaged. A change may or may not have been stored. Send
+     * the same request again.
+     */
     STORE_UNAVAILABLE(Code.UNAVAILABLE),
     /** The change could not be written to the audit log. Retry later. */
     AUDIT_UNAVAILABLE(Code.UNAVAILABLE),

@@ -54,6 +54,15 @@ public final class RefusedException extends RuntimeException {
                 .diagnosedAs(Cause.NAMESPACE_UNKNOWN, "");
     }
 
+    /**
+     * Returns the refusal for the callers of a namespace whose stored data cannot be read (D3). It is transient,
+     * because a node that took it for a revocation would stop, although its cluster may be healthy.
+     */
+    public static RefusedException namespaceDamaged() {
+        return Refusal.STORE_UNAVAILABLE.because(
+                "the namespace's stored data is damaged; keep the node running, and contact the gateway's administrator");
+    }
+
     /** Returns the refusal for a call whose client certificate was revoked, blocked or replaced. */
     public static RefusedException certificateRevoked() {
         return Refusal.CREDENTIAL_REVOKED.because(

@@ -9,8 +9,8 @@ public enum Health {
     /** The cluster serves, but a node or the leader is missing, a node keeps failing, or two nodes claim to lead. */
     DEGRADED,
     /**
-     * The gateway cannot judge the cluster's health, because its copy of the state may be outdated, or because it
-     * cannot write to the store (H3).
+     * The gateway cannot judge the cluster's health, because its copy of the state may be outdated, because it
+     * cannot write to the store, or because it cannot read the namespace's data (H3).
      */
     UNKNOWN,
     /**

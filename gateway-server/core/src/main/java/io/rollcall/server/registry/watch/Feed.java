@@ -115,10 +115,19 @@ public final class Feed implements RegistryListener, AutoCloseable {
     /** Closes the remaining watch streams of a namespace that is no longer served, and discards its history. */
     @Override
     public void end(NamespaceName namespace) {
+        end(namespace, RefusedException.namespaceNotServed());
+    }
+
+    @Override
+    public void endAsDamaged(NamespaceName namespace) {
+        end(namespace, RefusedException.namespaceDamaged());
+    }
+
+    private void end(NamespaceName namespace, RefusedException reason) {
         History history = histories.remove(namespace);
         shares.release(namespace);
         if (history != null) {
-            history.close(RefusedException.namespaceNotServed());
+            history.close(reason);
         }
     }
 
@@ -176,7 +185,8 @@ public final class Feed implements RegistryListener, AutoCloseable {
     History of(NamespaceName namespace) {
         History history = histories.get(namespace);
         if (history == null) {
-            throw Refusal.NOT_PERMITTED.because("the namespace is not served by this gateway");
+            // The namespace has ended after the call was admitted. The next attempt learns whether that is final.
+            throw Refusal.NOT_READY.because("the namespace is not served by this gateway");
         }
         return history;
     }

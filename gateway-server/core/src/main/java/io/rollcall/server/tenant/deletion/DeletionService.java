@@ -193,11 +193,11 @@ public final class DeletionService implements Reloadable, AutoCloseable {
         damaged.forEach((name, problem) -> alarms.raise(
                 Subject.of(AlarmType.NAMESPACE_DAMAGED, name),
                 "the namespace's stored data is damaged (" + problem + ")",
-                "the namespace is not served, and backups fail; other namespaces are not affected",
-                "check the disk, stop all gateways, and restore a backup into a new, empty store with"
-                        + " 'rollcall-gateway restore FILE'."
-                        + " To discard the data instead, stop the namespace's nodes and run"
-                        + " 'rollcall namespace delete " + name + " --force'"));
+                "the namespace is not served, its health is unknown, and backups fail; other namespaces are not"
+                        + " affected",
+                "keep the namespace's nodes running. Check the gateway's disk, and restart the gateway with the newest"
+                        + " version that has used its store. If the damage remains, stop all gateways, keep the store,"
+                        + " and restore a backup into a new, empty one with 'rollcall-gateway restore FILE'"));
         alarms.retain(
                 AlarmType.NAMESPACE_DAMAGED,
                 subject -> damaged.containsKey(subject.namespace().orElseThrow()));

@@ -129,6 +129,11 @@ public final class ServedNamespaces {
         return current != null && current.namespace().id().equals(namespace.id());
     }
 
+    /** Returns whether the latest attempt to put a namespace's stored record into effect has failed. Never blocks. */
+    public boolean hasFailed(NamespaceName name) {
+        return failing.contains(name.value());
+    }
+
     /**
      * Sets a condition that delays new namespaces: the gateway does not start to serve a namespace while the condition
      * is true for its name. The condition must not block.

@@ -569,7 +569,7 @@ class FeedTest {
         assertThat(feed.watchers(FeedNamespaceFixture.NAME)).isZero();
         assertThatThrownBy(() -> watch(ResumePoint.snapshot()))
                 .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(Refusal.NOT_PERMITTED));
+                        .isEqualTo(Refusal.NOT_READY));
         FeedNamespaceFixture recreated = new FeedNamespaceFixture(feed);
         assertThat(recreated.revision()).isZero();
         assertThat(watch(ResumePoint.snapshot()).messages).hasSize(1);
