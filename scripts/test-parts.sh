@@ -31,11 +31,11 @@ client-load   **/frameworks/*IT,**/interop/*IT
 gateway-load  *IT,*Test'
 # These parts use none of the files that scripts/package builds, which takes three minutes.
 # shellcheck disable=SC2034 # scripts/test reads this variable.
-UNPACKAGED_PARTS='lint|e2e|unit|mongodb|recipes|addresses|disasters|recovery|health|supervisor|frameworks|slurm'
+UNPACKAGED_PARTS='lint|e2e|upgrade|unit|mongodb|recipes|addresses|disasters|recovery|health|supervisor|frameworks|slurm'
 
 # Prints the parts of --all. The part e2e is not among them, because the others include its tests.
 list_parts() {
-  printf '%s\n' lint unit python slurm browser etcd
+  printf '%s\n' lint unit python slurm browser etcd upgrade
   awk 'NF { print $1 }' <<<"$SYSTEM_PARTS$LOAD_PARTS"
 }
 
@@ -80,7 +80,7 @@ run_part() {
     e2e)
       side_by_side \
         "phase e2e-unit java_tests '*Test' 'e2e & !long'; phase e2e-python python_tests e2e" \
-        "phase e2e-system java_tests '*IT' 'e2e & !long' -Dtest.jvms=2"
+        "phase e2e-system java_tests '*IT' 'e2e & !(long | upgrade)' -Dtest.jvms=2"
       ;;
     unit)
       phase unit java_tests '*Test' '!(lint | lincheck | fuzz | alone)' -T 2 -Dtest.jvms=2
@@ -92,9 +92,13 @@ run_part() {
     slurm) phase slurm python_tests slurm ;;
     browser) phase browser java_tests '*IT' browser -Dtest.jvms=2 ;;
     etcd) phase etcd java_tests '*IT' etcd -Drollcall.store=etcd ;;
+    upgrade)
+      phase last-release scripts/build-last-release
+      phase upgrade java_tests '*IT' upgrade -Dtest.jvms=2
+      ;;
     *)
       if classes=$(classes_of "$1" "$SYSTEM_PARTS"); then
-        phase "$1" java_tests "$classes" '!(lint | browser | alone)' -Dtest.jvms=3 # These tests mostly wait.
+        phase "$1" java_tests "$classes" '!(lint | browser | alone | upgrade)' -Dtest.jvms=3 # They mostly wait.
       else
         phase "$1" java_tests "$(classes_of "$1" "$LOAD_PARTS")" alone
       fi

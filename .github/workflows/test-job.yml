@@ -39,6 +39,9 @@ jobs:
       - name: Install Git
         run: apt-get -qq update && apt-get -qq install -y --no-install-recommends ca-certificates git procps
       - uses: actions/checkout@v7
+        with:
+          # The part upgrade builds the last release, so it needs the whole history.
+          fetch-depth: ${{ contains(inputs.arguments, '--part upgrade') && '0' || '1' }}
       - name: Trust the checkout, which belongs to another user
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-java@v5

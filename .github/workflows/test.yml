@@ -20,6 +20,7 @@ jobs:
           - { name: default, arguments: "" }
           - { name: lint, arguments: --part lint }
           - { name: e2e, arguments: --part e2e }
+          - { name: upgrade, arguments: --part upgrade }
         # These are the oldest supported JDK and the newest one with long-term support.
         jdk: [17, 25]
     uses: ./.github/workflows/test-job.yml

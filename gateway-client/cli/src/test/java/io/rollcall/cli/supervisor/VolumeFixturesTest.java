@@ -6,13 +6,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.rollcall.issuer.CertificateAuthority;
+import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.issuer.Credential;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -69,6 +78,61 @@ class VolumeFixturesTest {
             assertThat(volume.data()).hasFileName("data");
             assertThat(volume.viewFile()).hasFileName("rollcall-view.json");
         }
+    }
+
+    @Test
+    void d4_theFilesOfAReleasedVolume_areUsedAsTheyAre() throws Exception {
+        CertificateAuthority ca =
+                CertificateAuthority.selfSigned(CertificateSpec.authority("CN=test"), Clock.systemUTC());
+        Credential member = ca.certificate(CertificateSpec.server("CN=root"));
+        String fingerprint = sha256(ca.credential().keyPem() + ca.credential().certificatePem());
+        Map<String, String> parts = Map.of(
+                "CA_KEY", ca.credential().keyPem(),
+                "CA_CERTIFICATE", ca.credential().certificatePem(),
+                "MEMBER_KEY", member.keyPem(),
+                "MEMBER_CERTIFICATE", member.certificatePem(),
+                "CHECKSUM",
+                        "Checksum " + sha256("10.0.0.2" + fingerprint + member.certificatePem() + member.keyPem())
+                                + "\n");
+        Map<Path, String> files = writeVolume(parts);
+        Files.writeString(
+                dir.resolve("rollcall-state"), Files.readAllLines(FIXTURES).get(5));
+
+        try (Volume volume = new Volume(dir)) {
+            volume.requireStartable(false, List.of(1, 2, 3));
+            ClusterCa stored = volume.readCa();
+            stored.certifyMember("10.0.0.2");
+
+            assertThat(stored.fingerprint())
+                    .as("the value that the members compare")
+                    .isEqualTo(fingerprint);
+            assertThat(stored.writeClientFiles(dir.resolve("client"), Optional.empty()))
+                    .contains("key.pem");
+        }
+        files.forEach((file, content) -> assertThat(file).hasContent(content));
+        assertThat(Path.of("recipes/galera")).content().contains("/rollcall-galera-unsynced");
+        assertThat(Path.of("recipes/mongodb.js")).content().contains("/rollcall-mongodb-member");
+    }
+
+    private Map<Path, String> writeVolume(Map<String, String> parts) throws IOException {
+        Map<Path, String> files = new HashMap<>();
+        for (String line : Files.readAllLines(FIXTURES.resolveSibling("volume.txt"))) {
+            if (!line.startsWith("#")) {
+                List<String> words = List.of(line.split(" +"));
+                Path file = dir.resolve(words.get(0));
+                Files.createDirectories(file.getParent());
+                files.put(
+                        file,
+                        String.join("", words.stream().skip(1).map(parts::get).toList()));
+                Files.writeString(file, files.get(file));
+            }
+        }
+        return files;
+    }
+
+    private static String sha256(String text) throws Exception {
+        return HexFormat.of()
+                .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** If a later release could not read the lock file, it could start a second server on the same data. */

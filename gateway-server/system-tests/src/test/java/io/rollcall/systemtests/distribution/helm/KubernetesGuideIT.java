@@ -157,6 +157,11 @@ class KubernetesGuideIT {
         assertThat(node.renewsLease(gateway(1))).isTrue();
         assertThat(cluster.seenPods()).flatMap(Pod::log).noneMatch(line -> line.contains("stepped down"));
 
+        List<Pod> second = List.of(gateway(0), gateway(1));
+        follow(Guide.ENROLLMENT, "Upgrade to a new storage format", 0);
+        assertThat(second).doesNotContain(gateway(0), gateway(1));
+        assertThat(node.renewsLease(gateway(1))).isTrue();
+
         backUpAndRestore(node, credentials.node("alpha", "alpha", 9));
         assertThatTheProbesAllowForAnEtcdOutage(etcd, node);
     }
