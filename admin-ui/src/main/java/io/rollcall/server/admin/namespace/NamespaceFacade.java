@@ -83,8 +83,9 @@ public final class NamespaceFacade {
      * Returns the namespaces that have stored data but that the gateway does not serve, because they are unconfigured,
      * damaged or being deleted. The list is ordered by name. This method never blocks.
      *
-     * <p>A role in one of these namespaces reveals only that it is damaged, because a role refers to a namespace only by
-     * name. The role may be meant for a future namespace of that name, while the leftover data belongs to another tenant.
+     * <p>A role in one of these namespaces reveals only that it is damaged, because a role refers to a namespace only
+     * by name. The role may be meant for a future namespace of that name, while the leftover data belongs to another
+     * tenant.
      */
     public List<NamespaceDeleter.Unserved> unserved() {
         if (access.canViewAll()) {

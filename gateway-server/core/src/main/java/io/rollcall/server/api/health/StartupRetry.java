@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Retries the gateway's startup if it has failed because etcd is unavailable, or because gateways of an older version
  * may still use it. Startup calls etcd in many places, so this class repeats the whole startup instead of retrying each
- * call. A failed attempt leaves nothing open, so repeating it is as safe as restarting the process. Must be used by only
- * one thread.
+ * call. A failed attempt leaves nothing open, so repeating it is as safe as restarting the process. Must be used by
+ * only one thread.
  */
 public final class StartupRetry {
     private static final Logger log = LoggerFactory.getLogger(StartupRetry.class);
@@ -24,7 +24,7 @@ public final class StartupRetry {
     private final Ticker ticker;
     private long nextLogAt;
 
-    /** What an upgrade is waiting for, or an empty string if the gateway waits for etcd. The probes' threads read it. */
+    /** What an upgrade is waiting for, or an empty string if the gateway waits for etcd. */
     private volatile String upgradeStep = "";
 
     /** One attempt to start, which leaves nothing open if it fails. */

@@ -59,8 +59,8 @@ public final class RefusedException extends RuntimeException {
      * because a node that took it for a revocation would stop, although its cluster may be healthy.
      */
     public static RefusedException namespaceDamaged() {
-        return Refusal.STORE_UNAVAILABLE.because(
-                "the namespace's stored data is damaged; keep the node running, and contact the gateway's administrator");
+        return Refusal.STORE_UNAVAILABLE.because("the namespace's stored data is damaged; keep the node running,"
+                + " and contact the gateway's administrator");
     }
 
     /** Returns the refusal for a call whose client certificate was revoked, blocked or replaced. */
