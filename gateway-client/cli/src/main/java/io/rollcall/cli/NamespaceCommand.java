@@ -149,7 +149,7 @@ final class NamespaceCommand {
                     namespace -> List.of(
                             text(namespace, "name"),
                             namespace.path("cause").asText(NamespaceFormat.type(namespace)),
-                            text(namespace, "health"),
+                            text(namespace, "cause").equals("damaged") ? "unknown" : text(namespace, "health"),
                             namespace.has("health") ? Formats.readyCount(namespace) : "-",
                             text(namespace.path("leader"), "node_id")));
         }

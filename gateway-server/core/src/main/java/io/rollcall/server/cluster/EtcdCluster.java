@@ -110,8 +110,7 @@ final class EtcdCluster implements Cluster {
         resources.register(etcd::close);
         EtcdKeys keys = new EtcdKeys(config.get(Setting.ETCD_PREFIX));
         // Opening the audit log migrates it. While this gateway waits for older ones, the previous version must still
-        // be
-        // able to start in this data directory.
+        // be able to start in this data directory.
         FormatKey.requireNewest(etcd, keys);
         Audit audit = Audit.open(base, dataDir, null);
         resources.register(audit::close);

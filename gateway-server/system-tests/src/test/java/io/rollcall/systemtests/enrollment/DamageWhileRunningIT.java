@@ -103,6 +103,7 @@ class DamageWhileRunningIT {
                 .doesNotContain("delete");
         assertThat(tenant.ok("status --json").out().strip())
                 .startsWith("{\"name\":\"" + name + "\",\"health\":\"unknown\"");
+        assertThat(tenant.ok("namespace list").out()).containsPattern(name + " +damaged +unknown");
         assertThat(tenant.run("status --check").exitCode()).isEqualTo(6);
         for (String command : new String[] {"status ", "node list ", "namespace show ", "status --since 1h "}) {
             tenant.assertFails(command + name, 3, "The health of " + name + " is unknown");

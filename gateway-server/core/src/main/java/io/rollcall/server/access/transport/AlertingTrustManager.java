@@ -28,7 +28,8 @@ import java.security.cert.X509Certificate;
  *
  * <p>Clients take every alert for a fault of their certificate. If the namespace is damaged, the handshake therefore
  * completes. That grants nothing: {@code Authenticator} validates the certificate again, and every call on the
- * connection gets a transient error.
+ * connection gets a transient error. If the namespace's CA is unreadable, no certificate can be verified, so anyone who
+ * guesses the name gets that error, as at the enrollment port.
  */
 final class AlertingTrustManager extends ChainTrustManager {
     private final ChainTrustManager delegate;

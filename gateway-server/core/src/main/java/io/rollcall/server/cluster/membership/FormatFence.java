@@ -69,8 +69,7 @@ public final class FormatFence {
      * @throws NotRaisedException if the gateway must keep waiting; the message explains why
      */
     public void pass() throws IOException {
-        // While etcd is unavailable, a running gateway cannot register again. A failed check therefore ends the
-        // vacancy.
+        // A failed check ends the vacancy, because a running gateway cannot register again while etcd is unavailable.
         Vacancy earlier = vacancy;
         vacancy = null;
 
