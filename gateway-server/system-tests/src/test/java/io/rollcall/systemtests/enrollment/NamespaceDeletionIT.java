@@ -166,7 +166,9 @@ class NamespaceDeletionIT {
             assertThatThrownBy(() -> register(node, 1, 12)).hasMessageContainingAll("UNAVAILABLE", "damaged");
             assertThatThrownBy(() -> heartbeat(node, 1, 11)).hasMessageContaining("UNAVAILABLE");
             neighbor.assertStillConnected();
-            assertThat(admin.console().page("/")).contains("rollcall namespace delete alpha --force");
+            assertThat(admin.console().page("/"))
+                    .contains("its health is unknown", "nodes running")
+                    .doesNotContain("namespace delete");
             assertThat(admin.unserved()).containsExactly("alpha damaged");
             assertThat(admin.tryDelete("alpha").message()).contains("the configuration file of this gateway");
 
