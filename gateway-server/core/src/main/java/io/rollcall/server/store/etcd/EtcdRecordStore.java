@@ -219,7 +219,8 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
      */
     @Override
     public boolean commit(List<Change> changes) throws IOException {
-        TxnRequest.Builder request = TxnRequest.newBuilder().addCompare(formatNotRaised);
+        TxnRequest.Builder request =
+                TxnRequest.newBuilder().addCompare(formatNotRaised).addCompare(rollbacks.hasLatestRecordWrite());
         for (Change change : changes) {
             Stored stored = Requests.retry(ATTEMPTS, e -> true, () -> read(change.kind(), change.key()));
             if (!Objects.equals(stored.json(), change.expected())) {

@@ -1,6 +1,7 @@
 package io.rollcall.server.store.etcd;
 
 import com.google.protobuf.ByteString;
+import io.rollcall.etcd.Compare;
 import io.rollcall.etcd.Event;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.RequestOp;
@@ -257,6 +258,18 @@ public final class RollbackDetector {
         evidence = reason;
         markRegistry();
         return new RolledBackException(reason);
+    }
+
+    /**
+     * Returns a condition that fails if etcd has lost this gateway's latest change to a record. Each such change
+     * rewrites the key that reveals the loss, so one that reached a restored etcd before {@link #check} would hide it.
+     */
+    Compare hasLatestRecordWrite() {
+        ByteString key = keys.recordWrite(gateway());
+        Version latest = seen.get(keys.name(key));
+        return Requests.hasModRevision(key, latest == null ? -1 : latest.modRevision() - 1).toBuilder()
+                .setResult(Compare.CompareResult.GREATER)
+                .build();
     }
 
     void requireNoneDetected() throws RolledBackException {

@@ -291,6 +291,23 @@ class RollbackDetectorTest {
     }
 
     @Test
+    void d3_aChangeToARecordJustAfterARestore_doesNotHideTheLossOfAnEarlierOne() throws IOException {
+        long snapshot = createRegistry();
+        RollbackDetector detector = start("a");
+        EtcdRecordStore store =
+                new EtcdRecordStore(connection, keys, new ReplicaFreshness(connection, keys, () -> 0), detector);
+        assertThat(store.commit(List.of(new RecordStore.Change(Kind.CERTIFICATE_BLOCK, "key", null, "{}"))))
+                .isTrue();
+        detector.check();
+
+        restore(snapshot);
+        boolean isWritten = store.commit(List.of(new RecordStore.Change(Kind.UPTIME, "latest", null, "{}")));
+
+        assertThatThrownBy(detector::check).hasMessageContaining("etcd has lost a change to a record");
+        assertThat(isWritten).isFalse();
+    }
+
+    @Test
     void aDeletionThatTheWatchDeliversLate_doesNotHideTheLossOfALaterCommit() throws IOException {
         createRegistry();
         commit(alpha.register(1, 1));
