@@ -92,15 +92,11 @@ public final class NamespaceFacade {
             return backend.deleter().unserved();
         }
         return backend.registry().damaged().keySet().stream()
-                .filter(name -> isDamaged(name.value()))
+                .filter(name ->
+                        access.canView(name.value()) && backend.registry().isDamaged(name))
                 .sorted()
                 .map(name -> new NamespaceDeleter.Unserved(name, NamespaceDeleter.Cause.DAMAGED, 0))
                 .toList();
-    }
-
-    /** Returns whether the user may view a namespace, and the gateway cannot read its data. */
-    public boolean isDamaged(String name) {
-        return access.visible(name).filter(backend.registry()::isDamaged).isPresent();
     }
 
     /**

@@ -252,6 +252,11 @@ public final class AdminFacade {
         return find(name).map(this::detail);
     }
 
+    /** Returns whether the user may view a namespace, and the gateway cannot read its data. */
+    boolean isDamaged(String name) {
+        return access.visible(name).filter(backend.registry()::isDamaged).isPresent();
+    }
+
     /** Returns the record of a served namespace. */
     public Optional<NamespaceRecord> record(String name) {
         return backend.tenants().namespaces().find(name).filter(record -> access.canView(name) && record.isServed());

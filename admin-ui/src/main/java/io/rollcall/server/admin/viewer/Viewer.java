@@ -94,7 +94,7 @@ public record Viewer(Administrator administrator, AdminFacade facade, BooleanSup
 
     /** Returns status 503 if a namespace is damaged, or 404 if it does not exist or this viewer may not see it. */
     public HttpResponseException notServed(String namespace) {
-        if (facade.namespaces().isDamaged(namespace)) {
+        if (facade.isDamaged(namespace)) {
             return new ServiceUnavailableResponse("The health of " + namespace + " is unknown, because its stored data"
                     + " is damaged. Keep its nodes running. The gateway's alarm namespace_damaged has the next step.");
         }
