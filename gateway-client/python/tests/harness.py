@@ -219,20 +219,7 @@ class Gateway:
         """Starts the process. A restart after kill() reuses the port and the data directory."""
         self._output: List[str] = []
         self.process = subprocess.Popen(
-            [
-                "java",
-                "-Xmx512m",  # The memory budget needs a share for the namespace of every long test.
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                f"@{GATEWAY}/jvm.options",
-                *_class_archive(),
-                "-cp",
-                f"{GATEWAY}/target/rollcall-gateway-server.jar:{GATEWAY}/target/lib/*",
-                "io.rollcall.server.app.command.Main",
-                "serve",
-                *("--port", str(self.port)),
-                *self._arguments,
-            ],
+            self._command("serve", "--port", str(self.port)),
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
@@ -249,6 +236,25 @@ class Gateway:
             raise
         self.console_port = int(self._ready["console"])
         self.enroll_port = int(self._ready["enroll"] or 0)
+
+    def _command(self, *command: str) -> List[str]:
+        return [
+            "java",
+            "-Xmx512m",  # The memory budget needs a share for the namespace of every long test.
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            f"@{GATEWAY}/jvm.options",
+            *_class_archive(),
+            "-cp",
+            f"{GATEWAY}/target/rollcall-gateway-server.jar:{GATEWAY}/target/lib/*",
+            "io.rollcall.server.app.command.Main",
+            *command,
+            *self._arguments,
+        ]
+
+    def run(self, *command: str) -> None:
+        """Runs another command of the gateway's program, such as ``backup``, with this gateway's options."""
+        subprocess.run(self._command(*command), check=True, stdout=subprocess.DEVNULL, timeout=TIMEOUT)
 
     def change_option(self, name: str, value: str) -> None:
         """Changes the value of an option for the next start()."""

@@ -127,6 +127,15 @@ class EligibleSession(NodeSession):
         """
         return self._loop.update_now(address, capabilities, metadata)
 
+    def present_epoch_if_replaced(self, revision: Revision) -> None:
+        """Makes the node present its epoch if a reply comes from a gateway that was restored or has lost its data.
+
+        That gateway may not know the node's cluster, and would otherwise let another node create a second one (B11).
+        """
+        latest = self._loop.registration
+        if not self._loop.member_of_epoch and revision.registry_id != latest.revision.registry_id:
+            self._loop.member_of_epoch = latest.epoch
+
     def report_unready(self, timeout: float) -> None:
         """Marks the member as unready (B9). Also works after ``_abandon()``. Raises GatewayError."""
         request = pb.ReportReadyRequest(

@@ -10,6 +10,7 @@ from rollcall._internal.concurrent.worker import Worker
 from rollcall._internal.connection.freshness import is_before
 from rollcall._model import Node, Registration, Revision
 from rollcall._session import EligibleSession
+from rollcall.v1 import gateway_pb2 as pb
 
 
 class _Claim(NamedTuple):
@@ -133,7 +134,9 @@ class LeaderReporter:
             if self._claim is claim:
                 self._claim = successor
 
-    def _on_revision(self, revision: Revision, _reply: object) -> None:
+    def _on_revision(self, revision: Revision, reply: object) -> None:
+        if isinstance(reply, pb.HeartbeatResponse):
+            self._session.present_epoch_if_replaced(revision)
         self._seen = revision
         self.observe(revision, None, 0)
         self._worker.wake()

@@ -8,7 +8,7 @@ import time
 from pathlib import Path
 from typing import AbstractSet, Callable, List, Set
 
-from rollcall._internal.session.epoch_requester import is_running
+from rollcall._internal.session.member_probe import ProbeResult, probe
 from rollcall.v1 import gateway_pb2 as pb
 
 # A thread that is blocked in accept() keeps its socket open until a connection wakes it. Each probe wakes one thread.
@@ -54,7 +54,7 @@ def stop_serving(ports: AbstractSet[int], address: pb.ProbeTarget) -> bool:
     """
     _disconnect(ports.__contains__)
     for _ in range(_MAX_PROBES if _disconnected_ports & ports else 1):
-        is_open = is_running(address)
+        is_open = probe(address) is ProbeResult.ACCEPTED
         _disconnect(ports.__contains__)  # A thread that has woken up may have accepted a peer's connection.
         if not is_open:
             return True

@@ -14,7 +14,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from typing import Callable, Dict, FrozenSet, Iterable, List, NamedTuple, Tuple
 
-from rollcall._internal.session.epoch_requester import LOCAL_ERRORS
+from rollcall._internal.session.member_probe import LOCAL_ERRORS
 
 _log = logging.getLogger("rollcall")
 _PROBE_TIMEOUT = 3.0

@@ -369,14 +369,18 @@ class Position(_message.Message):
     def __init__(self, revision: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ...) -> None: ...
 
 class ProbeTarget(_message.Message):
-    __slots__ = ["host", "node_id", "port"]
+    __slots__ = ["has_accepted", "host", "incarnation", "node_id", "port"]
+    HAS_ACCEPTED_FIELD_NUMBER: _ClassVar[int]
     HOST_FIELD_NUMBER: _ClassVar[int]
+    INCARNATION_FIELD_NUMBER: _ClassVar[int]
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
     PORT_FIELD_NUMBER: _ClassVar[int]
+    has_accepted: bool
     host: str
+    incarnation: int
     node_id: int
     port: int
-    def __init__(self, node_id: _Optional[int] = ..., host: _Optional[str] = ..., port: _Optional[int] = ...) -> None: ...
+    def __init__(self, node_id: _Optional[int] = ..., host: _Optional[str] = ..., port: _Optional[int] = ..., incarnation: _Optional[int] = ..., has_accepted: bool = ...) -> None: ...
 
 class RecoverClusterRequest(_message.Message):
     __slots__ = ["attempt", "epoch", "member_of_epoch", "node_id"]
@@ -538,16 +542,20 @@ class ReportReadyResponse(_message.Message):
     def __init__(self, revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ...) -> None: ...
 
 class RequestEpochRequest(_message.Message):
-    __slots__ = ["connected_ms", "incarnation", "node_id", "probe_id"]
+    __slots__ = ["accepted", "connected_ms", "incarnation", "node_id", "probe_id", "refusing_node_ids"]
+    ACCEPTED_FIELD_NUMBER: _ClassVar[int]
     CONNECTED_MS_FIELD_NUMBER: _ClassVar[int]
     INCARNATION_FIELD_NUMBER: _ClassVar[int]
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
     PROBE_ID_FIELD_NUMBER: _ClassVar[int]
+    REFUSING_NODE_IDS_FIELD_NUMBER: _ClassVar[int]
+    accepted: _containers.RepeatedCompositeFieldContainer[ProbeTarget]
     connected_ms: int
     incarnation: int
     node_id: int
     probe_id: int
-    def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., connected_ms: _Optional[int] = ..., probe_id: _Optional[int] = ...) -> None: ...
+    refusing_node_ids: _containers.RepeatedScalarFieldContainer[int]
+    def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., connected_ms: _Optional[int] = ..., probe_id: _Optional[int] = ..., accepted: _Optional[_Iterable[_Union[ProbeTarget, _Mapping]]] = ..., refusing_node_ids: _Optional[_Iterable[int]] = ...) -> None: ...
 
 class RequestEpochResponse(_message.Message):
     __slots__ = ["branch", "epoch", "probe_id", "registry_id", "remedy", "revision", "time_left_ms", "to_probe", "waiting_for"]

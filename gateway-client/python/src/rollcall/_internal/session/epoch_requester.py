@@ -4,29 +4,24 @@ Members whose leases have expired may still be running. Before it starts a new e
 node to check whether those members still accept TCP connections.
 """
 
-import errno
 import logging
 import math
-import socket
 import threading
 import time
-from concurrent.futures import ThreadPoolExecutor
-from typing import Callable, NamedTuple, Optional
+from typing import Callable, List, NamedTuple, Optional
 
 from rollcall._errors import CredentialsError, GatewayError
 from rollcall._internal.connection.calls import REQUEST_EPOCH, Calls
 from rollcall._internal.watch.view import ClusterView
 from rollcall.v1 import gateway_pb2 as pb
 
+from .member_probe import ProbeResult, probe_all
 from .session_loop import SessionLoop
 from .start_finder import is_stalled
 
 _log = logging.getLogger("rollcall")
 _MIN_PAUSE = 2.0
 _PAUSE_PER_NODE = 0.05  # All waiting nodes together then use a tenth of the namespace's default write rate.
-_PROBE_TIMEOUT = 2.0  # Allows for one lost SYN, which is sent again after a second (RFC 6298 §2.1).
-_MAX_CONCURRENT_PROBES = 64
-LOCAL_ERRORS = (errno.EMFILE, errno.ENFILE, errno.ENOBUFS, errno.ENOMEM)
 
 
 class _Wait(NamedTuple):
@@ -47,6 +42,9 @@ class EpochRequester:
         self._loop = loop
         self._view = view
         self._presumed_running_until = time.monotonic()  # A node timeout after the last successful probe.
+        # The members that have accepted a probe of this node, but that the gateway does not show as such. The report
+        # may have been lost, and an older gateway ignores it.
+        self._unrecorded: List[pb.ProbeTarget] = []
         self._changed = threading.Condition()  # Guards the fields below, and is never held during a call.
         self._wait: Optional[_Wait] = None
         self._pause = _MIN_PAUSE
@@ -114,47 +112,46 @@ class EpochRequester:
         return pb.RequestEpochResponse()
 
     def _request(self, wait: _Wait) -> pb.RequestEpochResponse:
-        response = self._send(wait, 0)
+        response = self._send(wait, pb.RequestEpochRequest())
         if not response.to_probe:
             return response
-        for first in range(0, len(response.to_probe), _MAX_CONCURRENT_PROBES):
-            batch = response.to_probe[first : first + _MAX_CONCURRENT_PROBES]
-            with ThreadPoolExecutor(len(batch), "rollcall-probe") as executor:
-                running = [member for member, accepts in zip(batch, executor.map(is_running, batch)) if accepts]
-            if running:
-                self._presumed_running_until = time.monotonic() + self._loop.registration.node_timeout
-                response.waiting_for = (
-                    f"the process that last served as node {running[0].node_id} to reconnect to the gateway,"
-                    f" for as long as {running[0].host} accepts connections on port {running[0].port}"
-                )
-            if running or wait != self._wait:
-                return response
+        results = probe_all(response.to_probe, lambda: wait != self._wait)
+        running = [member for member, result in results if result is ProbeResult.ACCEPTED]
+        if running:
+            self._presumed_running_until = time.monotonic() + self._loop.registration.node_timeout
+        self._unrecorded = [
+            member
+            for member in response.to_probe
+            if not member.has_accepted and (member in running or member in self._unrecorded)
+        ]
+        if self._unrecorded:
+            self._send(wait, pb.RequestEpochRequest(accepted=self._unrecorded))
+        if running:
+            return _waiting_for(response, running[0], ", for as long as {} accepts connections on port {}")
+        for member, result in results:
+            if (member.has_accepted or member in self._unrecorded) and result is not ProbeResult.REFUSED:
+                return _waiting_for(response, member, ", or for {} to refuse connections on port {}, where it may be paused")
         # No expired member has accepted a connection this time. Tell the gateway that they are gone only when a whole
         # node timeout has passed since the last successful probe. Members that are running but cut off from the gateway
         # may be probed thousands of times, and one brief network fault during a probe must not end their epoch.
         response.time_left_ms = int((self._presumed_running_until - time.monotonic()) * 1000)
-        return response if response.time_left_ms > 0 else self._send(wait, response.probe_id)
+        if response.time_left_ms > 0 or wait != self._wait or len(results) < len(response.to_probe):
+            return _waiting_for(response, response.to_probe[0], "")
+        refusing = [member.node_id for member, result in results if result is ProbeResult.REFUSED]
+        return self._send(wait, pb.RequestEpochRequest(probe_id=response.probe_id, refusing_node_ids=refusing))
 
-    def _send(self, wait: _Wait, probe_id: int) -> pb.RequestEpochResponse:
-        request = pb.RequestEpochRequest(
-            node_id=self._loop.node_id,
-            incarnation=wait.incarnation,
-            connected_ms=int(self._loop.connected_for * 1000),
-            probe_id=probe_id,
-        )
+    def _send(self, wait: _Wait, request: pb.RequestEpochRequest) -> pb.RequestEpochResponse:
+        request.node_id = self._loop.node_id
+        request.incarnation = wait.incarnation
+        request.connected_ms = int(self._loop.connected_for * 1000)
         response: pb.RequestEpochResponse = self._calls.call(REQUEST_EPOCH, request)
         return response
 
 
-def is_running(member: pb.ProbeTarget) -> bool:
-    """Returns whether the member accepts a TCP connection.
-
-    Raises OSError if this process cannot create a socket, because that says nothing about the member.
-    """
-    try:
-        with socket.create_connection((member.host, member.port), _PROBE_TIMEOUT):
-            return True
-    except OSError as e:
-        if e.errno in LOCAL_ERRORS:
-            raise
-        return False
+def _waiting_for(response: pb.RequestEpochResponse, member: pb.ProbeTarget, condition: str) -> pb.RequestEpochResponse:
+    """``condition`` is the rest of the sentence, and may have placeholders for the member's host and port."""
+    response.waiting_for = (
+        f"the process that last served as node {member.node_id} to reconnect to the gateway"
+        f"{condition.format(member.host, member.port)}"
+    )
+    return response

@@ -33,7 +33,8 @@ class WireTest {
             "GetNodesRequest.requesting_node_id",
             "GetNodesRequest.excluded_node_id",
             "UpdateLeaderRequest.leader_id",
-            "RemoveNodeRequest.explicit_node_id");
+            "RemoveNodeRequest.explicit_node_id",
+            "RequestEpochRequest.refusing_node_ids");
 
     @Test
     void wireFormat_matchesTheGoldenFile() throws IOException {

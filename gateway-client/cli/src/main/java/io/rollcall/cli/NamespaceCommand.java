@@ -36,7 +36,7 @@ final class NamespaceCommand {
             description = {
                 "Creates a managed namespace, whose credentials the gateway issues.",
                 "Unless the gateway sets them, heartbeat-interval is 5s and node-timeout 30s. If only one of the two is set, the other follows.",
-                "If the namespace exists and has the given settings, the command changes nothing."
+                "If the namespace exists and has the given settings, the command only restarts its idle time, if it has one."
             },
             footer = {
                 "  rollcall namespace create alpha",
@@ -54,8 +54,8 @@ final class NamespaceCommand {
         @Option(
                 names = "--delete-when-idle",
                 paramLabel = "DURATION",
-                description = "Deletes the namespace after this time without a lease, enrollment or renewal, 10s to"
-                        + " 30d. This cannot be added, changed or removed later.")
+                description = "Deletes the namespace after this time without a lease, enrollment, renewal or new join"
+                        + " token, 10s to 30d. This cannot be added, changed or removed later.")
         private @Nullable String idleTime;
 
         @Option(

@@ -65,6 +65,10 @@ public final class JoinTokenFacade {
         ManagedNamespace managed = backend.managed().requireLatest(namespace);
         backend.managed().requireCanIssue(managed);
         backend.tenants().state().identities().requireCanEnroll(managed, options);
+        if (!backend.managed().restartIdleTime(actor.administrator(), managed)) {
+            throw new ChangeRefusedException(
+                    ChangeRefusedException.NOT_FOUND, "the namespace " + namespace + " does not exist");
+        }
         JoinTokens.Created created =
                 backend.tenants().state().tokens().create(actor.administrator(), managed.ref(), options);
         return new CreatedToken(

@@ -9,8 +9,10 @@ import io.rollcall.server.tenant.namespace.NamespaceEditor.Mode;
 import io.rollcall.server.tenant.namespace.NamespaceEditor.Request;
 import io.rollcall.server.tenant.namespace.NamespaceEditor.Result;
 import io.rollcall.server.tenant.namespace.NamespaceEditor.Step;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
 import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import java.io.IOException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +55,24 @@ public final class NamespaceChange {
     /** See {@link NamespaceEditor#apply}. */
     public Result apply(Actor actor, Step last) throws IOException, ChangeRefusedException {
         return apply(actor, last, null);
+    }
+
+    /**
+     * Restarts the idle time if the request would create a throwaway namespace that already exists (E7). Call this
+     * before {@link #apply}, so that a namespace that is reported to exist is not deleted a moment later.
+     */
+    void restartIdleTime(Actor actor) throws IOException, ChangeRefusedException {
+        if (mode != Mode.CREATE && mode != Mode.APPLY) {
+            return;
+        }
+        Optional<ManagedNamespace> existing = backend.tenants()
+                .namespaces()
+                .findLatest(document.name().value())
+                .filter(this::covers)
+                .map(NamespaceRecord::managed);
+        if (existing.isPresent()) {
+            backend.managed().restartIdleTime(permission.authorize(actor), existing.get());
+        }
     }
 
     /** Stores the change, unless it now differs from the one that has been recorded in the audit log. */

@@ -43,11 +43,14 @@ final class NamespaceOperations {
                                 (gateway, actor, unused) -> change.apply(actor, Step.COMPARE)));
         Result planned;
         try {
+            if (!isDryRun) {
+                change.restartIdleTime(Viewer.actor(ctx));
+            }
             planned = change.apply(Viewer.actor(ctx), isDryRun ? Step.VALIDATE : Step.COMPARE);
         } catch (WriteConflictException e) {
             throw new ConflictResponse(WriteConflictException.MESSAGE);
         } catch (IOException e) {
-            throw new ServiceUnavailableResponse("Nothing was changed: the store cannot be read: " + e.getMessage());
+            throw new ServiceUnavailableResponse("Nothing was changed: the store cannot be used: " + e.getMessage());
         }
         if (isDryRun || planned.changes().isEmpty()) {
             return planned;

@@ -328,7 +328,10 @@ class NamespaceKeysTest extends GatewayConsoleTest {
                 assertThat(send(caller, route, name, expected).body()).contains("\"result\":\"unchanged\"");
             }
         }
-        assertThat(store.get(Kind.NAMESPACE, name)).isEqualTo(before);
+        assertThat(store.get(Kind.NAMESPACE, name))
+                .as("each PUT restarts the idle time")
+                .isEqualTo(
+                        before.replace("\"idle_restarts\":null", "\"idle_restarts\":" + (Caller.values().length - 1)));
     }
 
     /** Returns the keys that the route accepts for this kind of namespace. The forms have only the settings. */

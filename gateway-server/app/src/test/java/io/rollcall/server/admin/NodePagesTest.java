@@ -452,7 +452,7 @@ class NodePagesTest extends GatewayConsoleTest {
         fixture.register("alpha", 7, List.of(TestNode.leader(1), TestNode.failed(18), TestNode.failed(44)));
         for (int id : List.of(18, 44)) {
             Caller node = new Caller.NodeCaller(new NamespaceName("alpha"), NodeId.of(id));
-            PresentedCertificate certificate = new PresentedCertificate("", node, "CN=node", "CN=ca", "ab");
+            PresentedCertificate certificate = new PresentedCertificate("", node, "CN=node", "CN=ca", "ab", "");
             fixture.gateway
                     .audit
                     .access()

@@ -120,6 +120,7 @@ class PagesTest extends GatewayConsoleTest {
                                 LastRefusal.Evidence.VERIFIED,
                                 "",
                                 "",
+                                "",
                                 now));
         audit.reloads().refused(Alarm.Subject.of(Alarm.AlarmType.CONFIGURATION), MARKUP);
 

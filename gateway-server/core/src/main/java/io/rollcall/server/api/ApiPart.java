@@ -8,6 +8,7 @@ import io.rollcall.server.api.enroll.EnrollPort;
 import io.rollcall.server.api.health.Readiness;
 import io.rollcall.server.api.health.ServingState;
 import io.rollcall.server.api.metrics.GatewayMetrics;
+import io.rollcall.server.api.registry.RestoreChecks;
 import io.rollcall.server.api.xds.XdsApi;
 import io.rollcall.server.api.xds.XdsContext;
 import io.rollcall.server.base.BasePart;
@@ -46,6 +47,7 @@ public final class ApiPart {
     private final Cluster cluster;
     private final Forwarding forwarding;
     private final ServingState serving;
+    private final RestoreChecks restoreChecks;
 
     /**
      * Creates the ports, which do not listen yet.
@@ -71,6 +73,7 @@ public final class ApiPart {
 
         readiness = new Readiness(serving, cluster, forwarding, registry, nodes.sweeper());
         service = new GatewayService(base, nodes, tenants, forwarding, readiness);
+        restoreChecks = new RestoreChecks(nodes, audit.lastRefusals(), tenants.state(), forwarding);
         xds = XdsApi.find(new XdsContext(
                 nodes.feed(),
                 registry::runtime,
@@ -142,6 +145,7 @@ public final class ApiPart {
                         () -> nodePort.eventLoops().hasHandshakeBacklog() || forwarding.hasPeerWithHandshakeBacklog(),
                         cluster::servingGateways);
         eventLoops.forEach(loops -> loops.registerWith(base.watchdog()));
+        base.threads().repeat(restoreChecks::run, RestoreChecks.INTERVAL);
 
         nodes.registry().freshness().poll(base.threads(), readiness::updateGrpcHealth, STATUS_INTERVAL);
         nodes.registry().freshness().poll(base.threads(), this::disconnectNodesIfOutdated, STATUS_INTERVAL);

@@ -10,6 +10,7 @@ import io.grpc.ServerServiceDefinition;
 import io.rollcall.server.access.admission.MethodTraffic;
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.api.health.Readiness;
+import io.rollcall.server.api.heartbeat.GrantReceipts;
 import io.rollcall.server.api.heartbeat.HeartbeatMessages;
 import io.rollcall.server.api.heartbeat.HeartbeatService;
 import io.rollcall.server.api.registry.ClusterChecks;
@@ -64,7 +65,11 @@ public final class GatewayService implements BindableService {
         SharedExecutors threads = base.threads();
         Clock clock = base.clock();
         Ticker ticker = base.ticker();
-        this.renewer = new LeaseRenewer(leases, forwarding.leases(readiness::isServing), threads.lists);
+        this.renewer = new LeaseRenewer(
+                leases,
+                forwarding.leases(readiness::isServing),
+                threads.lists,
+                new GrantReceipts(registry)::onHeartbeat);
         LostBranchDetector lostBranches = new LostBranchDetector(base.alarms(), ticker);
         threads.repeat(lostBranches::expire, Duration.ofSeconds(5));
         SplitDetector splits = nodes.splits();

@@ -3,6 +3,7 @@ package io.rollcall.server.registry;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <li>In any state, an operator's reset starts the next epoch in the open state.
  * <li>In any state, a member can form the cluster again from its data. This starts a later epoch in the confirmed
  *     state.
+ * <li>After a {@linkplain Restored restore}, a member of a later epoch also replaces a confirmed state.
  * </ul>
  *
  * @param epoch the number of this bootstrap attempt, starting at 1
@@ -36,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * @param run the run that the epoch belongs to (B10). Null if that run is unnamed, or if the state is open
  * @param listedMembers the node IDs that the cluster's supervisors have {@linkplain ListedMembers listed}, such as
  *     {@code 1,2,3}, or null if the cluster has no list (S4)
+ * @param cautions null if there are no {@link #precautions}, so that the usual state is stored without them
  */
 public record Bootstrap(
         long epoch,
@@ -43,11 +46,16 @@ public record Bootstrap(
         boolean confirmed,
         boolean hasDisks,
         @Nullable String run,
-        @Nullable String listedMembers) {
+        @Nullable String listedMembers,
+        @Nullable Precautions cautions) {
+    public Bootstrap {
+        cautions = Precautions.NONE.equals(cautions) ? null : cautions;
+    }
+
     /** Creates the state of a cluster that has no list of members. */
     public Bootstrap(
             long epoch, @Nullable Session bootstrapNode, boolean confirmed, boolean hasDisks, @Nullable String run) {
-        this(epoch, bootstrapNode, confirmed, hasDisks, run, null);
+        this(epoch, bootstrapNode, confirmed, hasDisks, run, null, null);
     }
 
     static Bootstrap open(long epoch) {
@@ -86,7 +94,7 @@ public record Bootstrap(
     }
 
     Bootstrap asConfirmed() {
-        return new Bootstrap(epoch, bootstrapNode, true, hasDisks, run, listedMembers);
+        return new Bootstrap(epoch, bootstrapNode, true, hasDisks, run, listedMembers, cautions);
     }
 
     /**
@@ -94,11 +102,23 @@ public record Bootstrap(
      * for this epoch.
      */
     Bootstrap withMember(boolean hasDisk) {
-        return new Bootstrap(epoch, bootstrapNode, confirmed, hasDisks || hasDisk, run, listedMembers);
+        return new Bootstrap(epoch, bootstrapNode, confirmed, hasDisks || hasDisk, run, listedMembers, cautions);
     }
 
     Bootstrap withListedMembers(String ids) {
-        return new Bootstrap(epoch, bootstrapNode, confirmed, hasDisks, run, ids);
+        return new Bootstrap(epoch, bootstrapNode, confirmed, hasDisks, run, ids, cautions);
+    }
+
+    public Precautions precautions() {
+        return cautions == null ? Precautions.NONE : cautions;
+    }
+
+    Bootstrap with(Precautions changed) {
+        return new Bootstrap(epoch, bootstrapNode, confirmed, hasDisks, run, listedMembers, changed);
+    }
+
+    public Optional<Restored> restored() {
+        return Optional.ofNullable(precautions().restored());
     }
 
     /** Returns whether this node ID has received the epoch's grant, or has opened the epoch with a recovery. */
@@ -111,8 +131,10 @@ public record Bootstrap(
         return open(Math.addExact(epoch, 1));
     }
 
-    /** Returns the state of a cluster that was bootstrapped before this registry existed, by an unknown node. */
-    static Bootstrap adopted(long epoch, @Nullable String run) {
-        return new Bootstrap(epoch, null, true, false, run);
+    /** Returns the state of a cluster that an unknown node has bootstrapped without this registry. */
+    Bootstrap adopted(long membersEpoch, @Nullable String membersRun) {
+        Bootstrap adopted = new Bootstrap(membersEpoch, null, true, false, membersRun);
+        // After a restore, the member may be outdated too, and other members may still be refused.
+        return restored().map(Precautions.NONE::with).map(adopted::with).orElse(adopted);
     }
 }

@@ -2,11 +2,12 @@ package io.rollcall.server.registry;
 
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.Session;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
  * Decides what a registration means for the bootstrap: whether the node receives the grant, confirms another node's
- * grant, proves that a cluster already exists, or is refused (B1, B3, B4, B7, B8, B10).
+ * grant, proves that a cluster already exists, or is refused (B1, B3, B4, B7, B8, B10, B11).
  *
  * @param after the bootstrap state after the registration
  */
@@ -20,14 +21,17 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
      */
     private static final long MAX_ADOPTED_EPOCH = 1L << 52;
 
+    /** Keeps nodes that wait after a restore from filling the audit log with their refusals. */
+    private static final Duration RETRY_AFTER_RESTORE = Duration.ofSeconds(1);
+
     enum Outcome {
         /** The node joins the current cluster, or waits for it. */
         JOIN,
         /** The node must create the cluster. */
         GRANT,
         /**
-         * The node is a member of an existing cluster, but the registry has no confirmed bootstrap. The registry
-         * therefore records the node's cluster as the current one.
+         * The node is a member of a cluster that the registry does not know. The registry therefore records the node's
+         * cluster as the current one.
          */
         ADOPT
     }
@@ -37,7 +41,12 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
         if (request.details().run() != null && request.memberOfEpoch() == 0) {
             requireRepeatable(request.policy(), state.bootstrap());
         }
-        BootstrapDecision decision = state.bootstrap().confirmed()
+        Bootstrap current = state.bootstrap();
+        if (current.confirmed() && request.memberOfEpoch() > current.epoch()) {
+            // The confirmed epoch comes from a backup, and has ended since (B11).
+            return request.role().isLeaderEligible() ? adopt(current, request) : join(current);
+        }
+        BootstrapDecision decision = current.confirmed()
                 ? afterConfirmation(request, session, state)
                 : beforeConfirmation(request, session, state);
         if (decision.after.excludes(request.newNode(session, decision.after.epoch()))) {
@@ -123,16 +132,35 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
             return join(remaining);
         }
         if (request.memberOfEpoch() != 0) {
-            return new BootstrapDecision(
-                    Outcome.ADOPT,
-                    Bootstrap.adopted(request.memberOfEpoch(), request.details().run()));
+            return adopt(current, request);
         }
         if (holder.isEmpty() || replacesHolder) {
+            requireNoUnknownCluster(current);
             return grant(current, session, request);
         }
         // If the holder of the grant uses the ready step, only its ready report confirms the grant. For any other
         // holder, this registration of a second node confirms it (B3).
         return join(isHolderJoining ? current : current.asConfirmed());
+    }
+
+    /**
+     * Refuses a node that would get the grant although the namespace may have a cluster that its backup does not show.
+     * The node cannot wait as a registered one, because a client expects a grant only in the reply to its registration.
+     */
+    private static void requireNoUnknownCluster(Bootstrap current) {
+        current.restored().filter(Restored::preventsGrant).ifPresent(restored -> {
+            throw Refusal.AWAITING_MEMBERS
+                    .because("no node may bootstrap yet, because the namespace is waiting for " + restored.waitingFor()
+                            + "; if it has no running cluster, run 'rollcall cluster reset NAMESPACE --force --reason"
+                            + " TEXT' with admin.json, or use the console")
+                    .retryAfter(RETRY_AFTER_RESTORE);
+        });
+    }
+
+    private static BootstrapDecision adopt(Bootstrap current, RegisterNode member) {
+        return new BootstrapDecision(
+                Outcome.ADOPT,
+                current.adopted(member.memberOfEpoch(), member.details().run()));
     }
 
     private static BootstrapDecision join(Bootstrap bootstrap) {
@@ -146,12 +174,13 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
 
     /**
      * Checks the epoch that a registering member presents (B7). Refuses the member if its epoch has ended, or if its
-     * epoch is higher than that of the cluster that the registry has confirmed.
+     * epoch is higher than the current one and cannot be adopted.
      */
-    static void checkEpoch(long memberOfEpoch, Bootstrap current) {
+    static void checkEpoch(long memberOfEpoch, NamespaceState state) {
+        Bootstrap current = state.bootstrap();
         checkRange(memberOfEpoch, current);
         requireNotEnded(memberOfEpoch, current);
-        if (current.confirmed() && memberOfEpoch > current.epoch()) {
+        if (memberOfEpoch > current.epoch() && !state.mayAdoptLaterEpoch()) {
             throw Refusal.EPOCH_UNKNOWN.because("member_of_epoch: " + memberOfEpoch
                     + ", but the gateway has recorded another cluster, in epoch " + current.epoch()
                     + "; check that the node uses the right namespace, and that the gateway has not lost its data");

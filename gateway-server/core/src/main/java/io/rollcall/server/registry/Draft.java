@@ -205,6 +205,22 @@ public final class Draft {
         vacateLeaderOf(node, now);
     }
 
+    /**
+     * Removes a node that was joining at the time of a backup, in a way that makes its client register again. It may
+     * have become a member since, so waiting nodes must probe it (B4).
+     */
+    void forgetSession(Node node) {
+        boolean mayBeMember =
+                node.role().isLeaderEligible() && state.bootstrap().confirmed();
+        SessionEnd end = new SessionEnd(
+                node.session().incarnation(),
+                SessionEnd.Reason.EXPIRED,
+                ExpiredMember.find(state, node.id()).orElse(mayBeMember ? ExpiredMember.of(node) : null),
+                state.endedSessions().departureOf(node.id()).orElse(null),
+                state.hasEverBeenMember(node.id()));
+        drop(node.id(), Optional.of(end));
+    }
+
     /** Returns the record for the end of a session whose node has registered again, or is expected to do so. */
     private Optional<SessionEnd> interrupt(Node node, SessionEnd.Reason reason, Instant now) {
         return end(node, reason, false, Departure.ofInterruption(state, node, reason, now));

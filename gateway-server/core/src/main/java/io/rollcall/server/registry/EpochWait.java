@@ -23,7 +23,7 @@ public record EpochWait(
         Kind kind, String waitingFor, @Nullable Node leaseHolder, List<ExpiredMember> toProbe) {
 
     /** The maximum number of members to probe, which bounds the size of a response and the duration of the probes. */
-    static final int MAX_PROBED = 1_024;
+    public static final int MAX_PROBED = 1_024;
 
     public enum Kind {
         /** The bootstrap node or a member still holds a lease, so the current cluster may be running. */
@@ -34,6 +34,8 @@ public record EpochWait(
          * try to connect to each expired member, and may start the next epoch only if none of them is reachable.
          */
         PROBE,
+        /** The namespace was restored, and a cluster that the backup does not show may be running (B11). */
+        RESTORE,
         /** A waiting node cannot end the epoch, however long it waits. An operator can reset the cluster. */
         RESET,
         /**
@@ -70,6 +72,10 @@ public record EpochWait(
             return Optional.of(new EpochWait(kind, waitingFor, null, List.of()));
         }
         return member.map(node -> forLease(node, " to become ready or lose its lease"))
+                .or(() -> bootstrap
+                        .restored()
+                        .filter(Restored::preventsGrant)
+                        .map(restored -> new EpochWait(Kind.RESTORE, restored.waitingFor(), null, List.of())))
                 .or(() -> forExpired(state));
     }
 
@@ -118,14 +124,20 @@ public record EpochWait(
         // The message says "the process that last served as node 3" instead of just "node 3". If node 3 has restarted
         // at another address, it may be waiting for its own previous process. The shorter message would then say that
         // node 3 is waiting for node 3.
-        String member = toProbe.isEmpty()
-                ? "a member"
-                : "the process that last served as node "
-                        + toProbe.get(0).session().node();
-        return Optional.of(new EpochWait(Kind.PROBE, member + " to reconnect to the gateway", null, toProbe));
+        Optional<Session> reached = toProbe.stream()
+                .map(ExpiredMember::session)
+                .filter(state.bootstrap().precautions()::wasReached)
+                .findFirst();
+        String member = reached.or(() -> toProbe.stream().findFirst().map(ExpiredMember::session))
+                .map(session -> "the process that last served as node " + session.node())
+                .orElse("a member");
+        String alternative =
+                reached.isPresent() ? ", or to refuse connections, because it has accepted one, and may be paused" : "";
+        return Optional.of(
+                new EpochWait(Kind.PROBE, member + " to reconnect to the gateway" + alternative, null, toProbe));
     }
 
-    private static List<ExpiredMember> expiredMembers(NamespaceState state) {
+    static List<ExpiredMember> expiredMembers(NamespaceState state) {
         return state.endedSessions().byNode().keySet().stream()
                 .flatMap(id -> ExpiredMember.find(state, id).stream())
                 .sorted(Comparator.comparingInt(

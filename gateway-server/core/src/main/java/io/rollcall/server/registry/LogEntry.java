@@ -21,7 +21,8 @@ public record LogEntry(Change change, long epoch) {
             return FIXED_BYTES + changed.node().details().estimatedBytes();
         } else if (change instanceof Change.BootstrapChanged changed) {
             return FIXED_BYTES
-                    + Strings.nullToEmpty(changed.bootstrap().listedMembers()).length();
+                    + Strings.nullToEmpty(changed.bootstrap().listedMembers()).length()
+                    + changed.bootstrap().precautions().estimatedBytes();
         }
         return FIXED_BYTES;
     }

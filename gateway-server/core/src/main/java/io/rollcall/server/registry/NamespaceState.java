@@ -155,7 +155,8 @@ public record NamespaceState(
     public boolean isEmpty() {
         return nodes.size() == 0
                 && endedSessions.byNode().isEmpty()
-                && bootstrap.equals(Bootstrap.open(1))
+                && bootstrap.with(Precautions.NONE).equals(Bootstrap.open(1))
+                && bootstrap.restored().filter(Restored::preventsGrant).isEmpty()
                 && leader.term() == 0;
     }
 
@@ -227,6 +228,19 @@ public record NamespaceState(
     /** Returns whether the cluster of the current epoch was bootstrapped, but no member holds a lease (B4). */
     public boolean isClusterGone() {
         return bootstrap.confirmed() && liveMembers().findAny().isEmpty();
+    }
+
+    /**
+     * Returns whether a member of a later epoch than the current one would be adopted (B7). A confirmed epoch gives way
+     * only after a restore, while nodes are still awaited or none of its own members is active (B11).
+     */
+    boolean mayAdoptLaterEpoch() {
+        return !bootstrap.confirmed()
+                || bootstrap
+                        .restored()
+                        .filter(restored -> restored.preventsGrant()
+                                || liveMembers().noneMatch(it -> it.status() == NodeStatus.ACTIVE))
+                        .isPresent();
     }
 
     /** Returns the ready and unready members of the current epoch that hold a lease. */

@@ -84,7 +84,7 @@ public record RecoverCluster(NodeId id, long attempt, long memberOfEpoch, long e
         endedMembers(draft.state()).forEach(member -> draft.expectIn(epoch, member, now));
         // The list of an unconfirmed epoch comes from a node that has formed no cluster, so it is not carried over.
         String listed = current.confirmed() ? current.listedMembers() : null;
-        draft.set(new Bootstrap(epoch, bootstrapNode, true, true, null, listed), now);
+        draft.set(new Bootstrap(epoch, bootstrapNode, true, true, null, listed, null), now);
         return draft.state();
     }
 

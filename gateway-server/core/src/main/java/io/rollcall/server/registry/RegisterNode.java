@@ -109,7 +109,7 @@ public record RegisterNode(
         } else if (!Objects.equals(repeated.get().details().run(), details.run())) {
             throw Refusal.BAD_FIELD.because("run: cannot change during a session; register with a new incarnation");
         }
-        BootstrapDecision.checkEpoch(memberOfEpoch, before.bootstrap());
+        BootstrapDecision.checkEpoch(memberOfEpoch, before);
         if (isExclusive && repeated.isEmpty()) {
             existing.ifPresent(other -> checkReplaceable(other, before));
         }
@@ -139,7 +139,7 @@ public record RegisterNode(
         draft.register(node, now);
         draft.set(decision.after().withMember(hasDisk && memberOfEpoch != 0 && role.isLeaderEligible()), now);
         recordListedMembers(draft, decision.outcome() == Outcome.ADOPT);
-        if (decision.outcome() == Outcome.ADOPT) {
+        if (decision.outcome() == Outcome.ADOPT && !before.confirmed()) {
             // The registering node is a member of an existing cluster that the registry did not know. If another node
             // holds an unconfirmed grant, that grant is now void, but its holder may already have created a second
             // cluster. The epoch number may stay the same, so the holder would not notice by itself. End the holder's
@@ -164,11 +164,23 @@ public record RegisterNode(
             draft.put(updated);
             recordListedMembers(draft, false);
         }
-        // If this session holds the bootstrap grant, repeat the grant in this reply, because the reply to the session's
-        // first registration may have been lost (B1). Do so even if the bootstrap has been confirmed since then.
-        boolean isBootstrapNode = memberOfEpoch == 0
-                && node.session().equals(draft.state().bootstrap().bootstrapNode());
-        return registered(draft, false, isBootstrapNode, false);
+        return registered(draft, false, memberOfEpoch == 0 && mayHaveMissedGrant(node, draft.state()), false);
+    }
+
+    /**
+     * Returns whether the session holds the grant, and may have lost the reply to its first registration (B1).
+     *
+     * <p>Without an incarnation, the registration may instead come from a restarted process. If the cluster exists, that
+     * process must join it. The grant is therefore not repeated once it is known to have arrived, or is no longer needed.
+     */
+    private static boolean mayHaveMissedGrant(Node node, NamespaceState state) {
+        Bootstrap bootstrap = state.bootstrap();
+        boolean isUsed = bootstrap.precautions().isGrantReceived()
+                || state.leaderNode()
+                        .filter(leader -> !leader.id().equals(node.id()))
+                        .isPresent();
+        return node.session().equals(bootstrap.bootstrapNode())
+                && !(node.isLegacy() && bootstrap.confirmed() && isUsed);
     }
 
     private void recordListedMembers(Draft draft, boolean isAdoption) {

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Starts the next epoch at the request of a joining node that has found no cluster to join. An {@link EpochWait}
@@ -18,10 +19,17 @@ import java.util.Optional;
  *     only after this node has been connected for a whole node timeout
  * @param probeId 0 if the node has not yet probed (tried to connect to) the members whose leases have expired. If it
  *     has reached none of them, it sends the {@link EpochWait#probeId} that identifies those members
+ * @param refusing the IDs of the members that have refused the connection, as opposed to not answering
  * @param now the wall-clock time, for display
  */
 public record RequestEpoch(
-        NodeId id, long incarnationNumber, Duration connected, long probeId, BootstrapPolicy policy, Instant now)
+        NodeId id,
+        long incarnationNumber,
+        Duration connected,
+        long probeId,
+        Set<NodeId> refusing,
+        BootstrapPolicy policy,
+        Instant now)
         implements Command<RequestEpoch.Result> {
 
     /**
@@ -56,13 +64,19 @@ public record RequestEpoch(
             if (wait.isPresent() && connected.compareTo(timeout) < 0) {
                 return new Result(state, wait, timeout.minus(connected));
             }
-            if (wait.isPresent()
-                    && !wait.get().toProbe().isEmpty()
-                    && wait.get().probeId() != probeId) {
+            if (wait.isPresent() && !wait.get().toProbe().isEmpty() && !provesEnd(wait.get(), state)) {
                 return new Result(state, wait, Duration.ZERO);
             }
             draft.openNextEpoch(now);
         }
         return new Result(draft.state(), Optional.empty(), Duration.ZERO);
+    }
+
+    private boolean provesEnd(EpochWait wait, NamespaceState state) {
+        return wait.probeId() == probeId
+                && wait.toProbe().stream()
+                        .map(ExpiredMember::session)
+                        .filter(state.bootstrap().precautions()::wasReached)
+                        .allMatch(member -> refusing.contains(member.node()));
     }
 }

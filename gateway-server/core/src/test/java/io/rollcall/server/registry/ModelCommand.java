@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A test command that is run against both the real registry code and the reference {@link RegistryModel}. Both runs
@@ -102,6 +103,7 @@ interface ModelCommand {
                         incarnation,
                         connected,
                         probeId,
+                        Set.of(),
                         BootstrapPolicy.WHEN_EMPTY,
                         Instant.ofEpochSecond(now)));
                 return server.state().equals(before) ? "unchanged" : "opened";

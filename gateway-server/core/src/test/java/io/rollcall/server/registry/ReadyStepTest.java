@@ -91,7 +91,7 @@ class ReadyStepTest {
     void b7_aReturningMember_voidsAGrantOfTheSameEpoch() {
         alpha.register(1, 11, 0, JOINING);
         alpha.register(2, 22, 1, MEMBER);
-        assertThat(bootstrap()).isEqualTo(Bootstrap.adopted(1, null));
+        assertThat(bootstrap()).isEqualTo(Bootstrap.open(1).adopted(1, null));
         assertThat(alpha.state().endedSessions().of(NodeId.of(1), 11)).hasValue(SessionEnd.Reason.RESET);
         alpha.register(1, 12, 0, JOINING);
         assertRefused(Refusal.EPOCH_ENDED, () -> alpha.ready(1, 12, 1, true));

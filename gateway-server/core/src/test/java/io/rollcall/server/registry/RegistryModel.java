@@ -119,7 +119,10 @@ final class RegistryModel {
         if (isRetry && existing.epoch == epoch) {
             existing.port = request.port();
             existing.setStatus("active", now);
-            boolean hasGrant = request.memberOfEpoch() == 0 && existing.session == bootstrapNode;
+            boolean mayHaveRestarted = request.incarnation() == 0 && isConfirmed; // B1
+            boolean hasGrant = request.memberOfEpoch() == 0
+                    && existing.session == bootstrapNode
+                    && !(mayHaveRestarted && leader != null && leader != existing.session);
             return "updated" + (hasGrant ? ", bootstrap" : ", join");
         }
         if (existing != null && !isRetry) {

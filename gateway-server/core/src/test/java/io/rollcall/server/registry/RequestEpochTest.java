@@ -9,6 +9,7 @@ import io.rollcall.server.base.identity.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +51,48 @@ class RequestEpochTest {
         assertThat(opens(TIMEOUT, outdated)).isFalse();
         assertThat(opens(TIMEOUT.minusMillis(1), remaining().probeId())).isFalse();
         assertThat(opens(TIMEOUT, remaining().probeId())).isTrue();
+    }
+
+    @Test
+    void b4_aMemberThatHasAcceptedAProbe_endsOnlyWithARefusal() {
+        alpha.register(3, 33, 1, MEMBER);
+        alpha.expire(1);
+        alpha.expire(3);
+        alpha.decide(new RecordProbes(NodeId.of(2), Map.of(NodeId.of(1), 11L), alpha.now));
+        alpha.forget(1);
+
+        assertThat(remaining().waitingFor()).contains("node 1", "to refuse connections");
+        assertThat(opens(TIMEOUT, remaining().probeId()))
+                .as("a timeout, or an older client")
+                .isFalse();
+        assertThat(opensAfterRefusalOf(3)).isFalse();
+        assertThat(opensAfterRefusalOf(1)).as("node 3 may time out").isTrue();
+    }
+
+    @Test
+    void b4_aProbe_countsOnlyForItsSession_andOnlyFromAWaitingNode() {
+        alpha.expire(1);
+        alpha.decide(new RecordProbes(NodeId.of(2), Map.of(NodeId.of(1), 11L), alpha.now));
+        alpha.register(1, 12, 1, MEMBER);
+        alpha.expire(1);
+        alpha.register(4, 44, 0, NodeRole.INELIGIBLE);
+        alpha.decide(new RecordProbes(NodeId.of(2), Map.of(NodeId.of(1), 11L), alpha.now));
+        alpha.decide(new RecordProbes(NodeId.of(4), Map.of(NodeId.of(1), 12L), alpha.now));
+
+        assertThat(opens(TIMEOUT, remaining().probeId())).isTrue();
+    }
+
+    private boolean opensAfterRefusalOf(int member) {
+        return alpha.decide(new RequestEpoch(
+                        NodeId.of(2),
+                        22,
+                        TIMEOUT,
+                        remaining().probeId(),
+                        Set.of(NodeId.of(member)),
+                        alpha.policy,
+                        alpha.now))
+                .remaining()
+                .isEmpty();
     }
 
     @Test

@@ -94,7 +94,8 @@ class RunsTest {
     @Test
     void b7_b10_aRegistry_adoptsTheRunWithTheEpoch() {
         register(2, 22, 0, JOINING, "b");
-        assertThat(register(1, 11, 4, MEMBER, "a").state().bootstrap()).isEqualTo(Bootstrap.adopted(4, "a"));
+        assertThat(register(1, 11, 4, MEMBER, "a").state().bootstrap())
+                .isEqualTo(Bootstrap.open(1).adopted(4, "a"));
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A namespace for tests, with no threads, store or clock. Each call runs one command and applies its changes
@@ -39,6 +40,11 @@ public final class SynchronousNamespace {
     /** Makes the following changes on a new branch, as a new owner does. */
     public void startBranch(long number) {
         state = state.startedAs(number);
+    }
+
+    /** Replaces the state with that of a backup, as a restore does. */
+    public void restore(NamespaceState backup) {
+        state = MarkRestored.of(backup, 0, 7, now).orElseThrow().after();
     }
 
     public RegisterNode.Registration register(int node, long incarnation) {
@@ -79,7 +85,7 @@ public final class SynchronousNamespace {
     }
 
     RequestEpoch.Result requestEpoch(int node, long incarnation, Duration connected, long probeId) {
-        return decide(new RequestEpoch(NodeId.of(node), incarnation, connected, probeId, policy, now));
+        return decide(new RequestEpoch(NodeId.of(node), incarnation, connected, probeId, Set.of(), policy, now));
     }
 
     RemoveNode.Removal remove(int node, long incarnation) {

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when the gateway deletes an idle namespace, and when it must not (E7). */
@@ -169,6 +170,41 @@ class ThrowawayIT {
 
     private ApiClient api() throws Exception {
         return new ApiClient(ConsoleHttp.client(gateway), gateway.consoleUrl(), AdminCli.TOKEN.secret());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        CREATE + ", true",
+        CREATE + " --join-token, true",
+        "join-token create trial, true",
+        "namespace apply -f FILE, true",
+        "namespace apply -f FILE --dry-run, false",
+        "namespace show trial, false"
+    })
+    void e7_creatingTheNamespaceAgain_orATokenForIt_restartsItsIdleTime(String command, boolean restarts)
+            throws Exception {
+        start();
+        Path file = Files.writeString(
+                dir.resolve("trial.yaml"), "namespaces:\n  trial: {managed: true, delete-when-idle: 1m}\n");
+        cli.ok(CREATE);
+        pass(50);
+
+        cli.ok(command.replace("FILE", file.toString()));
+
+        assertDeletedAfter(restarts ? 60 : 10);
+    }
+
+    @Test
+    void e7_aTokenThatIsCreatedDuringTheLastCheck_cancelsTheDeletion() throws Exception {
+        start();
+        cli.ok(CREATE);
+        holdTheLastCheck();
+
+        JoinToken token = JoinToken.parse(cli.ok(CREATE + " --join-token").out().strip());
+        lastCheck.release();
+        pass(59);
+
+        assertThat(key.enroll(gateway, token).identity()).isEqualTo("node/1");
     }
 
     @Test

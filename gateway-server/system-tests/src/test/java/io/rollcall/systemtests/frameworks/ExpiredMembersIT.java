@@ -79,6 +79,46 @@ class ExpiredMembersIT {
         }
     }
 
+    /** The server accepts no connection, like that of a paused process. The probes soon fill its listen queue. */
+    @Test
+    @Tag("long")
+    @Tag("etcd")
+    void b4_aPausedMember_keepsItsEpoch_forLaterNodesAndOlderClientsToo_untilItRefuses() throws Exception {
+        GatewayBuilder builder =
+                GatewayBuilder.in(dir).options(WHEN_EMPTY, "--heartbeat-interval=1s", "--node-timeout=4s");
+        String paused = "the process that last served as node 1 .* or for 127.0.0.1 to refuse connections on port \\d+,"
+                + " where it may be paused; .* run 'rollcall cluster reset .*";
+        ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+        try (server) {
+            try (InProcessGateway gateway = builder.start();
+                    MemberChannel one = NodeCalls.node(gateway, 1);
+                    GatewayClient client = client(gateway, 2)) {
+                formCluster(one, server.getLocalPort());
+                gateway.elapse(Duration.ofSeconds(5));
+                assertWaitsFor(client.join(NodeDescription.of("10.0.0.2", 5000), new SessionListener() {}), paused);
+            }
+            try (InProcessGateway gateway = builder.start();
+                    MemberChannel older = NodeCalls.node(gateway, 4);
+                    GatewayClient client = client(gateway, 3)) {
+                NodeCalls.registerAsJoining(older, 4, 44);
+                RequestEpochRequest.Builder request = RequestEpochRequest.newBuilder()
+                        .setNodeId(4)
+                        .setIncarnation(44)
+                        .setConnectedMs(300_000);
+                request.setProbeId(
+                        NodeCalls.stub(older).requestEpoch(request.build()).getProbeId());
+                assertThat(NodeCalls.stub(older).requestEpoch(request.build()).getWaitingFor())
+                        .contains("to refuse connections");
+
+                ClusterMember later = client.join(NodeDescription.of("10.0.0.3", 5000), new SessionListener() {});
+                assertWaitsFor(later, paused);
+                server.close();
+
+                assertThat(later.awaitStart(JvmSetup.TIMEOUT)).isEqualTo(new ClusterStart(2, true, false, List.of()));
+            }
+        }
+    }
+
     @Test
     void aWaitingNode_namesTheSuspectedNode_theTimeLeft_andTheRemedy() throws Exception {
         try (InProcessGateway gateway = InProcessGateway.start(dir, WHEN_EMPTY, "--node-timeout=1000s");
@@ -135,12 +175,15 @@ class ExpiredMembersIT {
                         .start();
                 MemberChannel direct = NodeCalls.node(owner, 2);
                 MemberChannel forwarded = NodeCalls.node(standby, 2)) {
+            owner.elapse(Duration.ofSeconds(310)); // The members get time to return to the restored gateway.
             NodeCalls.registerAsJoining(direct, 2, 22);
             RequestEpochRequest.Builder request = RequestEpochRequest.newBuilder()
                     .setNodeId(2)
                     .setIncarnation(22)
                     .setConnectedMs(300_000);
-            RequestEpochResponse wait = NodeCalls.stub(direct).requestEpoch(request.build());
+            RequestEpochResponse wait = await().until(
+                            () -> NodeCalls.stub(direct).requestEpoch(request.build()),
+                            reply -> !reply.getWaitingFor().contains("restored"));
             assertThat(wait.getToProbeList())
                     .as(wait.getWaitingFor())
                     .extracting(ProbeTarget::getPort)

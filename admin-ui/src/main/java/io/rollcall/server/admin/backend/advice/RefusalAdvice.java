@@ -120,6 +120,9 @@ public final class RefusalAdvice {
             case RUN_CONFLICT ->
                 "give named runs their own namespace, with 'rollcall namespace create NAME --bootstrap-policy when-empty'";
             case EPOCH_UNKNOWN -> "check whether the gateway has lost its data, or the node uses the wrong namespace";
+            case AWAITING_MEMBERS ->
+                "readmit any refused nodes, or wait for the members to return; if no cluster is running, run"
+                        + " 'rollcall cluster reset NAMESPACE --force --reason TEXT'";
             case BOOTSTRAP_PENDING -> "wait until the bootstrap node has reported ready";
             case TOO_MANY_NODE_IDS -> "reuse the ID of a former node, or " + raise("quota-node-ids");
             case TOO_MUCH_METADATA -> "register nodes with less metadata, or " + raise("quota-metadata");

@@ -147,6 +147,7 @@ final class ChangeDescriber {
                 .findFirst();
         boolean isStart = inEpoch.stream()
                 .anyMatch(fields -> fields.containsKey("bootstrap_node")
+                        && precaution(method, fields).isEmpty()
                         && (method.equals("RecoverCluster") || !Boolean.TRUE.equals(fields.get("confirmed"))));
         return Optional.of(new EpochMark(epoch.longValue(), run, isStart));
     }
@@ -243,9 +244,34 @@ final class ChangeDescriber {
                 : Clause.ofCluster("was left without a leader" + inTerm);
     }
 
+    /** Describes a change that leaves the grant as it is, and only affects whether there can be another one. */
+    private static Optional<Clause> precaution(String method, Map<?, ?> fields) {
+        return switch (method) {
+            case "RecordGrantReceipt" ->
+                Optional.of(Clause.ofNode(fields.get("bootstrap_node"), "acknowledged its bootstrap grant"));
+            case "RecordProbes" ->
+                Optional.of(Clause.ofCluster("had an expired member that still accepted connections"));
+            case "UpdateRestored" -> Optional.of(Clause.ofCluster(restoreState(fields)));
+            default -> Optional.empty();
+        };
+    }
+
+    private static String restoreState(Map<?, ?> fields) {
+        if (fields.containsKey("refused_nodes")) {
+            return "had refused nodes after a restore, with the IDs " + fields.get("refused_nodes");
+        }
+        return Boolean.TRUE.equals(fields.get("awaits_members"))
+                ? "was restored, and waited for its members"
+                : "stopped waiting for its members after a restore";
+    }
+
     private static Clause bootstrap(String method, Map<?, ?> fields) {
         String epoch =
                 "epoch " + fields.get("epoch") + (fields.containsKey("run") ? " (run " + fields.get("run") + ")" : "");
+        Optional<Clause> precaution = precaution(method, fields);
+        if (precaution.isPresent()) {
+            return precaution.get();
+        }
         // A registration records a list of members in a separate change, after any other change of the bootstrap state.
         if (fields.containsKey("listed_members") && (method.equals("RegisterNode") || method.equals(UPDATE))) {
             return Clause.ofCluster("listed the members " + fields.get("listed_members") + " in " + epoch);

@@ -9,6 +9,7 @@ import io.rollcall.server.registry.NodeMap;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.leader.LeaderRegister;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -52,14 +53,26 @@ final class MethodInference {
             return clearsConflict ? "ClearConflict" : "";
         }
         if (change instanceof Change.BootstrapChanged changed) {
-            boolean listsMembers = bootstrap != null
-                    && bootstrap.epoch() == changed.bootstrap().epoch()
-                    && !Objects.equals(
-                            bootstrap.listedMembers(), changed.bootstrap().listedMembers());
+            Bootstrap before = bootstrap;
             bootstrap = changed.bootstrap();
-            return listsMembers ? "RegisterNode" : "";
+            return methodOf(before, changed.bootstrap());
         }
         return "";
+    }
+
+    private static String methodOf(@Nullable Bootstrap before, Bootstrap after) {
+        if (before == null || before.epoch() != after.epoch()) {
+            return before == null && after.restored().isPresent() ? "UpdateRestored" : "";
+        } else if (!Objects.equals(before.listedMembers(), after.listedMembers())) {
+            return "RegisterNode";
+        } else if (after.restored().isPresent() && !after.restored().equals(before.restored())) {
+            return "UpdateRestored";
+        } else if (after.precautions().isGrantReceived()
+                && !before.precautions().isGrantReceived()) {
+            return "RecordGrantReceipt";
+        }
+        List<Long> reached = after.precautions().reachedMembers();
+        return reached.equals(before.precautions().reachedMembers()) ? "" : "RecordProbes";
     }
 
     private String next(Node node) {

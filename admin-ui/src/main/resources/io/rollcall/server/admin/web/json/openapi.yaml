@@ -964,7 +964,7 @@ components:
           description: "Whether xDS clients need both a certificate and a token, or only a certificate. Also set by: Its team."
           type: string
         delete-when-idle:
-          description: "Time without a lease, enrollment or renewal after which the gateway deletes the namespace, from 10s to 30d. Only if managed. Set only at creation. Also set by: Its team."
+          description: "Time without a lease, enrollment, renewal or new join token after which the gateway deletes the namespace, from 10s to 30d. Only if managed. Set only at creation. Also set by: Its team."
           type: string
         kubernetes:
           description: "Lets the pods of one StatefulSet enroll with their service account token, without a secret. Anyone who can start pods under that account can take any of the node IDs. Only if managed."

@@ -184,7 +184,7 @@ class AuditEventsTest extends AuditTrailFixture {
 
     private void refuseCertificate(HandshakeFailure.Reason reason) throws IOException {
         PresentedCertificate certificate = new PresentedCertificate(
-                "spiffe://x/ns/alpha/node/7", new Caller.NodeCaller(ALPHA, NodeId.of(7)), "CN=x", "CN=y", "ab");
+                "spiffe://x/ns/alpha/node/7", new Caller.NodeCaller(ALPHA, NodeId.of(7)), "CN=x", "CN=y", "ab", "");
         log.audit.access().handshakeFailed(new HandshakeFailure(reason, "203.0.113.7:4000", "refused", certificate));
         log.flush();
     }

@@ -53,7 +53,13 @@ class ChangeDescriberTest {
                 .map(listed -> new Change.BootstrapChanged(
                         1,
                         new Bootstrap(
-                                1, new Session(NodeId.of(1), new Incarnation(1, false)), true, true, null, listed)))
+                                1,
+                                new Session(NodeId.of(1), new Incarnation(1, false)),
+                                true,
+                                true,
+                                null,
+                                listed,
+                                null)))
                 .map(change -> summary(inference.next(change), List.of(ChangeFields.of(new LogEntry(change, 1)))))
                 .toList();
 

@@ -5,13 +5,19 @@ import io.rollcall.client.GatewayException;
 import io.rollcall.client.Registration;
 import io.rollcall.client.internal.concurrent.SessionScheduler;
 import io.rollcall.client.internal.connection.RetryingCalls;
+import io.rollcall.client.internal.session.MemberProbe.Result;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.ProbeTarget;
 import io.rollcall.v1.RequestEpochRequest;
 import io.rollcall.v1.RequestEpochResponse;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,6 +59,12 @@ public final class EpochRequester {
      * {@link SessionScheduler#nanoTime} value. Only the scheduler's tasks use this field.
      */
     private long presumedRunningUntil;
+
+    /**
+     * The members that have accepted a probe of this node, but that the gateway does not show as such. Its report may
+     * have been lost, and an older gateway ignores it. Only the scheduler's tasks use this field.
+     */
+    private final Set<ProbeTarget> unrecorded = new HashSet<>();
 
     /**
      * The circumstances in which the node waits for the next epoch: its session, and whether the cluster still has a
@@ -135,36 +147,67 @@ public final class EpochRequester {
     }
 
     private RequestEpochResponse request(Wait current) throws InterruptedException, ExecutionException {
-        RequestEpochResponse reply = send(current, 0);
+        RequestEpochResponse reply = send(current, RequestEpochRequest.newBuilder());
         if (reply.getToProbeCount() == 0) {
             return reply;
         }
-        ProbeTarget running = MemberProbe.findRunning(reply.getToProbeList()).orElse(null);
-        if (running != null) {
+        Map<ProbeTarget, Result> results = MemberProbe.probe(reply.getToProbeList());
+        List<ProbeTarget> running = having(Result.ACCEPTED, results);
+        if (!running.isEmpty()) {
             presumedRunningUntil =
                     scheduler.nanoTime() + loop.current().nodeTimeout().toNanos();
-            return reply.toBuilder()
-                    .setWaitingFor("the process that last served as node " + running.getNodeId()
-                            + " to reconnect to the gateway, for as long as "
-                            + running.getHost() + " accepts connections on port " + running.getPort())
-                    .build();
+        }
+        unrecorded.retainAll(Set.copyOf(reply.getToProbeList()));
+        running.stream().filter(member -> !member.getHasAccepted()).forEach(unrecorded::add);
+        if (!unrecorded.isEmpty()) {
+            send(current, RequestEpochRequest.newBuilder().addAllAccepted(unrecorded));
+        }
+        if (!running.isEmpty()) {
+            return waitingFor(reply, running.get(0), ", for as long as %s accepts connections on port %d");
+        }
+        List<ProbeTarget> refusing = having(Result.REFUSED, results);
+        for (ProbeTarget member : results.keySet()) {
+            if ((member.getHasAccepted() || unrecorded.contains(member)) && results.get(member) != Result.REFUSED) {
+                return waitingFor(
+                        reply, member, ", or for %s to refuse connections on port %d, where it may be paused");
+            }
         }
         // No member accepts connections now, but report that to the gateway only after it has been so for a whole node
         // timeout. If running members are cut off from the gateway for long, this node probes them thousands of times,
         // and one brief network fault must not end their epoch.
         long leftMillis =
                 Duration.ofNanos(presumedRunningUntil - scheduler.nanoTime()).toMillis();
-        return leftMillis > 0 ? reply.toBuilder().setTimeLeftMs(leftMillis).build() : send(current, reply.getProbeId());
+        if (leftMillis > 0) {
+            return waitingFor(reply, reply.getToProbe(0), "").toBuilder()
+                    .setTimeLeftMs(leftMillis)
+                    .build();
+        }
+        RequestEpochRequest.Builder proof = RequestEpochRequest.newBuilder().setProbeId(reply.getProbeId());
+        refusing.forEach(member -> proof.addRefusingNodeIds(member.getNodeId()));
+        return send(current, proof);
     }
 
-    private RequestEpochResponse send(Wait current, long probeId) {
+    private static List<ProbeTarget> having(Result result, Map<ProbeTarget, Result> results) {
+        return results.keySet().stream()
+                .filter(member -> results.get(member) == result)
+                .toList();
+    }
+
+    /** @param condition the rest of the sentence, as a format that may use the member's host and port */
+    private static RequestEpochResponse waitingFor(RequestEpochResponse reply, ProbeTarget member, String condition) {
+        return reply.toBuilder()
+                .setWaitingFor("the process that last served as node " + member.getNodeId()
+                        + " to reconnect to the gateway"
+                        + String.format(Locale.ROOT, condition, member.getHost(), member.getPort()))
+                .build();
+    }
+
+    private RequestEpochResponse send(Wait current, RequestEpochRequest.Builder probes) {
         return calls.call(
                 GatewayServiceGrpc.getRequestEpochMethod(),
-                RequestEpochRequest.newBuilder()
-                        .setNodeId(current.nodeId())
+                probes.setNodeId(current.nodeId())
                         .setIncarnation(current.incarnation())
                         .setConnectedMs(loop.connectedFor().toMillis())
-                        .setProbeId(probeId)
                         .build());
     }
 

@@ -1,10 +1,14 @@
 package io.rollcall.client.internal.session;
 
+import com.google.protobuf.Message;
 import io.rollcall.client.LeaderReport;
 import io.rollcall.client.Registration;
+import io.rollcall.client.Revision;
 import io.rollcall.client.internal.concurrent.SessionScheduler;
+import io.rollcall.client.internal.connection.ReplyObserver;
 import io.rollcall.client.internal.connection.RetryingCalls;
 import io.rollcall.client.legacy.DiscoverySession;
+import io.rollcall.v1.HeartbeatResponse;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 public final class LegacySession extends RegisteredSession implements DiscoverySession {
     private final LegacyLeaderReports reports;
     private final @Nullable LegacyJoin join;
+    private final RetryingCalls calls;
+    private final ReplyObserver registryObserver = this::onReply;
 
     public LegacySession(RetryingCalls calls, SessionLoop loop, SessionScheduler reportScheduler) {
         this(calls, loop, reportScheduler, null);
@@ -21,9 +27,24 @@ public final class LegacySession extends RegisteredSession implements DiscoveryS
     public LegacySession(
             RetryingCalls calls, SessionLoop loop, SessionScheduler reportScheduler, @Nullable LegacyJoin join) {
         super(calls, loop);
+        this.calls = calls;
         this.join = join;
         reports = new LegacyLeaderReports(calls, loop, reportScheduler);
         reports.start();
+        calls.addObserver(registryObserver);
+    }
+
+    /**
+     * Makes the node present its epoch once a heartbeat shows that the gateway was restored or has lost its data. That gateway may not
+     * know the node's cluster, and would otherwise let another node create a second one (B7, B11).
+     */
+    private void onReply(Revision revision, Message reply) {
+        Registration latest = loop.current();
+        if (reply instanceof HeartbeatResponse
+                && !loop.isMember()
+                && !revision.registryId().equals(latest.revision().registryId())) {
+            loop.setMemberOfEpoch(latest.epoch());
+        }
     }
 
     @Override
@@ -49,6 +70,7 @@ public final class LegacySession extends RegisteredSession implements DiscoveryS
     @Override
     public void close() {
         super.close();
+        calls.removeObserver(registryObserver);
         reports.close();
         if (join != null) {
             join.close();

@@ -3,12 +3,18 @@ package io.rollcall.client.internal.session;
 import io.rollcall.client.internal.concurrent.SharedThreads;
 import io.rollcall.v1.ProbeTarget;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
+import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.channels.SocketChannel;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
@@ -25,50 +31,66 @@ final class MemberProbe {
 
     private MemberProbe() {}
 
+    /** How a member's address has responded. If a host has several addresses, the earliest constant applies. */
+    enum Result {
+        ACCEPTED,
+        /** The connection timed out, or the host is down. A paused process with a full listen queue looks the same. */
+        SILENT,
+        /** The host has answered that nothing listens on the port. */
+        REFUSED,
+        /** The host's name is unknown, as after its pod was deleted, or this machine has no route to it. */
+        UNREACHABLE
+    }
+
     /**
-     * Returns the first member that accepts a connection.
+     * Probes the members in batches, and returns the results in the same order. Omits the remaining batches once a
+     * member has accepted a connection.
      *
      * @throws ExecutionException if this process cannot create a socket, so that it is unknown whether the members are
      *     running
      */
-    static Optional<ProbeTarget> findRunning(List<ProbeTarget> members)
-            throws InterruptedException, ExecutionException {
-        for (int first = 0; first < members.size(); first += MAX_CONCURRENT) {
+    static Map<ProbeTarget, Result> probe(List<ProbeTarget> members) throws InterruptedException, ExecutionException {
+        Map<ProbeTarget, Result> results = new LinkedHashMap<>();
+        for (int first = 0;
+                first < members.size() && !results.containsValue(Result.ACCEPTED);
+                first += MAX_CONCURRENT) {
             List<ProbeTarget> batch = members.subList(first, Math.min(first + MAX_CONCURRENT, members.size()));
-            List<FutureTask<Boolean>> probes = batch.stream()
-                    .map(member -> new FutureTask<>(() -> isRunning(member)))
+            List<FutureTask<Result>> probes = batch.stream()
+                    .map(member -> new FutureTask<>(() -> probe(member)))
                     .toList();
             probes.forEach(SharedThreads.INSTANCE::execute);
             for (int i = 0; i < batch.size(); i++) {
-                if (probes.get(i).get()) {
-                    return Optional.of(batch.get(i));
-                }
+                results.put(batch.get(i), probes.get(i).get());
             }
         }
-        return Optional.empty();
+        return results;
     }
 
-    private static boolean isRunning(ProbeTarget member) throws IOException {
+    private static Result probe(ProbeTarget member) throws IOException {
+        EnumSet<Result> results = EnumSet.of(Result.UNREACHABLE);
         try {
             for (InetAddress address : InetAddress.getAllByName(member.getHost())) {
-                if (accepts(new InetSocketAddress(address, member.getPort()))) {
-                    return true;
+                if (!results.contains(Result.ACCEPTED)) {
+                    results.add(connect(new InetSocketAddress(address, member.getPort())));
                 }
             }
-            return false;
         } catch (UnknownHostException e) {
-            // Count a member with an unknown host name as gone, because a pod's DNS name is deleted with the pod.
-            return false;
+            return Result.UNREACHABLE;
         }
+        return Collections.min(results);
     }
 
-    private static boolean accepts(InetSocketAddress address) throws IOException {
+    private static Result connect(InetSocketAddress address) throws IOException {
         SocketChannel channel = SocketChannel.open();
         try (channel) {
             channel.socket().connect(address, TIMEOUT_MILLIS);
-            return true;
+            return Result.ACCEPTED;
+        } catch (ConnectException e) { // The kernel's own timeout would have this type too, but takes minutes.
+            return Result.REFUSED;
+        } catch (SocketTimeoutException | NoRouteToHostException e) {
+            return Result.SILENT;
         } catch (IOException e) {
-            return false;
+            return Result.UNREACHABLE;
         }
     }
 }

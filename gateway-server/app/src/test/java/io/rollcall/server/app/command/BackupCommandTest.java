@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.server.store.backup.BackupStamp;
 import io.rollcall.server.store.backup.Backups;
 import io.rollcall.server.store.sqlite.SqliteStore;
+import io.rollcall.server.tenant.identity.EnrollmentRestore;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -113,7 +114,7 @@ class BackupCommandTest {
         Clock later = Clock.offset(Clock.systemUTC(), Duration.ofDays(3));
 
         try (Backups restorer = Backups.of(newHost, later, new SecureRandom())) {
-            restorer.restore(backup, (records, restore) -> records);
+            restorer.restore(backup, new EnrollmentRestore(null, true));
         }
 
         assertThat(new BackupStamp(newHost).read()).isPresent().isEqualTo(new BackupStamp(data).read());

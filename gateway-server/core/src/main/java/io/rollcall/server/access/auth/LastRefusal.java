@@ -13,9 +13,17 @@ import java.time.Instant;
  * @param cause a {@link Refusal}, or the reason for a failed handshake or a refused enrollment
  * @param address the caller's address, or empty if the address must be hidden from the namespace's users
  * @param serial the serial number of the caller's certificate in hex, or empty if it is unknown
+ * @param key the fingerprint of the caller's key if that key was refused, and otherwise empty
  */
 public record LastRefusal(
-        Stage stage, Enum<?> cause, String message, Evidence evidence, String address, String serial, Instant at) {
+        Stage stage,
+        Enum<?> cause,
+        String message,
+        Evidence evidence,
+        String address,
+        String serial,
+        String key,
+        Instant at) {
     private static final int MAX_MESSAGE_LENGTH = 500;
 
     /** The stages at which the gateway can refuse a node, in the order in which a node passes them. */
@@ -23,7 +31,11 @@ public record LastRefusal(
         ENROLLMENT,
         CERTIFICATE,
         TOKEN,
-        REGISTRATION
+        REGISTRATION;
+
+        boolean checksCredentials() {
+            return this == CERTIFICATE || this == TOKEN;
+        }
     }
 
     /**
@@ -53,7 +65,7 @@ public record LastRefusal(
                         () -> new RefusedException.Diagnosis(refused.refusal(), String.valueOf(refused.getMessage())));
         Enum<?> cause = specific.cause();
         return new LastRefusal(
-                stageOf(cause), cause, specific.detail(), Evidence.VERIFIED, caller.address(), caller.serial(), at);
+                stageOf(cause), cause, specific.detail(), Evidence.VERIFIED, caller.address(), caller.serial(), "", at);
     }
 
     /**
@@ -77,6 +89,6 @@ public record LastRefusal(
      * refused.
      */
     public boolean isLockout() {
-        return isVerified() && (stage == Stage.CERTIFICATE || stage == Stage.TOKEN);
+        return isVerified() && stage.checksCredentials();
     }
 }

@@ -14,6 +14,7 @@ import io.rollcall.server.registry.RegistryListener;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -123,6 +124,14 @@ public final class LastRefusals implements RegistryListener {
         return tables(namespace)
                 .map(tables -> tables.nodesAfter(clock.instant().minus(MAX_AGE)))
                 .orElse(Set.of());
+    }
+
+    /** Returns each recent refusal of a node's certificate or token, at all levels of {@link Evidence}. */
+    public List<Map.Entry<NodeId, LastRefusal>> lockoutsOf(NamespaceName namespace) {
+        return tables(namespace).stream()
+                .flatMap(tables -> tables.lockouts().stream())
+                .filter(lockout -> isRecent(lockout.getValue()))
+                .toList();
     }
 
     public Optional<LastRefusal> ofJoinToken(NamespaceName namespace, String id) {
@@ -245,6 +254,18 @@ public final class LastRefusals implements RegistryListener {
                 }
             }));
             return nodes;
+        }
+
+        synchronized List<Map.Entry<NodeId, LastRefusal>> lockouts() {
+            List<Map.Entry<NodeId, LastRefusal>> lockouts = new ArrayList<>();
+            byEvidence
+                    .values()
+                    .forEach(table -> table.forEach((subject, refusal) -> {
+                        if (subject instanceof NodeId node && refusal.stage().checksCredentials()) {
+                            lockouts.add(Map.entry(node, refusal));
+                        }
+                    }));
+            return lockouts;
         }
 
         synchronized List<LastRefusal> get(Object subject) {

@@ -1,5 +1,6 @@
 package io.rollcall.server.access.cert;
 
+import io.rollcall.protocol.KeyFingerprint;
 import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -16,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param claimedCaller the node, operator or reader that the SPIFFE ID names, or null if this gateway does not serve
  *     the ID's namespace
  * @param serial the serial number in hex
+ * @param key the fingerprint of the public key
  */
 public record PresentedCertificate(
-        String claimedId, @Nullable Caller claimedCaller, String subject, String issuer, String serial) {
+        String claimedId, @Nullable Caller claimedCaller, String subject, String issuer, String serial, String key) {
     private static final int MAX_NAME_LENGTH = 200;
     private static final int MAX_SERIAL_LENGTH = 64; // RFC 5280 §4.1.2.2 allows 40 hex digits.
 
@@ -32,7 +34,8 @@ public record PresentedCertificate(
                 claimedId != null && isServed ? claimedId.caller() : null,
                 subject(certificate),
                 Printable.line(certificate.getIssuerX500Principal().getName(), MAX_NAME_LENGTH),
-                Printable.line(CallIdentity.serial(certificate), MAX_SERIAL_LENGTH));
+                Printable.line(CallIdentity.serial(certificate), MAX_SERIAL_LENGTH),
+                KeyFingerprint.of(certificate.getPublicKey()));
     }
 
     /** Returns the namespace of {@link #claimedCaller}, or null if there is no such caller. */

@@ -6,17 +6,21 @@ import io.rollcall.protocol.FieldRules;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.EpochWait;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeQuery;
 import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.RemoveNode;
+import io.rollcall.v1.ProbeTarget;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -149,5 +153,25 @@ final class NodeFields {
 
     private static RefusedException invalid(String message) {
         return Refusal.BAD_FIELD.because(message);
+    }
+
+    /** Returns the incarnation number of each member that has accepted a probe. */
+    static Map<NodeId, Long> accepted(List<ProbeTarget> members) {
+        requireProbed("accepted", members.size());
+        Map<NodeId, Long> incarnations = new HashMap<>();
+        members.forEach(member -> incarnations.put(nodeId("accepted", member.getNodeId()), member.getIncarnation()));
+        return incarnations;
+    }
+
+    static Set<NodeId> refusing(List<Integer> ids) {
+        requireProbed("refusing_node_ids", ids.size());
+        return ids.stream().map(id -> nodeId("refusing_node_ids", id)).collect(Collectors.toSet());
+    }
+
+    private static void requireProbed(String field, int count) {
+        if (count > EpochWait.MAX_PROBED) {
+            throw Refusal.BAD_FIELD.because(
+                    field + ": " + count + " entries (expected: at most " + EpochWait.MAX_PROBED + ")");
+        }
     }
 }

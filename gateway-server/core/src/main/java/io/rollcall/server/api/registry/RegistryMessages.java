@@ -10,6 +10,7 @@ import io.rollcall.server.registry.ExpiredMember;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.Precautions;
 import io.rollcall.server.registry.RequestEpoch;
 import io.rollcall.server.registry.advice.EpochWaitAdvice;
 import io.rollcall.server.registry.leader.LeaderRegister;
@@ -109,7 +110,10 @@ public record RegistryMessages(Leases leases, Clock clock) {
                         .minus(Duration.between(leases.lastSeen(namespace, holder, now), now));
             } else if (left.isZero()) {
                 response.setProbeId(wait.probeId());
-                wait.toProbe().forEach(member -> response.addToProbe(probeTarget(member)));
+                Precautions precautions = result.state().bootstrap().precautions();
+                for (ExpiredMember member : wait.toProbe()) {
+                    response.addToProbe(probeTarget(member).setHasAccepted(precautions.wasReached(member.session())));
+                }
             }
             response.setWaitingFor(wait.waitingFor())
                     .setRemedy(EpochWaitAdvice.remedy(
@@ -123,7 +127,8 @@ public record RegistryMessages(Leases leases, Clock clock) {
         return ProbeTarget.newBuilder()
                 .setNodeId(member.session().node().value())
                 .setHost(member.host())
-                .setPort(member.port());
+                .setPort(member.port())
+                .setIncarnation(member.session().incarnation().number());
     }
 
     private static OptionalInt idOf(@Nullable Session session) {

@@ -11,6 +11,7 @@ import io.rollcall.server.base.error.DeferredRefusal;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.error.Replies;
+import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
@@ -23,6 +24,7 @@ import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeQuery;
 import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.RateLimitedCommand;
+import io.rollcall.server.registry.RecordProbes;
 import io.rollcall.server.registry.RegisterNode;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RemoveNode;
@@ -51,6 +53,7 @@ import io.rollcall.v1.ResetBootstrapResponse;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -214,11 +217,23 @@ public record RegistryService(
         Duration connected = Duration.ofMillis(NodeFields.atLeast("connected_ms", request.getConnectedMs(), 0));
         BootstrapPolicy policy = quotas.bootstrapPolicy(namespace);
         requireWithinRate();
+        Map<NodeId, Long> reached = NodeFields.accepted(request.getAcceptedList());
         RequestEpoch command = new RequestEpoch(
-                caller.node(), request.getIncarnation(), connected, request.getProbeId(), policy, clock.instant());
+                caller.node(),
+                request.getIncarnation(),
+                connected,
+                reached.isEmpty() ? request.getProbeId() : 0,
+                NodeFields.refusing(request.getRefusingNodeIdsList()),
+                policy,
+                clock.instant());
+        NamespaceRegistry served = registry.of(namespace);
+        CallIdentity identity = CurrentCall.identity();
+        CompletableFuture<?> recorded = reached.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : served.submit(identity, new RecordProbes(caller.node(), reached, clock.instant()));
         Replies.send(
                 reply,
-                submit(command),
+                recorded.thenCompose(done -> served.submit(identity, command)),
                 result -> envelope.stamp(lists.messages().epochWait(namespace, result), result.state())
                         .build(),
                 listExecutor);

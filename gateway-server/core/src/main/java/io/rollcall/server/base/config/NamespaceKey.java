@@ -98,8 +98,8 @@ public final class NamespaceKey<T> {
                     "delete-when-idle",
                     null,
                     text -> wholeSeconds(text, "10s", "30d"),
-                    "Time without a lease, enrollment or renewal after which the gateway deletes the namespace, from 10s to"
-                            + " 30d.")
+                    "Time without a lease, enrollment, renewal or new join token after which the gateway deletes the namespace,"
+                            + " from 10s to 30d.")
             .onlyIn(MANAGED)
             .setBy(Setter.TEAM)
             .fixed();

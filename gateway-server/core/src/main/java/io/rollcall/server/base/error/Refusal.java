@@ -131,6 +131,11 @@ public enum Refusal {
     MEMORY_BUDGET_EXHAUSTED(Code.RESOURCE_EXHAUSTED),
     /** The gateway has no off-heap memory left. */
     OUT_OF_MEMORY(Code.RESOURCE_EXHAUSTED),
+    /**
+     * The gateway was restored, and gives no bootstrap grant while a cluster that the backup does not show may be
+     * running. Retry. The message states what ends the wait.
+     */
+    AWAITING_MEMBERS(Code.UNAVAILABLE),
     /** The namespace has been idle, and is about to be deleted. Retry, because the deletion may be canceled. */
     NAMESPACE_CLOSING(Code.UNAVAILABLE),
     /**

@@ -11,6 +11,8 @@ import io.rollcall.peer.HeartbeatOutcome.Outcome;
 import io.rollcall.peer.HeartbeatOutcomes;
 import io.rollcall.peer.NamespaceHeartbeatAges;
 import io.rollcall.peer.PeerServiceGrpc.PeerServiceImplBase;
+import io.rollcall.peer.RefusedNodes;
+import io.rollcall.peer.RefusedNodesReply;
 import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.error.Replies;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -18,10 +20,13 @@ import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.threads.OutOfMemory;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.Restored.RefusedNode;
+import io.rollcall.server.registry.UpdateRestored;
 import io.rollcall.server.registry.liveness.LeaseRenewer;
 import io.rollcall.server.registry.liveness.Leases;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -135,6 +140,19 @@ public final class ForwardedHeartbeatService extends PeerServiceImplBase {
     }
 
     @Override
+    public void reportRefusedNodes(RefusedNodes request, StreamObserver<RefusedNodesReply> reply) {
+        List<RefusedNode> refused = request.getNodesList().stream()
+                .map(node -> new RefusedNode(NodeId.of(node.getNodeId()), node.getKey()))
+                .toList();
+        Replies.send(
+                reply,
+                registry.of(new NamespaceName(request.getNamespace()))
+                        .submit(new UpdateRestored(
+                                refused, List.of(), false, registry.clock().instant())),
+                state -> RefusedNodesReply.getDefaultInstance());
+    }
+
+    @Override
     public void heartbeatAges(HeartbeatAgesRequest request, StreamObserver<HeartbeatAgesReply> reply) {
         Replies.send(reply, CompletableFuture.supplyAsync(this::heartbeatAges, workers), ages -> ages);
     }
@@ -168,7 +186,7 @@ public final class ForwardedHeartbeatService extends PeerServiceImplBase {
      */
     private CompletableFuture<HeartbeatOutcome> renew(ForwardedHeartbeat heartbeat) {
         NamespaceName namespace = new NamespaceName(heartbeat.getNamespace());
-        return renewer.renewAsOwner(namespace, NodeId.of(heartbeat.getNodeId()), heartbeat.getIncarnation())
+        return renewer.renewForwarded(namespace, NodeId.of(heartbeat.getNodeId()), heartbeat.getIncarnation())
                 .thenApply(renewal -> renewal.map(ForwardedHeartbeatService::accepted)
                         .orElseGet(() -> HeartbeatOutcome.newBuilder().setOutcome(Outcome.OUTCOME_NOT_FOUND))
                         .setRevision(registry.find(namespace)

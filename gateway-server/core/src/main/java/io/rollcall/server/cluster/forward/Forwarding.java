@@ -11,6 +11,7 @@ import io.rollcall.server.base.error.NoOwnerRetry;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.reload.Reloadable;
 import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.Restored.RefusedNode;
 import io.rollcall.server.registry.liveness.LeaseRenewer;
 import io.rollcall.server.registry.liveness.RemoteLeases;
 import java.util.List;
@@ -49,6 +50,12 @@ public interface Forwarding extends ActionHandler, AutoCloseable {
     default CompletableFuture<ActionOutcome> act(AdministratorAction action) {
         return CompletableFuture.failedFuture(NamespaceRegistry.notOwner());
     }
+
+    /**
+     * Tells the owner of a restored namespace which nodes this gateway refuses (B11). Never blocks. The report may be
+     * lost, so repeat it until the namespace's state shows it.
+     */
+    default void reportRefused(NamespaceName namespace, List<RefusedNode> nodes) {}
 
     /**
      * Returns the object through which this gateway renews the leases of nodes whose namespace another gateway owns.

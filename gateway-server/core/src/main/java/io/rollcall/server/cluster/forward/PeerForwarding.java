@@ -5,6 +5,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.rollcall.peer.ActionOutcome;
 import io.rollcall.peer.AdministratorAction;
+import io.rollcall.peer.RefusedNodes;
 import io.rollcall.server.access.expiry.ExpiringFile;
 import io.rollcall.server.access.transport.EventLoops;
 import io.rollcall.server.base.BasePart;
@@ -18,6 +19,7 @@ import io.rollcall.server.cluster.peer.PeerLink;
 import io.rollcall.server.cluster.peer.PeerNetwork;
 import io.rollcall.server.cluster.peer.ReplicaComparison;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.Restored.RefusedNode;
 import io.rollcall.server.registry.liveness.LeaseRenewer;
 import io.rollcall.server.registry.liveness.Leases;
 import io.rollcall.server.registry.liveness.RemoteLeases;
@@ -89,6 +91,14 @@ public final class PeerForwarding implements Forwarding {
     public CompletableFuture<ActionOutcome> act(AdministratorAction action) {
         statistics.recordForwarded(PeerStatistics.CallType.CONSOLE_ACTION);
         return new ActionForwarder(registry, network.links()).act(action);
+    }
+
+    @Override
+    public void reportRefused(NamespaceName namespace, List<RefusedNode> nodes) {
+        RefusedNodes.Builder report = RefusedNodes.newBuilder().setNamespace(namespace.value());
+        nodes.forEach(
+                node -> report.addNodesBuilder().setNodeId(node.id().value()).setKey(node.key()));
+        network.links().findOwner(namespace).ifPresent(owner -> owner.reportRefusedNodes(report.build()));
     }
 
     @Override

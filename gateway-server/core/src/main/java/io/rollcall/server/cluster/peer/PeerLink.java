@@ -21,6 +21,7 @@ import io.rollcall.peer.LatestChangesRequest;
 import io.rollcall.peer.PeerConsoleServiceGrpc;
 import io.rollcall.peer.PeerReplicaServiceGrpc;
 import io.rollcall.peer.PeerServiceGrpc;
+import io.rollcall.peer.RefusedNodes;
 import io.rollcall.server.base.error.RefusalStatus;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.registry.NamespaceRegistry;
@@ -139,6 +140,11 @@ public final class PeerLink implements AutoCloseable {
      */
     public void heartbeatAges(Consumer<HeartbeatAgesReply> onReply) {
         PeerServiceGrpc.newStub(channel).heartbeatAges(HeartbeatAgesRequest.getDefaultInstance(), polled(onReply));
+    }
+
+    /** Tells the peer which nodes of a restored namespace this gateway refuses. */
+    public void reportRefusedNodes(RefusedNodes nodes) {
+        PeerServiceGrpc.newStub(channel).reportRefusedNodes(nodes, polled(reply -> {}));
     }
 
     /** Requests the revisions of the latest changes that the peer has received from etcd. */

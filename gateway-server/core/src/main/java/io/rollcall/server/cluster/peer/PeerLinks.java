@@ -62,6 +62,14 @@ public final class PeerLinks implements AutoCloseable {
         return link(directory.ownerOf(namespace).orElseThrow(NamespaceRegistry::notOwner));
     }
 
+    /** Returns the existing connection to the namespace's owner, or empty if there is none. */
+    public Optional<PeerLink> findOwner(NamespaceName namespace) {
+        Optional<PeerAddress> owner = directory.ownerOf(namespace);
+        synchronized (this) {
+            return owner.map(links::get);
+        }
+    }
+
     /** Forwards an administrator's console action to the namespace's owner. See {@link PeerLink#act}. */
     public CompletableFuture<ActionOutcome> act(AdministratorAction action, ClientInterceptor interceptor) {
         try {

@@ -251,6 +251,9 @@ public record ClusterIssues(
 
     private String remedyFor(EpochWait wait, boolean isCreatorSilent) {
         String check = "check whether the awaited nodes are still running, and restore their connection to the gateway";
+        if (wait.kind() == EpochWait.Kind.RESTORE) {
+            return "readmit any refused nodes, or wait for the members to return";
+        }
         if (policy != BootstrapPolicy.ONCE || isCreatorSilent) {
             return check;
         }
@@ -282,6 +285,9 @@ public record ClusterIssues(
         if (holder != null) {
             return "without a heartbeat, that node's lease expires in " + secondsLeft(holder, lastSeen.apply(holder))
                     + " s";
+        }
+        if (wait.kind() == EpochWait.Kind.RESTORE) {
+            return "a new cluster starts only if no member returns, and no node is refused";
         }
         if (wait.kind() != EpochWait.Kind.PROBE) {
             return "the wait ends when a member that has the cluster's data returns";

@@ -2,11 +2,13 @@ package io.rollcall.server.registry.liveness;
 
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.NamespaceRegistry;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +30,14 @@ import org.jspecify.annotations.Nullable;
  * is thread-safe and never blocks.
  *
  * @param deferredExecutor completes the futures of {@link #renew} whose outcome was not known immediately
+ * @param onLegacyHeartbeat is called at the owner before it acknowledges a heartbeat without an incarnation, and must
+ *     not block
  */
-public record LeaseRenewer(Leases leases, RemoteLeases remoteLeases, Executor deferredExecutor) {
+public record LeaseRenewer(
+        Leases leases,
+        RemoteLeases remoteLeases,
+        Executor deferredExecutor,
+        BiConsumer<NamespaceName, Session> onLegacyHeartbeat) {
 
     /** A successful renewal of a session's lease, and the time of the heartbeat on this gateway's monotonic clock. */
     public record Renewal(RenewableSession session, long at) {}
@@ -53,7 +61,18 @@ public record LeaseRenewer(Leases leases, RemoteLeases remoteLeases, Executor de
         }
         Lease lease = owned.find(node, incarnationNumber);
         boolean isRenewed = lease != null && lease.renew(now) == Lease.RenewResult.RENEWED;
-        return isRenewed && owned.ownership().covers(now) ? lease : null;
+        if (!isRenewed || !owned.ownership().covers(now)) {
+            return null;
+        }
+        noteHeartbeat(namespace, owned, node, incarnationNumber);
+        return lease;
+    }
+
+    private void noteHeartbeat(NamespaceName namespace, NamespaceLeases owned, NodeId node, long incarnationNumber) {
+        Lease lease = incarnationNumber == 0 ? owned.find(node, 0) : null;
+        if (lease != null) {
+            onLegacyHeartbeat.accept(namespace, lease.session());
+        }
     }
 
     /**
@@ -71,14 +90,25 @@ public record LeaseRenewer(Leases leases, RemoteLeases remoteLeases, Executor de
                     .renew(namespace, node, incarnationNumber)
                     .thenApply(session -> session.map(it -> new Renewal(it, now)));
         }
+        noteHeartbeat(namespace, owned, node, incarnationNumber);
         CompletableFuture<Optional<Renewal>> outcome = renew(owned, node, incarnationNumber);
         return outcome.isDone() ? outcome : outcome.thenApplyAsync(renewal -> renewal, deferredExecutor);
     }
 
+    /** Like {@link #renewAsOwner}, for a heartbeat that another gateway has forwarded. */
+    public CompletableFuture<Optional<Renewal>> renewForwarded(
+            NamespaceName namespace, NodeId node, long incarnationNumber) {
+        NamespaceLeases owned = leases.find(namespace);
+        if (owned != null) {
+            noteHeartbeat(namespace, owned, node, incarnationNumber);
+        }
+        return renewAsOwner(namespace, node, incarnationNumber);
+    }
+
     /**
-     * Like {@link #renew}, but never forwards the request, because it has already been routed to the owner. The future
-     * fails if this gateway is not the owner. If the heartbeat has to wait for a commit, the future's callbacks may run
-     * on the registry's writer thread.
+     * Like {@link #renew}, for a request that has already been routed to the owner, such as a repeated registration. The
+     * future fails if this gateway is not the owner. If the renewal has to wait for a commit, the future's callbacks may
+     * run on the registry's writer thread.
      */
     public CompletableFuture<Optional<Renewal>> renewAsOwner(
             NamespaceName namespace, NodeId node, long incarnationNumber) {

@@ -188,6 +188,7 @@ final class AccessAudit implements IdentityListener, RefusalListener {
                             isSigned ? Evidence.SIGNED : Evidence.CLAIMED,
                             isSigned ? failure.address() : "",
                             presented.serial(),
+                            presented.key(),
                             clock.instant()));
         }
         String limitedAs = isSigned ? failure.reason().name() : "CERTIFICATE_REFUSED";

@@ -1,5 +1,6 @@
 package io.rollcall.server.store.audit;
 
+import com.google.common.base.Joiner;
 import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
@@ -8,6 +9,7 @@ import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.Departure;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.Precautions;
 import io.rollcall.server.registry.SessionEnd;
 import io.rollcall.server.registry.leader.LeaderRegister;
 import java.util.LinkedHashMap;
@@ -80,6 +82,16 @@ public final class ChangeFields {
         put("has_disks", bootstrap.hasDisks() ? true : null);
         put("run", bootstrap.run());
         put("listed_members", bootstrap.listedMembers());
+        Precautions precautions = bootstrap.precautions();
+        put("grant_received", precautions.isGrantReceived() ? true : null);
+        int reached = precautions.reachedMembers().size();
+        put("reached_members", reached == 0 ? null : reached);
+        bootstrap.restored().ifPresent(restored -> {
+            put("awaits_members", restored.isWaiting());
+            put(
+                    "refused_nodes",
+                    restored.refused().isEmpty() ? null : Joiner.on(',').join(restored.refusedIds()));
+        });
     }
 
     private void ended(SessionEnd end) {

@@ -4,8 +4,10 @@ import io.rollcall.file.OtherUserException;
 import io.rollcall.server.base.config.ConfigException;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.system.FileFailure;
 import io.rollcall.server.base.system.OwnerOnly;
+import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import io.rollcall.server.store.DataDirectory;
 import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.RestoreFilter;
@@ -28,7 +30,9 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Backs up and restores a gateway's store. Both operations return a report for the operator. Not thread-safe.
@@ -161,9 +165,13 @@ public record Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom
         RestoreRecord record = RestoreRecord.of(random, clock.instant(), backup.time(), verified.sha256());
         List<RawRecord> records = new ArrayList<>(filter.apply(backup.store().records(), record));
         records.add(record.toRaw());
+        Map<NamespaceName, StoredNamespace> namespaces =
+                new HashMap<>(backup.store().namespaces());
+        filter.mark(namespaces, records, random.nextLong() | 1, record.time())
+                .forEach((name, marked) -> namespaces.put(name, marked.appliedTo(namespaces.get(name))));
         DataDirectory lock = DataDirectory.lockForCommand(dataDir);
         try (lock) {
-            store.restore(new StoreContent(backup.store().namespaces(), records), record);
+            store.restore(new StoreContent(namespaces, records), record);
         }
         return describeRestore(backup, record.registry()) + resumeAlerts(backup.time());
     }
@@ -194,6 +202,7 @@ public record Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom
                 password changes and deletions. To find what you must repeat, read the audit log of each old gateway:
                   rollcall-gateway audit export OLD_DATA_DIR --since %1$s
                 If that directory has moved from SQLite to etcd, specify OLD_DATA_DIR/registry.db instead.
+                For one node timeout after the start, no node can bootstrap, so that running clusters can return.
                 The new registry id is %4$s. Start gateways on this store after all old gateways have stopped.""".formatted(backup.time(), store.name(), backup.summary(), registryId);
     }
 

@@ -8,6 +8,11 @@ import io.rollcall.etcd.RequestOp;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
 import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.MarkRestored.Marked;
+import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.RestoreFilter;
 import io.rollcall.server.store.RestoreRecord;
@@ -19,6 +24,7 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Operations on a whole registry in etcd, for the commands that run outside a gateway. Not thread-safe. */
@@ -71,7 +77,7 @@ public record EtcdRegistry(Etcd etcd, EtcdKeys keys) {
      * from confusing the reused numbers with revisions from before the restore.
      *
      * <p>The adoption also revokes the join tokens that are still usable, because they may have been used up or revoked
-     * since the snapshot (E2). That can take several transactions. The first transaction marks the registry as rolled
+     * since the snapshot (E2), and marks the namespaces as restored (B11). That can take several transactions. The first transaction marks the registry as rolled
      * back, and the last one removes the mark. If the adoption is interrupted, the mark remains, and every gateway
      * refuses the registry, even one that could not detect the restore itself (D3).
      *
@@ -85,7 +91,8 @@ public record EtcdRegistry(Etcd etcd, EtcdKeys keys) {
         KeyValue meta = etcd.get(keys.meta());
         requireRegistry();
         RestoreRecord restore = RestoreRecord.of(random, now, Instant.EPOCH, "");
-        filter.apply(records(Kind.NAMESPACE), restore);
+        List<RawRecord> namespaces = records(Kind.NAMESPACE);
+        filter.apply(namespaces, restore);
         try {
             // Along with the mark, write the key that holds the registry ID again, with the same value. Any write to
             // that key stops the gateways that are still running. If another process is also running adopt-restore, the
@@ -105,6 +112,15 @@ public record EtcdRegistry(Etcd etcd, EtcdKeys keys) {
                 commit(marked, batch);
             }
 
+            Snapshot snapshot = Snapshot.readWithoutHistory(etcd, keys);
+            for (Map.Entry<NamespaceName, Marked> namespace : filter.mark(
+                            snapshot.namespaces(), namespaces, random.nextLong() | 1, now)
+                    .entrySet()) {
+                if (!snapshot.damaged().containsKey(namespace.getKey())) {
+                    commit(marked, namespace.getKey(), namespace.getValue());
+                }
+            }
+
             RequestOp newId = Requests.put(keys.meta(), ByteString.copyFromUtf8(restore.registry()), 0);
             commit(marked, List.of(newId, Requests.delete(keys.rollbackMarker())));
         } catch (IOException e) {
@@ -112,6 +128,22 @@ public record EtcdRegistry(Etcd etcd, EtcdKeys keys) {
                     "adoption", e, "Run 'rollcall-gateway adopt-restore' again before you start a gateway");
         }
         return restore.registry();
+    }
+
+    /** Commits a namespace's changes in parts, each of which leaves a consistent state if the next one fails. */
+    private void commit(long idRevision, NamespaceName name, Marked changes) throws IOException {
+        NamespaceState state = changes.before();
+        for (List<LogEntry> part : Lists.partition(changes.entries(), EtcdRestore.MAX_BATCH_OPERATIONS)) {
+            List<RequestOp> puts = new ArrayList<>();
+            for (LogEntry entry : part) {
+                state = entry.change().applyTo(state);
+                if (entry.change() instanceof Change.NodeRemoved removal) {
+                    puts.add(StoredNode.put(keys, name, state, removal.node()));
+                }
+            }
+            puts.add(Requests.put(keys.commit(name), Commit.write(name, state, part), 0));
+            commit(idRevision, puts);
+        }
     }
 
     /**

@@ -107,8 +107,7 @@ public record EtcdRestore(Etcd etcd, EtcdKeys keys) {
             Set<NodeId> ids = new HashSet<>(state.endedSessions().byNode().keySet());
             state.nodes().values().forEach(node -> ids.add(node.id()));
             for (NodeId id : ids) {
-                puts.add(Requests.put(
-                        keys.node(name, id), StoredNode.of(state, id).write(name, id), 0));
+                puts.add(StoredNode.put(keys, name, state, id));
             }
             puts.add(Requests.put(keys.commit(name), Commit.write(name, state, List.of()), 0));
         }

@@ -1,5 +1,6 @@
 package io.rollcall.server.store.etcd;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.RangeRequest;
@@ -57,6 +58,17 @@ record Snapshot(
 
     /** @throws IOException if etcd is unreachable, or the registry has a newer format */
     static Snapshot read(Etcd etcd, EtcdKeys keys) throws IOException {
+        Snapshot current = readWithoutHistory(etcd, keys);
+        Map<NamespaceName, NamespaceState> states = Maps.transformValues(current.namespaces, StoredNamespace::state);
+        Map<NamespaceName, List<LogEntry>> histories = CommitHistory.read(etcd, keys, current.watched, states);
+        Map<NamespaceName, StoredNamespace> namespaces = new HashMap<>();
+        states.forEach((name, state) ->
+                namespaces.put(name, new StoredNamespace(state, histories.getOrDefault(name, List.of()))));
+        return new Snapshot(current.revision, current.watched, namespaces, current.damaged);
+    }
+
+    /** Like {@link #read}, but does not replay etcd's past revisions. */
+    static Snapshot readWithoutHistory(Etcd etcd, EtcdKeys keys) throws IOException {
         List<KeyValue> watched = new ArrayList<>();
         long revision = forEach(etcd, keys.watched(), 0, watched::add);
         FormatKey.requireNotTooNew(keys, watched);
@@ -84,10 +96,8 @@ record Snapshot(
                                 + keys.commit(namespace).toStringUtf8() + " is missing");
             }
         }
-        Map<NamespaceName, List<LogEntry>> histories = CommitHistory.read(etcd, keys, watched, states);
         Map<NamespaceName, StoredNamespace> namespaces = new HashMap<>();
-        states.forEach((name, state) ->
-                namespaces.put(name, new StoredNamespace(state, histories.getOrDefault(name, List.of()))));
+        states.forEach((name, state) -> namespaces.put(name, new StoredNamespace(state, List.of())));
         return new Snapshot(revision, watched, namespaces, damaged);
     }
 

@@ -1,6 +1,7 @@
 package io.rollcall.server.store.etcd;
 
 import com.google.protobuf.ByteString;
+import io.rollcall.etcd.RequestOp;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.NamespaceState;
@@ -24,6 +25,11 @@ record StoredNode(@Nullable Node node, List<SessionEnd> ended) {
     static StoredNode of(NamespaceState state, NodeId id) {
         return new StoredNode(
                 state.node(id).orElse(null), List.copyOf(state.endedSessions().of(id)));
+    }
+
+    /** Returns the operation that stores a node as it is in the given state. */
+    static RequestOp put(EtcdKeys keys, NamespaceName namespace, NamespaceState state, NodeId id) throws IOException {
+        return Requests.put(keys.node(namespace, id), of(state, id).write(namespace, id), 0);
     }
 
     /** Returns whether there is nothing to store. */

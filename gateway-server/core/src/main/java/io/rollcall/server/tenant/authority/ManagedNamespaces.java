@@ -6,6 +6,7 @@ import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.change.Administrator;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
+import io.rollcall.server.tenant.change.Conflicts;
 import io.rollcall.server.tenant.change.RandomIds;
 import io.rollcall.server.tenant.namespace.record.Authority;
 import io.rollcall.server.tenant.namespace.record.Issuance;
@@ -98,8 +99,27 @@ public record ManagedNamespaces(
         Instant now = clock.instant();
         Ref ref = new Ref(name.value(), RandomIds.next(random));
         List<Authority> first = List.of(keys.create(ref, 1, trustDomain.get(), now));
-        Issuance issued = new Issuance(by.name(), now, first, now, null);
+        Issuance issued = new Issuance(by.name(), now, first, now, null, null);
         return new NamespaceRecord(ref.name(), ref.id(), 0, null, Source.API, settings, issued, null);
+    }
+
+    /**
+     * Restarts the idle time of a throwaway namespace (E7), and does nothing for other namespaces. A deletion succeeds
+     * only if the record is unchanged, so the namespace lasts for another idle time once this method has returned.
+     *
+     * @return false if the namespace has been deleted
+     */
+    public boolean restartIdleTime(Administrator by, ManagedNamespace namespace)
+            throws IOException, ChangeRefusedException {
+        return namespace.idleTime().isEmpty()
+                || Conflicts.retry(() -> {
+                    Optional<ManagedNamespace> latest =
+                            findLatest(namespace.name()).filter(it -> it.id().equals(namespace.id()));
+                    if (latest.isPresent()) {
+                        replace(latest.get(), latest.get().withIdleTimeRestarted(), by.conditions());
+                    }
+                    return latest.isPresent();
+                });
     }
 
     private void replace(ManagedNamespace previous, ManagedNamespace next, List<Change> conditions) throws IOException {

@@ -5,6 +5,7 @@ import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.EndedSessions;
 import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Restored;
 import io.rollcall.server.registry.SessionEnd;
 import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.health.ClusterHealth;
@@ -59,6 +60,7 @@ public final class IdleRule {
         UNKNOWN,
         IN_USE,
         EXPECTS_MEMBERS,
+        REFUSES_NODES,
         SILENT,
         WAITING,
         DELETE
@@ -91,16 +93,17 @@ public final class IdleRule {
     /**
      * What the gateway knows about a namespace when it checks whether the namespace is idle.
      *
+     * @param idleRestarts see {@link ManagedNamespace#idleRestarts}
      * @param time the wall-clock time of the check. It is used only to tell whether certificates have expired, and not
      *     to measure the idle time.
      */
-    record Observation(ClusterHealth cluster, List<Certificate> certificates, Instant time) {
+    record Observation(ClusterHealth cluster, List<Certificate> certificates, long idleRestarts, Instant time) {
         static Observation of(
                 ClusterHealth cluster, ManagedNamespace namespace, EnrollmentState enrollment, Instant time) {
             if (cluster.state().liveCount() > 0) {
                 // A namespace with a live node is not idle, whatever its certificates are. Skip the scan of its
                 // identities, which would otherwise run every second.
-                return new Observation(cluster, List.of(), time);
+                return new Observation(cluster, List.of(), namespace.idleRestarts(), time);
             }
             List<Certificate> certificates = enrollment.identities().all(namespace.ref()).stream()
                     .filter(identity -> identity.revocation() == null)
@@ -110,7 +113,16 @@ public final class IdleRule {
                             enrollment.renewals().lastExpiry(namespace, identity, identity.renewedAt()),
                             identity.lifetimeIn(namespace)))
                     .toList();
-            return new Observation(cluster, certificates, time);
+            return new Observation(cluster, certificates, namespace.idleRestarts(), time);
+        }
+
+        /** Returns the nodes that may be running a cluster that the restored namespace does not know (B11). */
+        private List<Integer> refusedIds() {
+            return cluster.state()
+                    .bootstrap()
+                    .restored()
+                    .map(Restored::refusedIds)
+                    .orElse(List.of());
         }
 
         private Set<Map.Entry<IdentityName, Instant>> issuances() {
@@ -185,6 +197,7 @@ public final class IdleRule {
                 && later.liveCount() == 0
                 && earlier.bootstrap().epoch() == later.bootstrap().epoch()
                 && earlier.endedSessions().equals(later.endedSessions())
+                && before.idleRestarts() == after.idleRestarts()
                 && before.issuances().containsAll(after.issuances());
     }
 
@@ -195,6 +208,8 @@ public final class IdleRule {
             return Verdict.IN_USE;
         } else if (!seen.cluster().membersWithDisks().isEmpty()) {
             return Verdict.EXPECTS_MEMBERS;
+        } else if (!seen.refusedIds().isEmpty()) {
+            return Verdict.REFUSES_NODES;
         } else if (!seen.time().isAfter(seen.silentUntil())
                 || elapsed.sinceLeaseExpiry().compareTo(seen.gracePeriod()) < 0) {
             return Verdict.SILENT;
@@ -225,6 +240,9 @@ public final class IdleRule {
                                 + Issue.naming(seen.cluster().membersWithDisks())
                                 + ", whose data may be on disk. If that data is no longer needed, remove each expected"
                                 + " node, or delete the namespace.";
+                    case REFUSES_NODES ->
+                        "It stays because the restored gateway has refused " + Issue.naming(seen.refusedIds())
+                                + ", where a cluster may be running. If none is, reset or delete the namespace.";
                     case SILENT ->
                         "It stays at least until " + seen.silentUntil().truncatedTo(ChronoUnit.SECONDS)
                                 + ", when the certificates of its silent nodes expire, and for "
@@ -233,6 +251,6 @@ public final class IdleRule {
                     case WAITING, DELETE -> "It is idle now.";
                 };
         return "This namespace is deleted after " + Durations.format(idleTime)
-                + " without a lease, enrollment or renewal. " + state;
+                + " without a lease, enrollment, renewal or new join token. " + state;
     }
 }

@@ -6,6 +6,7 @@ import io.rollcall.server.access.auth.LastRefusal.Evidence;
 import io.rollcall.server.access.auth.LastRefusal.Stage;
 import io.rollcall.server.access.auth.LastRefusals;
 import io.rollcall.server.base.config.IdentityConfig;
+import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.Caller.NodeCaller;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -39,6 +40,7 @@ final class Attempt {
     private @Nullable IdentityName identity;
     private @Nullable String joinTokenId;
     private @Nullable String machineName;
+    private @Nullable Caller unknownNode;
 
     Attempt(String address) {
         this.address = address;
@@ -89,6 +91,12 @@ final class Attempt {
                 null);
     }
 
+    /** Records that the request claims to renew a node of a managed namespace, with a key that the gateway lacks. */
+    void claims(ManagedNamespace named, IdentityName name) {
+        name.nodeId()
+                .ifPresent(id -> unknownNode = new Caller.NodeCaller(new NamespaceName(named.name()), NodeId.of(id)));
+    }
+
     void concerns(IdentityName name) {
         identity = name;
     }
@@ -112,13 +120,20 @@ final class Attempt {
     /**
      * Remembers why the request was refused, so that operators can see why an enrollment fails. The refusal is saved
      * twice: as the latest one for the join token that the request presented, and as the latest one for the node that
-     * sent it. Saves nothing unless the request has been {@linkplain #provenFor proven} to belong to a namespace.
+     * sent it. Unless the request has been {@linkplain #provenFor proven} to belong to a namespace, saves only the
+     * {@linkplain #claims claim} of an unknown key, like that of an unknown certificate.
      */
     void remember(EnrollmentRefusedException refused, LastRefusals refusals, Instant now) {
+        if (unknownNode != null) {
+            String claim = "the gateway refused to renew an unknown key that names this node";
+            refusals.put(
+                    unknownNode,
+                    new LastRefusal(Stage.CERTIFICATE, refused.reason(), claim, Evidence.CLAIMED, "", "", key, now));
+        }
         NamespaceName proven = namespace();
         String message = String.valueOf(refused.getMessage());
         LastRefusal refusal =
-                new LastRefusal(Stage.ENROLLMENT, refused.reason(), message, Evidence.VERIFIED, address, "", now);
+                new LastRefusal(Stage.ENROLLMENT, refused.reason(), message, Evidence.VERIFIED, address, "", "", now);
         if (proven != null && joinTokenId != null) {
             refusals.put(proven, joinTokenId, refusal);
         }

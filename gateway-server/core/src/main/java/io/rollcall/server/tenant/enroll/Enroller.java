@@ -187,6 +187,8 @@ public record Enroller(
                     namespace.flatMap(found -> state.identities().findCachedKey(found.ref(), attempt.key()));
             if (known.isPresent()) {
                 IdentityRules.requireNotBlocked(known.get());
+            } else {
+                namespace.ifPresent(named -> attempt.claims(named, claimed));
             }
             String cause = known.isPresent()
                     ? "the identity was removed"

@@ -2,6 +2,7 @@ package io.rollcall.server.tenant.identity;
 
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.RestoreFilter;
 import io.rollcall.server.store.RestoreRecord;
@@ -16,10 +17,14 @@ import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class EnrollmentRestore implements RestoreFilter {
     private final @Nullable GatewayConfig config;
     private final boolean keepsTokens;
-    private final List<String> warnings = new ArrayList<>();
+    private final Set<String> warnings = new LinkedHashSet<>();
     private final SortedSet<String> listed = new TreeSet<>();
 
     /** @param config the configuration whose master key must match the data, or null to skip that check */
@@ -54,6 +59,14 @@ public final class EnrollmentRestore implements RestoreFilter {
             checkMasterKey(authorities);
         }
         return records.stream().map(record -> revokeIfUsable(record, restore)).toList();
+    }
+
+    @Override
+    public Map<NamespaceName, Long> firstRevisions(List<RawRecord> records) {
+        return records.stream()
+                .flatMap(record -> parse(record, Kind.NAMESPACE, NamespaceRecord.class).stream())
+                .filter(NamespaceRecord::isServed)
+                .collect(Collectors.toMap(record -> new NamespaceName(record.name()), NamespaceRecord::firstRevision));
     }
 
     private void checkMasterKey(List<Authority> authorities) throws IOException {

@@ -37,7 +37,7 @@ class LastRefusalsTest {
     private void refuse(NamespaceName namespace, int node, Evidence evidence) {
         refusals.put(
                 new NodeCaller(namespace, NodeId.of(node)),
-                new LastRefusal(Stage.TOKEN, Refusal.TOKEN_INVALID, "", evidence, "", "", clock.instant()));
+                new LastRefusal(Stage.TOKEN, Refusal.TOKEN_INVALID, "", evidence, "", "", "", clock.instant()));
     }
 
     private List<Evidence> kept(NamespaceName namespace, int node) {
@@ -65,7 +65,7 @@ class LastRefusalsTest {
     @Test
     void clockSkews_areBounded_andEndWithTheNextRenewalOrWithAge() {
         LastRefusal renewal =
-                new LastRefusal(Stage.ENROLLMENT, Refusal.INTERNAL, "", Evidence.VERIFIED, "", "", clock.instant());
+                new LastRefusal(Stage.ENROLLMENT, Refusal.INTERNAL, "", Evidence.VERIFIED, "", "", "", clock.instant());
         for (int node = 0; node <= LastRefusals.SPARE_CAPACITY; node++) {
             refusals.putClockSkew(new NodeCaller(ALPHA, NodeId.of(node)), renewal);
         }

@@ -60,7 +60,7 @@ class HeartbeatServiceTest {
                 Clock.systemUTC(),
                 System::nanoTime);
         service = new HeartbeatService(
-                new LeaseRenewer(leases, RemoteLeases.NONE, deferredTasks::add),
+                new LeaseRenewer(leases, RemoteLeases.NONE, deferredTasks::add, (name, session) -> {}),
                 NoOwnerRetry.NONE,
                 new HeartbeatMessages(
                         registry, duplicates, Optional.empty(), new ReplyEnvelope(registry.id(), registry.freshness())),

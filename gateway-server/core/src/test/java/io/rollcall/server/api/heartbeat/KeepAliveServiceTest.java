@@ -68,7 +68,7 @@ class KeepAliveServiceTest {
                         new Caller.NodeCaller(ALPHA, NODE_1),
                         lastHeartbeat,
                         new HeartbeatService(
-                                new LeaseRenewer(leases, RemoteLeases.NONE, deferredTasks::add),
+                                new LeaseRenewer(leases, RemoteLeases.NONE, deferredTasks::add, (name, session) -> {}),
                                 retry,
                                 new HeartbeatMessages(
                                         registry,

@@ -32,7 +32,8 @@ class LeaseRenewerTest {
     private final LeaseRenewer renewer = new LeaseRenewer(
             leases,
             (namespace, node, incarnation) -> CompletableFuture.completedFuture(Optional.of(remoteSession)),
-            Runnable::run);
+            Runnable::run,
+            (name, session) -> {});
 
     @BeforeEach
     void setUp() {

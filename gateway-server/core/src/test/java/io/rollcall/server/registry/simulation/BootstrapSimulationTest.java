@@ -6,10 +6,15 @@ import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.ApplyLeaseVerdicts;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.BootstrapPolicy;
+import io.rollcall.server.registry.EpochWait;
 import io.rollcall.server.registry.LeaseVerdict;
+import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.RemoveNode;
 import io.rollcall.server.registry.ResetBootstrap;
+import io.rollcall.server.registry.Restored;
+import io.rollcall.server.registry.Restored.RefusedNode;
+import io.rollcall.server.registry.UpdateRestored;
 import io.rollcall.server.registry.simulation.SimulatedMember.Storage;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,11 +25,12 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Simulates nodes that form a cluster while processes crash, disks and messages are lost, leases expire, the network
- * splits, addresses are reused, an operator resets the namespace, and the registry is lost. {@link SafetyChecker}
- * checks every step. After the faults have stopped, all nodes must serve in one cluster. With several runs, each
+ * splits, processes are paused, addresses are reused, an operator resets the namespace, and the registry is lost or
+ * restored from an older backup. {@link SafetyChecker} checks every step. After the faults have stopped, all nodes must serve in one cluster. With several runs, each
  * node moves on to its next run at its own pace, and that cluster must belong to the last run.
  *
  * <p>{@code -Drollcall.seeds} sets the number of trials, and {@code -Drollcall.seed} repeats one trial.
@@ -37,23 +43,43 @@ class BootstrapSimulationTest {
     @ParameterizedTest
     @CsvSource({"ONCE, true", "ONCE, false", "WHEN_EMPTY, false", "WHEN_EMPTY, true"})
     void b1_b3_b4_b7_exactlyOneClusterForms_despiteFaults(BootstrapPolicy policy, boolean hasDisks) {
-        simulate(SEEDS, policy, hasDisks, 0);
+        simulate(SEEDS, policy, hasDisks, 0, false);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ONCE, true", "ONCE, false", "WHEN_EMPTY, false", "WHEN_EMPTY, true"})
+    void b11_exactlyOneClusterForms_despiteRestoresOfOlderBackups(BootstrapPolicy policy, boolean hasDisks) {
+        simulate(SEEDS / 2, policy, hasDisks, 0, true);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void b1_aRestartedLegacyNode_doesNotCreateASecondCluster(BootstrapPolicy policy) {
+        long restartedHolders = seeds(SEEDS / 2)
+                .filter(seed -> new LegacyTrial(seed, policy).restartsTheHolder())
+                .count();
+        assertThat(restartedHolders).isGreaterThanOrEqualTo(Long.getLong("rollcall.seed") == null ? SEEDS / 20 : 0);
+    }
+
+    private static LongStream seeds(int count) {
+        Long seed = Long.getLong("rollcall.seed");
+        return seed == null ? LongStream.range(0, count) : LongStream.of(seed);
     }
 
     @Test
     void b10_nodesOfDifferentRuns_neverShareACluster_andAllReachTheLastRun() {
-        simulate(SEEDS / 5, BootstrapPolicy.WHEN_EMPTY, false, 3); // These trials are longer.
+        simulate(SEEDS / 5, BootstrapPolicy.WHEN_EMPTY, false, 3, false); // These trials are longer.
     }
 
     /** @param lastRun the number of named runs that follow the unnamed one */
-    private static void simulate(int seeds, BootstrapPolicy policy, boolean hasDisks, int lastRun) {
-        Long seed = Long.getLong("rollcall.seed");
-        long formed = (seed == null ? LongStream.range(0, seeds) : LongStream.of(seed))
-                .filter(each -> new Trial(each, policy, hasDisks, lastRun).formsCluster())
+    private static void simulate(
+            int seeds, BootstrapPolicy policy, boolean hasDisks, int lastRun, boolean hasRestores) {
+        long formed = seeds(seeds)
+                .filter(each -> new Trial(each, policy, hasDisks, lastRun, hasRestores).formsCluster())
                 .count();
         assertThat(formed)
                 .as("trials that met no exception to the guarantees")
-                .isGreaterThanOrEqualTo(seed == null ? seeds / 2 : 0);
+                .isGreaterThanOrEqualTo(Long.getLong("rollcall.seed") == null ? seeds / 2 : 0);
     }
 
     private static final class Trial {
@@ -66,8 +92,9 @@ class BootstrapSimulationTest {
         private final SafetyChecker checker;
         private final List<SimulatedMember> members = new ArrayList<>();
         private final List<SimulatedMember> stopped = new ArrayList<>();
+        private final List<NamespaceState> backups = new ArrayList<>();
 
-        Trial(long seed, BootstrapPolicy policy, boolean hasDisks, int lastRun) {
+        Trial(long seed, BootstrapPolicy policy, boolean hasDisks, int lastRun, boolean hasRestores) {
             this.seed = seed;
             this.lastRun = lastRun;
             this.hasDisks = hasDisks;
@@ -75,6 +102,8 @@ class BootstrapSimulationTest {
             this.gateway = new SimulatedGateway(policy, random);
             this.needsReset = policy == BootstrapPolicy.ONCE || hasDisks;
             this.checker = new SafetyChecker(gateway, needsReset);
+            checker.hasRestores = hasRestores;
+            backups.add(gateway.state);
             for (int id = 0, nodes = 2 + random.nextInt(3); id < nodes; id++) {
                 boolean isEligible = id == 0 || random.nextInt(6) > 0;
                 members.add(new SimulatedMember(
@@ -117,7 +146,11 @@ class BootstrapSimulationTest {
             } else {
                 switch (random.nextInt(8)) {
                     case 0, 1 -> member.session.step();
-                    case 2, 3, 4 -> runApplication(member);
+                    case 2, 3, 4 -> {
+                        if (!member.session.isPaused) {
+                            runApplication(member);
+                        }
+                    }
                     default -> gateway.deliver();
                 }
                 if (random.nextInt(gateway.state.isClusterGone() ? 3 : 30) == 0) {
@@ -125,7 +158,42 @@ class BootstrapSimulationTest {
                     member.requestEpoch(members, checker);
                 }
             }
+            followRestore();
             checker.check(before, checker.resets > resetsBefore, members);
+        }
+
+        /** Ends the wait after a restore once each process that can reach the gateway has done so. */
+        private void followRestore() {
+            Restored restored = gateway.state.bootstrap().restored().orElse(null);
+            if (restored == null) {
+                return;
+            }
+            members.forEach(member -> member.session.isWitness &=
+                    !member.session.isCutOff && !member.session.isEvicted && !member.session.hasEpochEnded);
+            boolean haveReturned = members.stream()
+                    .allMatch(member ->
+                            !member.session.isWitness || member.session.settledRegistry == gateway.registryId);
+            List<RefusedNode> readmitted = restored.refused().stream()
+                    .filter(node -> !members.get(node.id().value()).session.isUnknown)
+                    .filter(node -> gateway.state
+                            .live(node.id(), members.get(node.id().value()).session.incarnation)
+                            .isPresent())
+                    .toList();
+            boolean endsWait = haveReturned && random.nextInt(20) == 0;
+            gateway.commit(new UpdateRestored(List.of(), readmitted, endsWait, Instant.EPOCH));
+        }
+
+        private void restore() {
+            int index = random.nextInt(backups.size());
+            NamespaceState backup = backups.get(index);
+            backups.subList(index + 1, backups.size()).clear(); // They are no longer part of the registry's past.
+            gateway.restore(backup);
+            for (SimulatedMember member : members) {
+                member.session.isWitness = member.storage.hasBeenReady && member.session.memberOfEpoch != 0;
+                member.session.isUnknown = backup.endedSessions().of(member.id).isEmpty()
+                        && backup.node(member.id).isEmpty()
+                        && random.nextInt(3) == 0;
+            }
         }
 
         private void runApplication(SimulatedMember member) {
@@ -160,7 +228,10 @@ class BootstrapSimulationTest {
         }
 
         private void injectFault(SimulatedMember member) {
-            int kind = random.nextInt(56);
+            int kind = random.nextInt(62);
+            if (random.nextInt(4) == 0) {
+                backups.add(gateway.state);
+            }
             if (kind < 16) {
                 restart(member, kind < 2);
                 members.get(member.id.value()).session.isCutOff = random.nextInt(4) == 0;
@@ -178,10 +249,16 @@ class BootstrapSimulationTest {
             } else if (kind < (lastRun == 0 ? 40 : 37)) {
                 // With several runs, this fault is injected less often. Those trials have more epochs, so a lost
                 // registry more often leads to one of the cases that SafetyChecker exempts, which ends the trial.
-                gateway.loseRegistry();
-                checker.onRegistryLost();
-            } else if (kind < 46) {
+                if (checker.hasRestores) {
+                    restore();
+                } else {
+                    gateway.loseRegistry();
+                    checker.onRegistryLost();
+                }
+            } else if (kind < 46 || kind >= 56) {
                 member.session.isCutOff = !member.session.isCutOff;
+                member.session.isPaused = member.session.isCutOff && kind >= 56;
+                member.session.queuedConnections = 0;
                 expireIf(member, node -> member.session.isCutOff);
             } else if (kind < 52) {
                 member.session.isIsolated = !member.session.isIsolated;
@@ -193,7 +270,9 @@ class BootstrapSimulationTest {
         /** Repairs the network, and expires dead processes. If needed, an operator resets a cluster that is lost. */
         private void repair(SimulatedMember member) {
             member.session.isCutOff = false;
+            member.session.isPaused = false;
             member.session.isIsolated = false;
+            member.session.isUnknown = false;
             expireIf(member, node -> !node.session().incarnation().matches(member.session.incarnation));
             // The last run never ends, so a node that is still waiting for an earlier run would wait forever. Move it
             // on to its next run.
@@ -206,7 +285,26 @@ class BootstrapSimulationTest {
                     && gateway.state.bootstrap().confirmed()
                     && members.stream().noneMatch(each -> each.isEligible && holdsConfirmedCluster(each))) {
                 reset();
+            } else if (gateway.state
+                            .bootstrap()
+                            .restored()
+                            .filter(Restored::preventsGrant)
+                            .isPresent()
+                    && members.stream().noneMatch(each -> each.isEligible && each.storage.hasBeenReady)) {
+                reset(); // The refused nodes were not members.
+            } else if (hasServiceTakenProbedPort(member)) {
+                reset();
             }
+        }
+
+        /** A ready service at an expired member's address cannot be told from that member, so the nodes wait. */
+        private boolean hasServiceTakenProbedPort(SimulatedMember member) {
+            return !member.isEligible
+                    && member.storage.hasBeenReady
+                    && members.stream().noneMatch(each -> each.isEligible && each.storage.hasBeenReady)
+                    && EpochWait.in(gateway.state, gateway.policy).stream()
+                            .flatMap(wait -> wait.toProbe().stream())
+                            .anyMatch(expired -> expired.port() == member.session.port);
         }
 
         private void restart(SimulatedMember member, boolean deletesData) {

@@ -2,6 +2,7 @@ package io.rollcall.server.registry.simulation;
 
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Restored;
 import io.rollcall.server.registry.simulation.SimulatedMember.Cluster;
 import io.rollcall.server.registry.simulation.SimulatedMember.Storage;
 import java.util.HashMap;
@@ -22,12 +23,18 @@ import org.jspecify.annotations.Nullable;
  *   <li>A joining node reaches, at an outdated address, a restarted node that has created another cluster. A registry
  *       that was never lost refuses the joining node's ready report, because that cluster has another epoch.
  * </ol>
+ *
+ * <p>After a restore, the first two exceptions apply only if no ready member of the latest cluster has been running and
+ * able to reach the gateway (B11).
  */
 final class SafetyChecker {
     /** Whether one of the exceptions has occurred, after which nothing is guaranteed. */
     boolean isExempt;
 
     int resets;
+
+    /** Whether the registry is restored from backups instead of being lost. */
+    boolean hasRestores;
 
     /** The sessions that the request of the current step could not have detected, which B4 does not cover. */
     Set<Long> cutOffFromBoth = Set.of();
@@ -59,6 +66,28 @@ final class SafetyChecker {
         awaitsAdoption = !confirmed.isEmpty();
     }
 
+    /** Returns whether a restored registry lacks the latest cluster. */
+    private boolean isBehind(Bootstrap bootstrap) {
+        return !confirmed.isEmpty()
+                && (bootstrap.epoch() < confirmed.lastKey()
+                        || (bootstrap.epoch() == confirmed.lastKey() && !bootstrap.confirmed()));
+    }
+
+    private void checkRestore(Bootstrap after, boolean isOperatorAction, List<SimulatedMember> members) {
+        if (gateway.registryId > 0
+                && isBehind(after)
+                && after.restored().filter(Restored::preventsGrant).isEmpty()) {
+            require(
+                    isOperatorAction
+                            || members.stream()
+                                    .noneMatch(member -> member.isEligible
+                                            && member.session.isWitness
+                                            && member.storage.epoch == confirmed.lastKey()),
+                    "B11: a restored namespace gives no grant while an unknown cluster can reach the gateway");
+            isExempt = true;
+        }
+    }
+
     /** Called when {@code EPOCH_ENDED} makes a node discard its storage, or stop if it has been ready. */
     void onEpochEnded(Storage storage) {
         // A lost registry cannot confirm that a bootstrap node whose acknowledgment was lost had created the cluster.
@@ -77,12 +106,14 @@ final class SafetyChecker {
                         .activeMembers()
                         .allMatch(node -> Objects.equals(node.details().run(), after.run())),
                 "B10: all ready members belong to the epoch's run");
-        if (awaitsAdoption) {
+        if (hasRestores) {
+            checkRestore(after, isOperatorAction, members);
+        } else if (awaitsAdoption) {
             isExempt |= after.epoch() > confirmed.lastKey()
                     || (after.confirmed() && (!isAdopted || after.epoch() < confirmed.lastKey()));
             awaitsAdoption = !after.confirmed();
         }
-        boolean isReplaced = before.confirmed() && after.epoch() > before.epoch() && !isOperatorAction;
+        boolean isReplaced = before.confirmed() && after.epoch() > before.epoch() && !isOperatorAction && !isAdopted;
         for (SimulatedMember member : members) {
             Storage storage = member.storage;
             boolean hasJoinedAnother = !storage.isBootstrap

@@ -6,6 +6,7 @@ import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.Command;
 import io.rollcall.server.registry.Draft;
+import io.rollcall.server.registry.MarkRestored;
 import io.rollcall.server.registry.NamespaceState;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -79,8 +80,20 @@ final class SimulatedGateway {
     }
 
     void loseRegistry() {
-        state = NamespaceState.empty(Instant.EPOCH);
+        replaceRegistry(NamespaceState.empty(Instant.EPOCH));
+    }
+
+    void restore(NamespaceState backup) {
+        replaceRegistry(
+                MarkRestored.of(backup, 0, 1, Instant.EPOCH).orElseThrow().after());
+    }
+
+    private void replaceRegistry(NamespaceState next) {
+        state = next;
         registryId++;
-        processes.values().forEach(process -> process.isDismissed = true);
+        for (SimulatedSession process : processes.values()) {
+            process.isDismissed = true;
+            process.isReportedAsReached = false;
+        }
     }
 }

@@ -4,8 +4,10 @@ import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.EpochWait;
+import io.rollcall.server.registry.ExpiredMember;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.NodeRole;
+import io.rollcall.server.registry.RecordProbes;
 import io.rollcall.server.registry.ReportReady;
 import io.rollcall.server.registry.RequestEpoch;
 import io.rollcall.server.registry.simulation.SimulatedSession.Registration;
@@ -13,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
@@ -35,6 +38,8 @@ final class SimulatedMember {
 
     /** A cluster that a bootstrap node has created. A node that joins gets the cluster of its peer. */
     record Cluster(long id, @Nullable String run) {}
+
+    private static final int LISTEN_QUEUE = 2;
 
     final NodeId id;
     final boolean isEligible;
@@ -97,17 +102,27 @@ final class SimulatedMember {
 
     /** Follows the rules of the Java client's {@code EpochRequester}. The watch may lag, so any time is possible. */
     void requestEpoch(List<SimulatedMember> all, SafetyChecker checker) {
-        if (session.isRegistered && !session.isCutOff && isEligible && session.memberOfEpoch == 0 && !isRequesting) {
-            sendRequest(0, Set.of(), all, checker);
+        if (session.isRegistered
+                && !session.isCutOff
+                && !session.isUnknown
+                && isEligible
+                && session.memberOfEpoch == 0
+                && !isRequesting) {
+            sendRequest(0, Set.of(), Set.of(), all, checker);
         }
     }
 
     /** @param unreachable the incarnations of the processes that the network separated from this node at the probe */
-    private void sendRequest(long probeId, Set<Long> unreachable, List<SimulatedMember> all, SafetyChecker checker) {
+    private void sendRequest(
+            long probeId,
+            Set<NodeId> refusing,
+            Set<Long> unreachable,
+            List<SimulatedMember> all,
+            SafetyChecker checker) {
         isRequesting = true;
         Duration connected = session.hasWaited ? TestSettings.TIMING.nodeTimeout() : Duration.ZERO;
         RequestEpoch request =
-                new RequestEpoch(id, session.incarnation, connected, probeId, gateway.policy, Instant.EPOCH);
+                new RequestEpoch(id, session.incarnation, connected, probeId, refusing, gateway.policy, Instant.EPOCH);
         gateway.call(
                 () -> {
                     // Members that can reach the gateway return within a node timeout, so only a node that has waited
@@ -126,16 +141,52 @@ final class SimulatedMember {
                 refusal -> isRequesting = false);
     }
 
+    /** While there are faults, the probes sometimes follow the rules of the first release, which reports no details. */
     private void probe(EpochWait wait, List<SimulatedMember> all, SafetyChecker checker) {
+        boolean isOlderClient = !gateway.isReliable && random.nextInt(4) == 0;
         Set<Long> unreachable = new HashSet<>();
-        for (SimulatedMember other : all) {
-            if (other != this && (session.isIsolated || other.session.isIsolated)) {
-                unreachable.add(other.session.listedIncarnation);
-            } else if (wait.toProbe().stream().anyMatch(member -> member.port() == other.session.port)) {
+        Set<NodeId> refusing = new HashSet<>();
+        all.stream()
+                .filter(other -> other != this && (session.isIsolated || other.session.isIsolated))
+                .forEach(other -> unreachable.add(other.session.listedIncarnation));
+        for (ExpiredMember member : wait.toProbe()) {
+            SimulatedSession listener = all.stream()
+                    .map(other -> other.session)
+                    .filter(other -> other.port == member.port())
+                    .findAny()
+                    .orElse(null);
+            if (listener == null) {
+                refusing.add(member.session().node());
+            } else if (listener.isPaused && listener.queuedConnections == LISTEN_QUEUE) {
+                if (!listener.isReportedAsReached) {
+                    unreachable.add(listener.listedIncarnation); // Every report was lost, or came from an older client.
+                }
+            } else if (listener == session || !(session.isIsolated || listener.isIsolated)) {
+                listener.queuedConnections += listener.isPaused ? 1 : 0;
+                if (!isOlderClient) {
+                    reportReached(member, listener);
+                }
                 return;
             }
         }
-        sendRequest(wait.probeId(), unreachable, all, checker);
+        sendRequest(wait.probeId(), isOlderClient ? Set.of() : refusing, unreachable, all, checker);
+    }
+
+    private void reportReached(ExpiredMember member, SimulatedSession listener) {
+        long incarnation = member.session().incarnation().number();
+        RecordProbes report = new RecordProbes(id, Map.of(member.session().node(), incarnation), Instant.EPOCH);
+        gateway.call(
+                () -> {
+                    listener.isReportedAsReached |= listener.listedIncarnation == incarnation
+                            && gateway.state.live(member.session()).isEmpty()
+                            && gateway.state
+                                    .live(id)
+                                    .filter(self -> self.role() == NodeRole.JOINING)
+                                    .isPresent();
+                    return gateway.commit(report);
+                },
+                state -> {},
+                refusal -> {});
     }
 
     private boolean isListedAsUnready() {
@@ -167,7 +218,7 @@ final class SimulatedMember {
     }
 
     private void reportReady(Cluster cluster, SafetyChecker checker) {
-        if (isReporting || session.isCutOff || session.latest == null) {
+        if (isReporting || session.isCutOff || session.isUnknown || session.latest == null) {
             return;
         }
         isReporting = true;

@@ -7,7 +7,9 @@ import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.RegisterNode;
 import io.rollcall.server.registry.Registrations;
+import io.rollcall.server.registry.Restored.RefusedNode;
 import io.rollcall.server.registry.SessionEnd;
+import io.rollcall.server.registry.UpdateRestored;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,23 @@ final class SimulatedSession {
 
     /** Whether the process cannot reach the other nodes. */
     boolean isIsolated;
+
+    /** Whether the process is paused. It is then also cut off, and its kernel queues only a few connections. */
+    boolean isPaused;
+
+    int queuedConnections;
+
+    /** Whether the gateway has received a report that this process has accepted a probe. */
+    boolean isReportedAsReached;
+
+    /** Whether the node has enrolled after the restored backup, so that the gateway refuses its connections. */
+    boolean isUnknown;
+
+    /** Whether the process has run, and has been able to reach the gateway, ever since the last restore. */
+    boolean isWitness;
+
+    /** The last registry that has acknowledged the session, or refused it for a reason that a retry does not change. */
+    int settledRegistry;
 
     /** Whether the process stopped more than a node timeout ago, so that none of its requests is still in transit. */
     boolean isLongGone;
@@ -78,6 +97,12 @@ final class SimulatedSession {
         if (isCalling || isCutOff || isEvicted || hasEpochEnded) {
             return;
         }
+        if (isUnknown) {
+            List<RefusedNode> self = List.of(new RefusedNode(id, ""));
+            gateway.commit(new UpdateRestored(self, List.of(), false, Instant.EPOCH));
+            settledRegistry = gateway.registryId;
+            return;
+        }
         isCalling = true;
         long session = incarnation;
         if (isRegistered || isInDoubt) {
@@ -102,12 +127,17 @@ final class SimulatedSession {
                     if (isLongGone) {
                         throw Refusal.NOT_READY.because("the request was lost");
                     }
+                    if (request.memberOfEpoch() == memberOfEpoch
+                            && gateway.state.endedSessions().of(id, session).isEmpty()) {
+                        settledRegistry = gateway.registryId;
+                    }
                     RegisterNode.Registration reply = gateway.commit(request);
                     SimulatedSession previous = gateway.processes.put(id, this);
                     if (previous != null && previous != this) {
                         previous.isDismissed = true;
                     }
                     isDismissed = false;
+                    isReportedAsReached &= listedIncarnation == session;
                     listedIncarnation = session;
                     return new Registration(
                             session,
@@ -126,11 +156,12 @@ final class SimulatedSession {
     }
 
     private HeartbeatReply heartbeat(long session) {
+        boolean isLive = gateway.state.live(id, session).isPresent();
+        if (isLive) {
+            settledRegistry = gateway.registryId;
+        }
         return new HeartbeatReply(
-                gateway.state
-                        .live(id)
-                        .filter(node -> node.session().incarnation().matches(session))
-                        .isPresent(),
+                isLive,
                 gateway.state.bootstrap().epoch(),
                 gateway.state.endedSessions().of(id, session));
     }

@@ -91,7 +91,8 @@ class AccessAuditTest extends AuditTrailFixture {
                 claimed.isEmpty() ? null : new Caller.NodeCaller(new NamespaceName("alpha"), NodeId.of(1)),
                 "CN=node-1",
                 "CN=CA of alpha",
-                serial);
+                serial,
+                "");
         return new HandshakeFailure(reason, "127.0.0.1:4711", detail, presented);
     }
 

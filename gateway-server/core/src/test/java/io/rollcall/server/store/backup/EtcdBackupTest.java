@@ -19,6 +19,7 @@ import io.rollcall.server.store.etcd.EtcdRestore;
 import io.rollcall.server.store.etcd.Requests;
 import io.rollcall.server.store.etcd.StoreInternals;
 import io.rollcall.server.store.testing.ScriptedNamespace;
+import io.rollcall.server.tenant.identity.EnrollmentRestore;
 import io.rollcall.server.testing.SharedEtcd;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -58,7 +59,7 @@ class EtcdBackupTest {
 
     private String restore(Etcd client, BackupContent backup) throws IOException {
         return backups(client)
-                .restore(new ByteArrayInputStream(SampleData.archive(backup)), (records, restore) -> records);
+                .restore(new ByteArrayInputStream(SampleData.archive(backup)), new EnrollmentRestore(null, true));
     }
 
     private Backups backups(Etcd client) {

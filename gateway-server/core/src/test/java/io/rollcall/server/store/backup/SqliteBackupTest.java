@@ -17,6 +17,7 @@ import io.rollcall.server.store.sqlite.AuditDatabase;
 import io.rollcall.server.store.sqlite.Queries;
 import io.rollcall.server.store.sqlite.SqliteStore;
 import io.rollcall.server.store.sqlite.StoreCopy;
+import io.rollcall.server.tenant.identity.EnrollmentRestore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -53,7 +54,7 @@ class SqliteBackupTest {
     }
 
     private void restore(Path data, BackupContent backup) throws IOException {
-        backups(data).restore(new ByteArrayInputStream(SampleData.archive(backup)), (records, restore) -> records);
+        backups(data).restore(new ByteArrayInputStream(SampleData.archive(backup)), new EnrollmentRestore(null, true));
     }
 
     /** Opens the directory in the same order as a gateway. */

@@ -127,7 +127,7 @@ class EtcdRegistryTest {
         for (Executable use : List.<Executable>of(
                 () -> startGateway(etcd),
                 registry::read,
-                () -> registry.adopt(random, Instant.now(), (records, restore) -> records))) {
+                () -> registry.adopt(random, Instant.now(), new EnrollmentRestore(null, true)))) {
             assertThatThrownBy(use::execute).hasMessageContainingAll("oldest released format is 16", "new etcd-prefix");
         }
         assertThatThrownBy(() -> restore(Map.of())).hasMessageContaining("already has data");
@@ -144,7 +144,7 @@ class EtcdRegistryTest {
     void d3_anUnfinishedRestore_isNeitherBackedUpNorAdopted() throws IOException {
         beginRestore();
         assertThatThrownBy(registry::read).hasMessageContaining("has not finished");
-        assertThatThrownBy(() -> registry.adopt(random, Instant.now(), (records, restore) -> records))
+        assertThatThrownBy(() -> registry.adopt(random, Instant.now(), new EnrollmentRestore(null, true)))
                 .hasMessageContaining("has not finished");
     }
 
@@ -223,7 +223,7 @@ class EtcdRegistryTest {
         assertThatThrownBy(() -> restore(Map.of())).hasMessageContaining("already has data");
 
         SharedEtcd.get().ctl("put", keys.meta().toStringUtf8(), "0");
-        registry.adopt(random, Instant.now(), (records, restore) -> records);
+        registry.adopt(random, Instant.now(), new EnrollmentRestore(null, true));
         assertThat(startGateway(etcd)).containsOnlyKeys(new NamespaceName("alpha"));
     }
 

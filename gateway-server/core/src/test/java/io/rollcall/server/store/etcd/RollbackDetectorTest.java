@@ -19,6 +19,7 @@ import io.rollcall.server.registry.SteppedRegistry;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.testing.ScriptedNamespace;
+import io.rollcall.server.tenant.identity.EnrollmentRestore;
 import io.rollcall.server.testing.DiscardingAuditSink;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -123,7 +124,8 @@ class RollbackDetectorTest {
     }
 
     private void adopt() throws IOException {
-        new EtcdRegistry(etcd, new EtcdKeys(keys.prefix())).adopt(random, Instant.now(), (records, restore) -> records);
+        new EtcdRegistry(etcd, new EtcdKeys(keys.prefix()))
+                .adopt(random, Instant.now(), new EnrollmentRestore(null, true));
     }
 
     @Test

@@ -11,7 +11,9 @@ import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.RegisterNode;
 import io.rollcall.server.registry.RemoveNode;
 import io.rollcall.server.registry.ResetBootstrap;
+import io.rollcall.server.registry.Restored.RefusedNode;
 import io.rollcall.server.registry.SynchronousNamespace;
+import io.rollcall.server.registry.UpdateRestored;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.tenant.deletion.IdleRule.Certificate;
 import io.rollcall.server.tenant.deletion.IdleRule.Elapsed;
@@ -36,6 +38,7 @@ class IdleRuleTest {
     private Instant now = Instant.EPOCH;
     private Elapsed elapsed = Elapsed.ZERO;
     private boolean isCurrent = true;
+    private long idleRestarts;
     private Observation last = observation();
 
     /** The step "wait N" lets N minutes pass. The gateway observes the namespace only during a wait, and at the end. */
@@ -94,6 +97,10 @@ class IdleRuleTest {
             wait 59, current 0, wait 0, current 1, wait 60           | DELETE
             wait 59, pause 1, wait 59                                | WAITING
             step 999                                                 | WAITING
+            wait 59, restart 1, wait 59                              | WAITING
+            wait 59, restart 1, wait 60                              | DELETE
+            refuse 1, wait 999                                       | REFUSES_NODES
+            refuse 1, wait 999, reset 1, wait 60                     | DELETE
             """)
     void e7_aNamespaceIsDeletedOnlyWhenNothingCanStillUseIt(String history, Verdict expected) {
         for (String step : history.split(", ", -1)) {
@@ -123,6 +130,11 @@ class IdleRuleTest {
             case "forget" -> alpha.forget(number);
             case "reset" -> alpha.decide(new ResetBootstrap(true, 0, "", now));
             case "takeover" -> alpha.startBranch(number);
+            case "restart" -> idleRestarts += number;
+            case "refuse" -> {
+                alpha.restore(alpha.state());
+                alpha.decide(new UpdateRestored(List.of(new RefusedNode(NodeId.of(number), "")), List.of(), true, now));
+            }
             case "current" -> isCurrent = number == 1;
             case "step" -> now = now.plus(Duration.ofMinutes(number));
             case "pause" -> observeAfter(Duration.ofMinutes(number));
@@ -163,7 +175,10 @@ class IdleRuleTest {
 
     private Observation observation() {
         return new Observation(
-                new ClusterHealth(alpha.state(), isCurrent, now), List.copyOf(certificates.values()), now);
+                new ClusterHealth(alpha.state(), isCurrent, now),
+                List.copyOf(certificates.values()),
+                idleRestarts,
+                now);
     }
 
     private void observeAfter(Duration gap) {

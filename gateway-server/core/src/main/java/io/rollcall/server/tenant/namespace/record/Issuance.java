@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.namespace.record;
 
+import io.rollcall.server.store.records.AddedField;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,13 +15,15 @@ import org.jspecify.annotations.Nullable;
  * @param closingSince null unless a throwaway namespace is about to be deleted (E7). It is then the time at which the
  *     owning gateway began to check once more that the namespace is idle. No node can register, enroll or renew during
  *     that check.
+ * @param idleRestarts how often a request has restarted the idle time of a throwaway namespace (E7), or null for never
  */
 public record Issuance(
         String createdBy,
         Instant createdAt,
         List<Authority> authorities,
         Instant longerCredentialsUntil,
-        @Nullable Instant closingSince) {
+        @Nullable Instant closingSince,
+        @AddedField @Nullable Long idleRestarts) {
     public Issuance {
         if (authorities.stream().allMatch(ca -> ca.retiresAt() != null)) {
             throw new IllegalArgumentException("a managed namespace needs a CA that does not retire");

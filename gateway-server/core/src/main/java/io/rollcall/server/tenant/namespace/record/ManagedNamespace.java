@@ -8,6 +8,7 @@ import io.rollcall.server.base.config.NodeIdRange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -139,9 +140,31 @@ public record ManagedNamespace(String name, String id, NamespaceSettings setting
         return with(authorities(), issuance.longerCredentialsUntil(), time);
     }
 
+    /** See {@link Issuance#idleRestarts}. */
+    public long idleRestarts() {
+        return Objects.requireNonNullElse(issuance.idleRestarts(), 0L);
+    }
+
+    /** Returns a copy whose idle time starts over, and which is no longer about to be deleted. */
+    public ManagedNamespace withIdleTimeRestarted() {
+        Issuance restarted = new Issuance(
+                issuance.createdBy(),
+                issuance.createdAt(),
+                authorities(),
+                issuance.longerCredentialsUntil(),
+                null,
+                idleRestarts() + 1);
+        return new ManagedNamespace(name, id, settings, restarted);
+    }
+
     private ManagedNamespace with(List<Authority> cas, Instant longerCredentialsUntil, @Nullable Instant closingSince) {
-        Issuance next =
-                new Issuance(issuance.createdBy(), issuance.createdAt(), cas, longerCredentialsUntil, closingSince);
+        Issuance next = new Issuance(
+                issuance.createdBy(),
+                issuance.createdAt(),
+                cas,
+                longerCredentialsUntil,
+                closingSince,
+                issuance.idleRestarts());
         return new ManagedNamespace(name, id, settings, next);
     }
 

@@ -1,0 +1,139 @@
+package io.rollcall.server.api.registry;
+
+import io.rollcall.server.access.auth.LastRefusal;
+import io.rollcall.server.access.auth.LastRefusals;
+import io.rollcall.server.base.identity.IdentityName;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.cluster.forward.Forwarding;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.RegistryPart;
+import io.rollcall.server.registry.Restored;
+import io.rollcall.server.registry.Restored.RefusedNode;
+import io.rollcall.server.registry.UpdateRestored;
+import io.rollcall.server.registry.liveness.LeaseSweeper;
+import io.rollcall.server.tenant.identity.EnrollmentState;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows the nodes that return to a {@linkplain Restored restored} namespace (B11). Every gateway reports the nodes
+ * that it refuses. The owner stores them, removes those that have been readmitted, and ends the wait once all nodes have
+ * had time to return. Must be used by one thread at a time.
+ */
+public final class RestoreChecks {
+    public static final Duration INTERVAL = Duration.ofMillis(500);
+
+    private static final Logger log = LoggerFactory.getLogger(RestoreChecks.class);
+
+    private final Registry registry;
+    private final LeaseSweeper sweeper;
+    private final LastRefusals refusals;
+    private final EnrollmentState enrollment;
+    private final Forwarding forwarding;
+
+    /** The namespaces whose last command is still being committed. */
+    private final Set<NamespaceName> pending = ConcurrentHashMap.newKeySet();
+
+    public RestoreChecks(RegistryPart nodes, LastRefusals refusals, EnrollmentState enrollment, Forwarding forwarding) {
+        this.registry = nodes.registry();
+        this.sweeper = nodes.sweeper();
+        this.refusals = refusals;
+        this.enrollment = enrollment;
+        this.forwarding = forwarding;
+    }
+
+    /** Checks the restored namespaces. Does not wait for the changes to be committed. */
+    public void run() {
+        for (NamespaceRegistry namespace : registry.all()) {
+            NamespaceState state = namespace.state();
+            state.bootstrap().restored().ifPresent(restored -> check(namespace, state, restored));
+        }
+    }
+
+    private void check(NamespaceRegistry namespace, NamespaceState state, Restored restored) {
+        NamespaceName name = namespace.name();
+        // Read the time first. A node that is refused just before the wait ends is then stored with that end.
+        boolean endsWait = restored.isWaiting() && sweeper.hasCompleteNodeList(name);
+        List<RefusedNode> refused = refusals.lockoutsOf(name).stream()
+                .flatMap(lockout -> asEvidence(name, lockout, restored).stream())
+                .filter(node -> !restored.refused().contains(node) && !isReadmitted(name, node, state, restored))
+                .distinct()
+                .limit(Restored.MAX_REFUSED - restored.refused().size())
+                .toList();
+        if (!namespace.isOwner()) {
+            if (!refused.isEmpty()) {
+                forwarding.reportRefused(name, refused);
+            }
+            return;
+        }
+        List<RefusedNode> readmitted = restored.refused().stream()
+                .filter(node -> isReadmitted(name, node, state, restored))
+                .toList();
+        if ((endsWait || !refused.isEmpty() || !readmitted.isEmpty()) && pending.add(name)) {
+            namespace
+                    .submit(new UpdateRestored(
+                            refused, readmitted, endsWait, registry.clock().instant()))
+                    .whenComplete((after, failure) -> {
+                        pending.remove(name);
+                        if (failure != null) { // A failing store has its own alarm.
+                            log.debug(
+                                    "{}: cannot store the state of the restore; the next check retries", name, failure);
+                        }
+                    });
+        }
+    }
+
+    /**
+     * Returns the node if its refusal suggests that it got its credentials after the backup.
+     *
+     * <p>The backup may lack even the CA of such a node, and a client with an expired certificate only tries to renew
+     * it. The gateway then cannot verify the node's claim. Such claims count only while the namespace waits, so that a
+     * stranger cannot prevent a bootstrap later on.
+     */
+    private Optional<RefusedNode> asEvidence(
+            NamespaceName name, Map.Entry<NodeId, LastRefusal> lockout, Restored restored) {
+        NodeId id = lockout.getKey();
+        LastRefusal refusal = lockout.getValue();
+        ManagedNamespace managed = enrollment.namespaces().find(name.value()).orElse(null);
+        if (managed == null) {
+            return restored.isWaiting() ? Optional.of(new RefusedNode(id, "")) : Optional.empty();
+        }
+        // A node with an enrolled key renews its credentials by itself, and the backup knows any other stored key.
+        RefusedNode node = new RefusedNode(id, refusal.key());
+        boolean isUnknown = !node.key().isEmpty()
+                && !isEnrolled(name, node)
+                && enrollment
+                        .identities()
+                        .findCachedKey(managed.ref(), node.key())
+                        .isEmpty();
+        boolean counts = restored.isWaiting() || refusal.evidence() != LastRefusal.Evidence.CLAIMED;
+        return isUnknown && counts ? Optional.of(node) : Optional.empty();
+    }
+
+    /** Returns whether the node is back. While the namespace waits, a session from the backup does not show that. */
+    private boolean isReadmitted(NamespaceName name, RefusedNode refused, NamespaceState state, Restored restored) {
+        return (refused.key().isEmpty() || isEnrolled(name, refused))
+                && state.live(refused.id())
+                        .filter(node -> node.status() == NodeStatus.ACTIVE)
+                        .filter(node -> !restored.isWaiting() || node.joinedAt().isAfter(restored.at()))
+                        .isPresent();
+    }
+
+    private boolean isEnrolled(NamespaceName name, RefusedNode node) {
+        return enrollment
+                .identity(name.value(), IdentityName.node(node.id().value()))
+                .filter(identity -> identity.key().equals(node.key()))
+                .isPresent();
+    }
+}
