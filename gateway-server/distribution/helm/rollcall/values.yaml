@@ -87,6 +87,9 @@ persistence:
   # The data directory's name on the volume. Another name selects a new, empty directory, as for a restore. The chart
   # allows that change only together with "maintenance: true".
   directory: data
+  # From the release's first upgrade on, a gateway on SQLite refuses to start if its store is missing. A tool that only
+  # renders the chart, such as Argo CD, never upgrades it. With such a tool, set this to true after the first start.
+  expectStore: false
   size: 5Gi
   # Defaults to the cluster's default storage class. Do not use a network file system such as NFS.
   storageClass: ""

@@ -70,6 +70,24 @@ persistence.directory={{ .Values.persistence.directory }}
 {{- end -}}
 {{- end }}
 
+{{/*
+Not empty if a gateway on SQLite must refuse an empty data directory. A gateway cannot write to its ConfigMap, so the
+release's first upgrade records that. The exception is an upgrade that repairs an installation whose pod has not become
+ready, because that gateway may still have to create its store.
+*/}}
+{{- define "rollcall.expectsStore" -}}
+{{- $name := include "rollcall.name" . -}}
+{{- if .Values.persistence.expectStore -}}
+true
+{{- else if .Release.IsUpgrade -}}
+  {{- $wasExpected := hasKey (lookup "v1" "ConfigMap" .Release.Namespace $name | dig "data" dict) "expect-store" -}}
+  {{- $gateways := lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
+  {{- if or $wasExpected (not $gateways) (dig "status" "readyReplicas" 0 $gateways) -}}
+true
+  {{- end -}}
+{{- end -}}
+{{- end }}
+
 {{/* A checksum of the settings that a running gateway cannot reload. */}}
 {{- define "rollcall.restartChecksum" -}}
 {{- $settings := .Files.Get "settings.yaml" | fromYaml -}}

@@ -66,6 +66,12 @@ volumeMounts:
           name: {{ $configMap }}
           items:
             - {key: gateway.yaml, path: gateway.yaml}
+      # The key is optional, so that adding it does not restart the pods. The check's ConfigMap never has it.
+      - configMap:
+          name: {{ $configMap }}
+          optional: true
+          items:
+            - {key: expect-store, path: expect-store}
       {{- if not .Values.tlsSecret }}
       {{- include "rollcall.secretFiles" (list .Values.enrollment.secret "enrollment" "master.key" "ca.pem" "ca-key.pem") | nindent 6 }}
       {{- else if .Values.enrollment.secret }}

@@ -8,5 +8,8 @@ metadata:
 data:
   # The hook in check.yaml compares the next revision's store with this one.
   store: {{ include "rollcall.store" . | quote }}
+  {{- if include "rollcall.expectsStore" . }}
+  expect-store: ""
+  {{- end }}
   gateway.yaml: |
     {{- include "rollcall.config" . | nindent 4 }}

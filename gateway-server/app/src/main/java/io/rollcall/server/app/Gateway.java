@@ -29,6 +29,7 @@ import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.store.DataDirectory;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.store.sqlite.ExpectedStore;
 import io.rollcall.server.store.sqlite.SqliteLibrary;
 import io.rollcall.server.tenant.TenantPart;
 import io.rollcall.server.tenant.deletion.DeletionService;
@@ -87,6 +88,7 @@ public final class Gateway implements AutoCloseable {
     private Gateway(GatewayConfig config, Dependencies dependencies, Lifecycle lifecycle) throws IOException {
         Clock clock = dependencies.clock;
         DataDirectory data = lifecycle.register(DataDirectory.lock(config.get(Setting.DATA_DIR)));
+        Cluster.requireExpectedStore(config);
         ConsoleChanges changes = new ConsoleChanges();
         Alarms alarms = new Alarms(clock, changes::reported);
         ServingState serving = new ServingState(alarms);
@@ -96,6 +98,7 @@ public final class Gateway implements AutoCloseable {
         ReloadOrder reloadOrder = new ReloadOrder(base, OwnCertificates.issue(config, clock));
 
         Cluster cluster = lifecycle.register(Cluster.open(base, data.path()));
+        ExpectedStore.endFirstStart(config);
         RegistryStore store =
                 dependencies.storeDecorator.apply(cluster.storage().registry());
         RecordStore records =

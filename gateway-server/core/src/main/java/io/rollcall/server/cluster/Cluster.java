@@ -10,6 +10,7 @@ import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.liveness.Leases;
 import io.rollcall.server.store.audit.Audit;
+import io.rollcall.server.store.sqlite.ExpectedStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -42,6 +43,13 @@ public interface Cluster extends Reloadable, AutoCloseable {
             try (resources) {
                 throw e;
             }
+        }
+    }
+
+    /** Throws if the configuration expects an SQLite store that the data directory lacks. Changes nothing. */
+    static void requireExpectedStore(GatewayConfig config) throws IOException {
+        if (config.isEmbedded()) {
+            ExpectedStore.requireNotLost(config);
         }
     }
 

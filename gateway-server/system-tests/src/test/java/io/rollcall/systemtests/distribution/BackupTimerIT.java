@@ -62,6 +62,7 @@ class BackupTimerIT {
 
         host.sh("systemctl stop rollcall-gateway; rm -r /var/lib/rollcall/*");
         assertThat(timerState()).isEqualTo("inactive");
+        assertThatTheServiceRefusesToStart();
         assertThat(host.sh("runuser -u rollcall -- rollcall-gateway restore " + backup))
                 .contains("1 namespace", "1 enrolled key");
         startGateway();
@@ -70,6 +71,19 @@ class BackupTimerIT {
 
         assertThat(host.sh("dpkg --purge rollcall")).contains("Keeping " + BACKUPS);
         assertThat(host.path(backup)).isNotEmptyFile();
+    }
+
+    /** The service runs in its sandbox, so this also shows that its first start could write to expect-store. */
+    private void assertThatTheServiceRefusesToStart() throws Exception {
+        host.sh("""
+                rm -r /var/lib/rollcall
+                rollcall-gateway init --dns-name 127.0.0.1
+                systemctl start rollcall-gateway
+                """);
+        await().pollInterval(Duration.ofMillis(500))
+                .untilAsserted(() -> assertThat(host.sh("journalctl -u rollcall-gateway"))
+                        .contains("registry.db is missing, but the configuration expects a store"));
+        host.sh("systemctl stop rollcall-gateway");
     }
 
     /** Simulates a night in which the machine was off, so that the timer runs the missed backup immediately. */

@@ -55,6 +55,24 @@ class ContainerGuideIT {
         for (String tenant : tenants) {
             host.run("rollcall doctor --credentials " + tenant);
         }
+
+        host.run("podman stop --time 120 gateway");
+        assertThat(startWithoutTheDataVolume("rw")).contains("expects a store (/etc/rollcall/expect-store)");
+    }
+
+    @Test
+    void aReadOnlyConfiguration_cannotRecordTheFirstStart_soItPermitsNone() throws Exception {
+        host.run(guideCommands().substring(0, guideCommands().indexOf("podman run --detach")));
+
+        assertThat(startWithoutTheDataVolume("ro")).contains("only if it is writable", "registry.db.create");
+    }
+
+    /** Returns the output of a gateway that is expected to exit. */
+    private String startWithoutTheDataVolume(String configMode) throws Exception {
+        return String.join("\n", host.run("""
+                ! podman run --rm --timeout 120 --network none --volume rollcall-config:/etc/rollcall:%s \\
+                  localhost/rollcall:%s 2>&1
+                """.formatted(configMode, Distribution.VERSION)));
     }
 
     /** The chart's maintenance mode runs this command, and the operator then executes the restore beside it. */
@@ -67,9 +85,13 @@ class ContainerGuideIT {
                 """.formatted(Distribution.VERSION))).anyMatch(line -> line.contains(Distribution.VERSION));
     }
 
-    private void startGateway() throws Exception {
+    private static String guideCommands() {
         String commands = GuideText.section("production.md", "In a container").split("```.*\n")[1];
-        host.run(commands.replace("VERSION", Distribution.VERSION));
+        return commands.replace("VERSION", Distribution.VERSION);
+    }
+
+    private void startGateway() throws Exception {
+        host.run(guideCommands());
         await().pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> assertThat(host.run("podman logs gateway"))
                 .anyMatch(line -> line.startsWith("Gateway ready:")));
     }

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +27,7 @@ class DebianPackageIT {
     private static final String ENABLED_UNIT = "/etc/systemd/system/multi-user.target.wants/rollcall-gateway.service";
     private static final String PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
     private static final String RELEASE = Distribution.VERSION.replace("-SNAPSHOT", "");
+    private static final String EXPECT_STORE = "/etc/rollcall/expect-store";
 
     @TempDir
     private Path dir;
@@ -77,6 +79,7 @@ class DebianPackageIT {
             gateway.shutDown();
         }
 
+        assertThat(host.path(EXPECT_STORE)).doesNotExist();
         sh("echo JAVA_OPTS=-Xmx1g >>/etc/default/rollcall-gateway");
         String edited = sh("cat /etc/rollcall/gateway.yaml /etc/default/rollcall-gateway");
         assertThat(upgrade()).doesNotContain("systemctl enable");
@@ -87,6 +90,8 @@ class DebianPackageIT {
             assertThat(NodeCalls.listed(node)).containsExactly(1);
             gateway.shutDown();
         }
+
+        assertThatAnEmptyDataDirectoryIsRefused();
 
         sh("dpkg --remove rollcall");
         assertThat(host.path("/usr/share/rollcall")).doesNotExist();
@@ -124,6 +129,42 @@ class DebianPackageIT {
                     .contains("Using the configuration in /etc/rollcall/gateway.yaml");
             gateway.shutDown();
         }
+        assertThatAnEmptyDataDirectoryIsRefused();
+    }
+
+    @Test
+    void anUpgrade_expectsAStore_onlyIfTheConfiguredDirectoryHasOne() throws Exception {
+        // Without the script for the class-data archive, each run of postinst is quick.
+        sh("""
+                dpkg --unpack /tmp/rollcall.deb
+                ln -sf /bin/true /usr/share/rollcall/lib/create-class-archive
+                dpkg --configure rollcall
+                mkdir '/srv/used disk' /srv/unused /etc/rollcall/relative
+                touch '/srv/used disk/registry.db' /etc/rollcall/relative/registry.db /var/lib/rollcall/registry.db
+                """);
+        Map<String, Boolean> isExpected = Map.of(
+                "data-dir: \"/var/lib/rollcall\"", true,
+                "data-dir:  '/srv/used disk'  # the second disk", true,
+                "data-dir: relative", true,
+                "data-dir: /srv/unused", false,
+                "# data-dir: /var/lib/rollcall", false);
+        for (Map.Entry<String, Boolean> row : isExpected.entrySet()) {
+            Files.writeString(host.path("/etc/rollcall/gateway.yaml"), row.getKey() + "\n");
+            sh("DPKG_MAINTSCRIPT_PACKAGE=rollcall /var/lib/dpkg/info/rollcall.postinst configure 0.1");
+            assertThat(Files.deleteIfExists(host.path(EXPECT_STORE)))
+                    .as(row.getKey())
+                    .isEqualTo(row.getValue());
+        }
+    }
+
+    private void assertThatAnEmptyDataDirectoryIsRefused() throws Exception {
+        assertThat(sh("""
+                mount -t tmpfs -o mode=700,uid=rollcall tmpfs /var/lib/rollcall
+                timeout 120 runuser -u rollcall -- %s 2>&1 || echo exit $?
+                umount /var/lib/rollcall
+                """.formatted(unitSetting("ExecStart"))))
+                .contains("the configuration expects a store (" + EXPECT_STORE + ")")
+                .endsWith("exit 1");
     }
 
     @Test

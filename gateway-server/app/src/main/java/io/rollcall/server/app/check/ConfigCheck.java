@@ -118,7 +118,10 @@ public final class ConfigCheck {
         problems.check(SqliteLibrary::require);
         Path dataDir = config.get(Setting.DATA_DIR);
         problems.check(() -> DataDirectory.requireNotRootForOtherUser(dataDir));
-        problems.check(() -> DataDirectory.check(dataDir));
+        problems.check(() -> {
+            DataDirectory.check(dataDir);
+            Cluster.requireExpectedStore(config);
+        });
     }
 
     private void checkServerCertificate(TrustPolicies policies) {

@@ -1,6 +1,7 @@
 package io.rollcall.server.app.command;
 
 import io.rollcall.server.app.init.Installation;
+import io.rollcall.server.app.init.MountTable;
 import io.rollcall.server.base.system.UserPath;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param configDir the directory that {@code init} writes to
  * @param systemConfigDir the directory whose configuration applies if {@code configDir} has none
+ * @param mounts the file systems that hold these directories
  */
-record DefaultPaths(Path configDir, Path systemConfigDir, Path dataDir) {
+record DefaultPaths(Path configDir, Path systemConfigDir, Path dataDir, MountTable mounts) {
     private static final Path SYSTEM_CONFIG_DIR = Path.of("/etc/rollcall");
 
     static DefaultPaths ofThisProcess() {
@@ -28,7 +30,8 @@ record DefaultPaths(Path configDir, Path systemConfigDir, Path dataDir) {
      */
     static DefaultPaths of(String user, Map<String, String> environment, String accountHome) {
         if (user.equals("root")) {
-            return new DefaultPaths(SYSTEM_CONFIG_DIR, SYSTEM_CONFIG_DIR, Path.of("/var/lib/rollcall"));
+            return new DefaultPaths(
+                    SYSTEM_CONFIG_DIR, SYSTEM_CONFIG_DIR, Path.of("/var/lib/rollcall"), MountTable.OF_THIS_PROCESS);
         }
         Path home = absolutePath(environment.get("HOME"))
                 .orElseGet(() -> UserPath.of(accountHome).toAbsolutePath());
@@ -39,7 +42,8 @@ record DefaultPaths(Path configDir, Path systemConfigDir, Path dataDir) {
                 SYSTEM_CONFIG_DIR,
                 absolutePath(environment.get("XDG_STATE_HOME"))
                         .orElse(home.resolve(".local/state"))
-                        .resolve("rollcall"));
+                        .resolve("rollcall"),
+                MountTable.OF_THIS_PROCESS);
     }
 
     private static Optional<Path> absolutePath(@Nullable String variable) {

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -27,7 +28,10 @@ import picocli.CommandLine.Option;
             "",
             "The command creates gateway.yaml, the gateway's CA, the master key, and the credentials with which"
                     + " 'rollcall' administers the gateway. It never overwrites a file. Run it once for a gateway"
-                    + " cluster, and copy the files to the other gateways."
+                    + " cluster, and copy the files to the other gateways.",
+            "",
+            "With SQLite, only the gateway's first start creates a store. Later starts fail if the store is missing,"
+                    + " even if you repeat this command."
         },
         exitCodeList = {
             "0:the files were written, now or by an earlier run with the same arguments",
@@ -60,7 +64,7 @@ final class InitCommand extends Subcommand {
             names = "--data-dir",
             paramLabel = "DIR",
             description = "The gateway's data directory. Default: /var/lib/rollcall for root, otherwise"
-                    + " ~/.local/state/rollcall.")
+                    + " ~/.local/state/rollcall. Required if the default is on a network file system.")
     private @Nullable Path dataDir;
 
     @Option(
@@ -103,9 +107,20 @@ final class InitCommand extends Subcommand {
             out().println("The installation in " + installation.directory() + " already exists, and is unchanged.");
             return;
         }
+        if (dataDir == null) {
+            requireLocalDisk(defaults);
+        }
         installation.write(Clock.systemUTC(), new SecureRandom());
         printFiles(installation);
         printNextSteps(installation, installation.directory().equals(defaults.configDir()));
+    }
+
+    private void requireLocalDisk(DefaultPaths defaults) throws IOException {
+        Optional<String> type = defaults.mounts().networkTypeOf(defaults.dataDir());
+        if (type.isPresent()) {
+            throw usageError("the default data directory " + defaults.dataDir() + " is on a network file system ("
+                    + type.get() + "), where SQLite can lose data; pass --data-dir with a directory on a local disk");
+        }
     }
 
     private String host(String name) {
@@ -147,6 +162,7 @@ final class InitCommand extends Subcommand {
                   ca-key.pem    secret: the key of that CA
                   master.key    secret: the key that encrypts the CAs of the namespaces
                   admin.json    secret: the administrator's credentials for 'rollcall', valid for %d days
+                  expect-store  keeps the gateway from replacing a lost store with an empty one
 
                 Keep a copy of this directory in a safe place, apart from your backups. Backups do not contain
                 these files. If you lose them, every node has to enroll again.

@@ -4,13 +4,9 @@ import io.rollcall.file.DurableFiles;
 import io.rollcall.server.base.system.FileFailure;
 import io.rollcall.server.base.system.OwnerOnly;
 import java.io.IOException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
@@ -21,7 +17,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 
 /** Creates files in a configuration directory, with permissions that do not depend on the umask. */
 record ConfigDirectory(Path path) {
@@ -36,14 +31,19 @@ record ConfigDirectory(Path path) {
         OWNER,
         /** The file's owner, and also the members of the {@link #serviceGroup} if the directory has one. */
         GATEWAY,
+        /** Like {@link #GATEWAY}, and these users may also write to the file. */
+        GATEWAY_WRITABLE,
         EVERYONE
     }
 
-    record NewFile(String name, String content, Readers readers) {
-        /** Omits the content, which may be a secret. */
-        @Override
-        public String toString() {
-            return name;
+    /** Writes a file's content. The file exists and is empty, and only its owner has access to it. */
+    interface Content {
+        void writeTo(Path file) throws IOException;
+    }
+
+    record NewFile(String name, Content content, Readers readers) {
+        NewFile(String name, String text, Readers readers) {
+            this(name, file -> Files.writeString(file, text), readers);
         }
     }
 
@@ -88,18 +88,16 @@ record ConfigDirectory(Path path) {
 
     private void create(NewFile file, Deque<Path> created) throws IOException {
         Path target = path.resolve(file.name());
-        try (FileChannel channel = FileChannel.open(
-                target, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OwnerOnly.file())) {
-            created.push(target);
-            Channels.newOutputStream(channel).write(file.content().getBytes(StandardCharsets.UTF_8));
-            channel.force(true);
-        }
+        created.push(Files.createFile(target, OwnerOnly.file()));
+        file.content().writeTo(target);
+        DurableFiles.force(target);
         Optional<GroupPrincipal> group = serviceGroup();
         if (file.readers() == Readers.EVERYONE) {
             Files.setPosixFilePermissions(target, PosixFilePermissions.fromString("rw-r--r--"));
-        } else if (file.readers() == Readers.GATEWAY && group.isPresent()) {
+        } else if (file.readers() != Readers.OWNER && group.isPresent()) {
             Files.getFileAttributeView(target, PosixFileAttributeView.class).setGroup(group.get());
-            Files.setPosixFilePermissions(target, PosixFilePermissions.fromString("rw-r-----"));
+            String mode = file.readers() == Readers.GATEWAY_WRITABLE ? "rw-rw----" : "rw-r-----";
+            Files.setPosixFilePermissions(target, PosixFilePermissions.fromString(mode));
         }
     }
 

@@ -15,6 +15,7 @@ import io.rollcall.server.base.config.PublicAddress;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.system.FileFailure;
 import io.rollcall.server.base.system.OwnerOnly;
+import io.rollcall.server.store.sqlite.ExpectedStore;
 import io.rollcall.server.tenant.authority.MasterKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -100,6 +101,7 @@ public record Installation(Path directory, List<String> hosts, Ports ports, Stri
                                 ADMIN,
                                 new AdminJson(consoleUrl(), ca.certificatePem()).withToken(token.secret()),
                                 Readers.OWNER),
+                        new NewFile(ExpectedStore.FILE, ExpectedStore::permitFirstStart, Readers.GATEWAY_WRITABLE),
                         new NewFile(CONFIG, gatewayYaml(token), Readers.EVERYONE)));
     }
 

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.hash.Hashing;
 import io.rollcall.server.access.cert.PemFile;
 import io.rollcall.server.admin.account.AdminToken;
+import io.rollcall.server.app.init.MountTable;
 import io.rollcall.server.base.config.ConfigReader;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.PublicAddress;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class InitCommandTest {
@@ -39,7 +41,8 @@ class InitCommandTest {
     @BeforeEach
     void chooseDirectories() {
         dir = root.resolve("home/.config/rollcall");
-        defaults = new DefaultPaths(dir, root.resolve("etc"), root.resolve("state: #1"));
+        defaults = new DefaultPaths(
+                dir, root.resolve("etc"), root.resolve("state: #1"), new MountTable(root.resolve("mounts")));
     }
 
     private CommandResult run(Object... arguments) {
@@ -110,7 +113,7 @@ class InitCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"gateway.yaml", "ca.pem", "ca-key.pem", "master.key", "admin.json"})
+    @ValueSource(strings = {"gateway.yaml", "ca.pem", "ca-key.pem", "master.key", "admin.json", "expect-store"})
     void writesNothingIfOneOfTheFilesExists_evenAsADanglingLink(String name) throws IOException {
         Path link = Files.createSymbolicLink(Files.createDirectories(dir).resolve(name), root.resolve("elsewhere"));
 
@@ -164,7 +167,7 @@ class InitCommandTest {
         assertThat(run("reset-admin-token").exit()).isNotZero();
         assertThat(yaml).hasContent(before.indent(2));
         assertThat(new ObjectMapper().readTree(file.toFile())).isEqualTo(admin);
-        assertThat(dir.toFile().list()).hasSize(5);
+        assertThat(dir.toFile().list()).hasSize(6);
     }
 
     @Test
@@ -177,6 +180,53 @@ class InitCommandTest {
         }
         Files.delete(dir.resolve("master.key"));
         assertThat(run("init", HOST).err()).startsWith("Nothing was written");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ROOT nfs4                    | nfs4
+            ROOT autofs, ROOT nfs        | nfs
+            ROOT/state:\\040#1 lustre     | lustre
+            / cifs                       | cifs
+            ROOT xfs                     |
+            ROOT autofs, ROOT ext4       |
+            ROOT ext4, / nfs             |
+            ROOT/state nfs               |
+            """)
+    void theDefaultDataDirectory_isRefusedOnANetworkFileSystem(String mounts, String refusedType) throws IOException {
+        Files.createDirectory(defaults.dataDir());
+        mount(mounts.split(", ", -1));
+
+        CommandResult result = run("init", HOST);
+
+        if (refusedType == null) {
+            assertThat(result.exit()).as(result.err()).isZero();
+        } else {
+            assertThat(result.exit()).isEqualTo(2);
+            assertThat(result.err()).contains("network file system (" + refusedType + ")", "pass --data-dir");
+            assertThat(dir).doesNotExist();
+        }
+    }
+
+    @Test
+    void aNetworkFileSystem_isFoundBehindALink_andIsAcceptedOnceTheUserHasChosenIt() throws IOException {
+        Path link = Files.createSymbolicLink(root.resolve("link"), Files.createDirectory(root.resolve("share")));
+        defaults = new DefaultPaths(dir, defaults.systemConfigDir(), link.resolve("new/data"), defaults.mounts());
+        mount("ROOT/share nfs4");
+
+        assertThat(run("init", HOST).err()).contains("network file system");
+        assertThat(run("init", HOST, "--data-dir", defaults.dataDir()).exit()).isZero();
+        assertThat(run("init", HOST).out()).contains("is unchanged");
+    }
+
+    /** @param mounts each a mount point and a type, in which ROOT stands for the test's directory */
+    private void mount(String... mounts) throws IOException {
+        StringBuilder table = new StringBuilder("/dev/sda1 / ext4 rw 0 0\n");
+        for (String mount : mounts) {
+            table.append("source %s rw 0 0\n"
+                    .formatted(mount.replace("ROOT", root.toRealPath().toString())));
+        }
+        Files.writeString(defaults.mounts().file(), table);
     }
 
     @Test
@@ -216,14 +266,16 @@ class InitCommandTest {
     @Test
     void theDefaultPaths_followTheXdgVariablesExceptForRoot() {
         Path etc = Path.of("/etc/rollcall");
+        MountTable mounts = MountTable.OF_THIS_PROCESS;
         Map<String, String> xdg = Map.of("HOME", "/h", "XDG_CONFIG_HOME", "/c", "XDG_STATE_HOME", "/s");
 
         assertThat(DefaultPaths.of("root", xdg, "/root"))
-                .isEqualTo(new DefaultPaths(etc, etc, Path.of("/var/lib/rollcall")));
+                .isEqualTo(new DefaultPaths(etc, etc, Path.of("/var/lib/rollcall"), mounts));
         assertThat(DefaultPaths.of("ana", xdg, "/a"))
-                .isEqualTo(new DefaultPaths(Path.of("/c/rollcall"), etc, Path.of("/s/rollcall")));
+                .isEqualTo(new DefaultPaths(Path.of("/c/rollcall"), etc, Path.of("/s/rollcall"), mounts));
         assertThat(DefaultPaths.of("ana", Map.of("HOME", "/h", "XDG_CONFIG_HOME", "relative"), "/a"))
-                .isEqualTo(new DefaultPaths(Path.of("/h/.config/rollcall"), etc, Path.of("/h/.local/state/rollcall")));
+                .isEqualTo(new DefaultPaths(
+                        Path.of("/h/.config/rollcall"), etc, Path.of("/h/.local/state/rollcall"), mounts));
         assertThat(DefaultPaths.of("ana", Map.of(), "/a").configDir()).isEqualTo(Path.of("/a/.config/rollcall"));
     }
 }

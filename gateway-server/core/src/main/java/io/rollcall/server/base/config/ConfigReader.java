@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigReader {
     private static final String NAMESPACES = "namespaces";
 
+    private final Optional<Path> directory;
     private final ConfigFile file;
     private final Map<String, String> options;
     private final boolean isGenerated;
@@ -36,6 +37,8 @@ public final class ConfigReader {
     private final Map<NamespaceName, NamespaceSettings> ownSettings = new HashMap<>();
 
     private ConfigReader(ConfigSource source) {
+        this.directory =
+                Optional.ofNullable(source.file()).map(Path::toAbsolutePath).map(Path::getParent);
         this.file = source.file() == null ? ConfigFile.none() : ConfigFile.read(source.file());
         this.options = source.options();
         this.isGenerated = source.isGenerated();
@@ -73,7 +76,7 @@ public final class ConfigReader {
         checkConstraints();
         List<NamespaceConfig> namespaces = namespaces();
         ConfigException.throwIfAny(problems);
-        return new GatewayConfig(new Settings(values), namespaces, ownSettings, explicitTimeouts());
+        return new GatewayConfig(new Settings(values), namespaces, ownSettings, explicitTimeouts(), directory);
     }
 
     /** Returns the {@link GatewayConfig#explicitTimeouts}. Both timeouts must have been parsed successfully. */

@@ -19,12 +19,14 @@ import java.util.stream.Stream;
  * @param explicitTimeouts the gateway-wide {@code heartbeat-interval} and {@code node-timeout}, each present only if
  *     the configuration sets it explicitly. A new managed namespace copies the values that are present. For an absent
  *     value, it uses the defaults for managed namespaces, which are shorter than the gateway-wide defaults.
+ * @param directory the absolute path of the configuration file's directory, or empty if there is no such file
  */
 public record GatewayConfig(
         Settings settings,
         List<NamespaceConfig> namespaces,
         Map<NamespaceName, NamespaceSettings> ownSettings,
-        NamespaceSettings explicitTimeouts) {
+        NamespaceSettings explicitTimeouts,
+        Optional<Path> directory) {
     /** The names of the files in the data directory that each hold an issued certificate together with its key. */
     public static final String ISSUED_SERVER_FILE = "issued-server.pem";
 

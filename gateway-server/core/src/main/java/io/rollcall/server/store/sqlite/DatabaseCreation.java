@@ -13,10 +13,11 @@ import java.sql.SQLException;
  * <p>A new database is built under a temporary name, such as {@code registry.db.create}, and is renamed when it is
  * complete. An empty or incomplete file under the final name is therefore always damaged.
  *
- * <p>If the database is missing from a data directory that has been used before, the gateway creates a new one only if
- * the temporary file exists. If the gateway's first start crashes, that file remains, so the next start tries again. An
- * operator who has lost the database, and wants to start with an empty one, creates the file by hand. The rename
- * removes the file, so it permits only one new database.
+ * <p>If the database is missing from a data directory that has been used before, or although the configuration
+ * {@linkplain ExpectedStore expects} it, the gateway creates a new one only if the temporary file exists. If the
+ * gateway's first start crashes, that file remains, so the next start tries again. An operator who has lost the
+ * database, and wants to start with an empty one, creates the file by hand. The rename removes the file, so it permits
+ * only one new database.
  *
  * <p>A restore builds the database under another temporary name, {@code registry.db.restore}. While that file exists,
  * no empty database is created.
@@ -45,14 +46,30 @@ final class DatabaseCreation {
     void requestUnlessLost(boolean isExpected) throws IOException {
         requireNoUnfinishedRestore();
         file.inspect();
-        if (file.exists() || unfinished.exists()) {
-            return;
-        }
         if (isExpected) {
-            throw file.missing();
+            requirePresent("a gateway has used this data directory before");
+        } else if (isAbsent()) {
+            unfinished.createOwnerOnly();
+            DurableFiles.forceParentDirectory(unfinished.path());
         }
-        unfinished.createOwnerOnly();
-        DurableFiles.forceParentDirectory(unfinished.path());
+    }
+
+    /**
+     * Throws unless the database exists, or the temporary file permits a new one.
+     *
+     * @param evidence a clause that says why the database should exist
+     */
+    void requirePresent(String evidence) throws IOException {
+        if (isAbsent()) {
+            // An unfinished restore or a leftover write-ahead log has its own advice.
+            requireNoUnfinishedRestore();
+            file.inspect();
+            throw file.missing(evidence);
+        }
+    }
+
+    private boolean isAbsent() {
+        return !unfinished.exists() && !file.exists();
     }
 
     /** Creates the database unless it exists, and returns whether it was created. */

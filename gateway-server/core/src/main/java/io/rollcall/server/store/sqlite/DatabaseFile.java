@@ -50,7 +50,7 @@ record DatabaseFile(Path path, String recoveryAdvice) {
                         + " store instead, which has no accounts or certificate blocks and in which every cluster is"
                         + " bootstrapped again, create an empty file named " + SqliteStore.FILE
                         + DatabaseCreation.SUFFIX
-                        + " in the data directory");
+                        + " in the data directory, as the gateway's user");
     }
 
     /** Returns the registry's database in a gateway's data directory. */
@@ -208,9 +208,9 @@ record DatabaseFile(Path path, String recoveryAdvice) {
         requireReleasedSchema(ByteBuffer.wrap(header).getInt(USER_VERSION_OFFSET));
     }
 
-    IOException missing() {
-        return new IOException(path + " is missing, but a gateway has used this data directory before; check the"
-                + " settings data-dir and store, or " + recoveryAdvice);
+    IOException missing(String evidence) {
+        return new IOException(path + " is missing, but " + evidence + "; check that its disk is mounted, and check"
+                + " the settings data-dir and store. If the store is lost, " + recoveryAdvice);
     }
 
     IOException damaged(String detail) {

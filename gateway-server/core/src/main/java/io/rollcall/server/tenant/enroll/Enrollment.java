@@ -205,7 +205,8 @@ public final class Enrollment implements Reloadable, AutoCloseable {
                     changed.settings().with(Setting.PUBLIC_ADDRESSES, config.get(Setting.PUBLIC_ADDRESSES)),
                     changed.namespaces(),
                     changed.ownSettings(),
-                    changed.explicitTimeouts());
+                    changed.explicitTimeouts(),
+                    changed.directory());
         }
     }
 

@@ -308,7 +308,11 @@ class ClientTrustManagerTest {
     private static ClientTrustManager load(boolean dev, Path bundle) {
 
         GatewayConfig production = new GatewayConfig(
-                settings.with(Setting.DEV, dev), config.namespaces(), config.ownSettings(), config.explicitTimeouts());
+                settings.with(Setting.DEV, dev),
+                config.namespaces(),
+                config.ownSettings(),
+                config.explicitTimeouts(),
+                config.directory());
         return TestTrustPolicies.trust(
                 TestTrustPolicies.withFiles(production, Map.of("trust-bundle", bundle)), new TestClock(NOW));
     }

@@ -70,6 +70,11 @@ public final class TestTrustPolicies {
         Map<String, Path> paths = new HashMap<>(first.paths());
         paths.putAll(files);
         NamespaceConfig changed = new NamespaceConfig(first.name(), first.options(), paths);
-        return new GatewayConfig(config.settings(), List.of(changed), config.ownSettings(), config.explicitTimeouts());
+        return new GatewayConfig(
+                config.settings(),
+                List.of(changed),
+                config.ownSettings(),
+                config.explicitTimeouts(),
+                config.directory());
     }
 }

@@ -427,7 +427,11 @@ class NamespaceEditorTest {
 
     private GatewayConfig withoutDevMode() {
         return new GatewayConfig(
-                config.settings().with(Setting.DEV, false), List.of(), Map.of(), config.explicitTimeouts());
+                config.settings().with(Setting.DEV, false),
+                List.of(),
+                Map.of(),
+                config.explicitTimeouts(),
+                config.directory());
     }
 
     @Test

@@ -133,6 +133,38 @@ class ChartIT {
                 .isEqualTo(isSame);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --set maintenance=false            | 0
+            --is-upgrade                       | 1
+            --set persistence.expectStore=true | 1
+            """)
+    void d3_aStoreIsExpected_afterAnUpgradeOrOnRequest_butNeverByTheCheck(String option, int configMaps)
+            throws Exception {
+        assertThat(shell.run("helm template rollcall chart " + option + options())
+                        .lines())
+                .filteredOn(line -> line.startsWith("  expect-store:"))
+                .hasSize(configMaps);
+    }
+
+    @Test
+    void d3_anUpgradeWithoutAReadyPod_neitherAddsNorRemovesTheExpectation() throws Exception {
+        // No image is loaded, so no pod becomes ready, and the check's Job could not run.
+        String upgrade = "helm upgrade --install rollcall chart --no-hooks" + options();
+        try (Cluster cluster = new Cluster(shell)) {
+            assertThat(shell.run(upgrade)).contains("run \"helm upgrade\" once");
+            shell.run(upgrade);
+            assertThat(get("configmap/rollcall", "{.data}")).doesNotContain("expect-store");
+
+            shell.run(upgrade + " --set persistence.expectStore=true");
+            assertThat(shell.run(upgrade)).doesNotContain("run \"helm upgrade\" once");
+            assertThat(get("configmap/rollcall", "{.data}")).contains("expect-store");
+            assertThat(get("statefulset/rollcall", "{.metadata.generation}"))
+                    .as("no restart")
+                    .isEqualTo("1");
+        }
+    }
+
     @Test
     void theCheck_acceptsValuesThatAreNull() throws Exception {
         assertThat(render("Job", "{affinity: null, resources: null}").at("/spec/template/spec/containers"))
@@ -188,7 +220,13 @@ class ChartIT {
         assertThat(render("StatefulSet", values)
                         .at("/spec/template/spec/volumes")
                         .findValuesAsText("path"))
-                .containsExactly("gateway.yaml", "enrollment/master.key", "tls/ca.crt", "tls/tls.crt", "tls/tls.key");
+                .containsExactly(
+                        "gateway.yaml",
+                        "expect-store",
+                        "enrollment/master.key",
+                        "tls/ca.crt",
+                        "tls/tls.crt",
+                        "tls/tls.key");
     }
 
     @ParameterizedTest

@@ -124,6 +124,28 @@ class KubernetesGuideIT {
     }
 
     @Test
+    void d3_afterTheFirstUpgrade_aLostStoreIsRefused_untilTheOperatorAsksForAnEmptyOne() throws Exception {
+        createSecretsAndValues();
+        follow("Install the chart", 3);
+        Pod first = gateway(0);
+        follow(Guide.ENROLLMENT, "If the volume is lost", 0);
+        assertThat(gateway(0)).isSameAs(first);
+
+        run("""
+                kubectl -n rollcall scale statefulset/rollcall --replicas=0
+                kubectl -n rollcall wait --for=delete --timeout=80s pod/rollcall-0
+                kubectl -n rollcall delete pvc/data-rollcall-0
+                kubectl -n rollcall scale statefulset/rollcall --replicas=1
+                """);
+        await().untilAsserted(() -> assertThat(
+                        shell.attempt("kubectl -n rollcall logs rollcall-0").output())
+                .contains("the configuration expects a store"));
+
+        follow(Guide.ENROLLMENT, "If the volume is lost", 1);
+        gateway(0).awaitLog("created the store");
+    }
+
+    @Test
     void severalGateways() throws Exception {
         credentials.addLocalhost();
         createSecretsAndValues();
