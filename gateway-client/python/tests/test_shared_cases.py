@@ -4,6 +4,7 @@ import asyncio
 import contextlib
 import errno
 import functools
+import ipaddress
 import itertools
 import pickle
 import queue
@@ -31,7 +32,7 @@ from rollcall import (
 from rollcall._description import NodeDescription
 from rollcall._internal.connection.calls import GET_STATS
 from rollcall._internal.connection.freshness import SearchSchedule
-from rollcall._internal.connection.route import AdvertisedAddress
+from rollcall._internal.connection.route import AdvertisedAddress, local_address
 from rollcall._internal.session import grid
 from rollcall._internal.session.details import Details
 from rollcall._internal.session.session_loop import SessionLoop
@@ -76,13 +77,36 @@ class SharedCasesTest(unittest.TestCase):
             return self.resources.enter_context(GatewayClient(targets, self.files.node(1), timeout=timeout))
 
     @cases("advertised-addresses")
-    def test_each_loss_of_the_address_is_reported_once(self, host, checks, expected):
-        address, losses = AdvertisedAddress(), 0
+    def test_an_address_is_lost_only_while_the_machine_lacks_one_that_it_had(self, host, checks, expected):
+        address, results = AdvertisedAddress(), []
         for check in checks.split():
             error = OSError(errno.EMFILE if check == "error" else errno.EADDRNOTAVAIL, check)
             with mock.patch("rollcall._internal.connection.route._bind", side_effect=None if check == "has" else error):
-                losses += address.detect_loss("192.0.2.2" if check == "other" else host)
-        self.assertEqual(int(expected), losses)
+                results.append("lost" if address.is_lost("192.0.2.2" if check == "other" else host) else "ok")
+        self.assertEqual(expected.split(), results)
+
+    @cases("default-addresses")
+    def test_only_the_machines_own_name_selects_the_default_route(self, gateways, resolved, proxy, routes, expected):
+        def look_up(target, _deadline):
+            ips = ["10.9.0.1"] if target.startswith("far:") else resolved.split()
+            return [(socket.AF_INET6 if ":" in ip else socket.AF_INET, (ip, 1)) for ip in ips]
+
+        def source_address(_family, destination):
+            ip = ipaddress.ip_address(destination[0])
+            sources = "127.0.0.1 ::1" if ip.is_loopback else "10.9.0.2" if str(ip) == "10.9.0.1" else routes
+            for source in map(ipaddress.ip_address, sources.replace("none", "").split()):
+                if source.version == ip.version:
+                    return source
+            raise OSError(errno.ENETUNREACH, "no route")
+
+        route = mock.patch.multiple(
+            "rollcall._internal.connection.route",
+            look_up=look_up,
+            _source_address=source_address,
+            proxy_for=lambda _: None if proxy == "none" else mock.Mock(address=f"{proxy}:3128"),
+        )
+        with route, mock.patch("socket.gethostname", return_value="gw"):
+            self.assertEqual(expected, local_address([f"{name}:8090" for name in gateways.split()], TIMEOUT))
 
     @cases("session-listeners")
     # A heartbeat that timed out would cause an outage, and could lose the only reply that reports the event.

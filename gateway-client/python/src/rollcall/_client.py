@@ -142,9 +142,13 @@ class GatewayClient:
     def local_address(self) -> str:
         """Returns the local IP address from which this machine reaches the gateway or its proxy.
 
-        IPv4 is preferred. Other nodes can usually reach this address, unless the gateway runs on this machine or behind
-        NAT. The gateway is not contacted. Raises a transient GatewayError if the gateway's host name cannot be
-        resolved, or if there is no route to it.
+        IPv4 is preferred. Unless there is NAT, other nodes can usually reach this address. The gateway is not
+        contacted. Raises a transient GatewayError if the gateway's host name cannot be resolved, or if there is no
+        route to it.
+
+        If the gateway's name is this machine's own and resolves only to loopback addresses, as on Debian, and no proxy
+        is used, the result is the address of the default route, if there is one. For ``localhost`` or a loopback
+        address, the result is a loopback address.
         """
         return local_address(self._connections.targets, self._calls.timeout)
 

@@ -224,6 +224,7 @@ class ClusterMember:
 
         An unready node remains a member of its epoch, and its epoch file does not change. It cannot be the leader, and
         is not offered to joining nodes, xDS clients or Prometheus. Raises ValueError if the node has never been ready.
+        Whatever the value, the member is unready while its machine has lost its address.
 
         ``rollcall status`` and the console show the ``reason`` until the next call. It is truncated after 200
         characters, control characters are replaced, and it is ignored if ``is_ready`` is true. The reason is sent like

@@ -138,6 +138,10 @@ class LeaderReporter:
         if isinstance(reply, pb.HeartbeatResponse):
             self._session.present_epoch_if_replaced(revision)
         self._seen = revision
+        with self._lock:
+            if self._claim is not None and self._claim.reported_in is not None and self._session._loop.is_unready:
+                # The node has lost its address. The gateway clears an unready leader, so the report must be repeated.
+                self._claim = self._claim._replace(reported_in=None)
         self.observe(revision, None, 0)
         self._worker.wake()
 
@@ -147,6 +151,8 @@ class LeaderReporter:
                 claim, registrations = self._claim, self._registrations
             if claim is None or (claim.reported_in == registrations and self._seen == self._checked):
                 return
+            if self._session._loop.is_unready:
+                return  # The reply to the next ready report wakes this thread.
             current = self._client.leader()
             self._checked = current.revision
             self._drop_if_contradicted(claim, current.revision, id_of(current.leader), current.term)

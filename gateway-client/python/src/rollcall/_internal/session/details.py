@@ -33,6 +33,12 @@ class Details:
         # details, so they need not be sent again after a restore.
         self._has_changed = False
         self.accepted_at: Optional[Revision] = None
+        self._own_reason = ""  # The reason that the application has given for being unready.
+        self._address_loss = ""  # While this text is set, it is published instead of the application's reason.
+
+    @property
+    def accepted_host(self) -> str:
+        return self._accepted.address[0]
 
     def on_heartbeat(self, current: Revision, known: Optional[Revision]) -> bool:
         """Returns whether the details must be sent again, because the gateway may have lost the last update.
@@ -76,9 +82,19 @@ class Details:
         The text is published as metadata, and is kept when the application later replaces its own metadata.
         """
         with self._lock:
-            previous = self.latest
-            self._replace(previous, printable_message(reason))
-            return self.latest != previous
+            self._own_reason = printable_message(reason)
+            return self._publish_reason()
+
+    def set_address_loss(self, text: str) -> bool:
+        """Like :meth:`set_unready_reason`, for the loss of the address. An empty text restores the previous reason."""
+        with self._lock:
+            self._address_loss = text
+            return self._publish_reason()
+
+    def _publish_reason(self) -> bool:
+        previous = self.latest
+        self._replace(previous, self._address_loss or self._own_reason)
+        return self.latest != previous
 
     def _replace(self, description: NodeDescription, reason: str) -> None:
         self.latest = _with_reason(description, reason)

@@ -61,7 +61,8 @@ class MemberReports:
         self._calls = calls
         self._loop = loop
         self._on_result = on_result
-        self._lock = threading.Lock()  # Never held during a call.
+        self._lock = threading.RLock()  # Never held during a call.
+        self._is_declared_unready = False
         self._ready: Optional[ReadyReport] = None
         self._leader: Optional[_Leader] = None
         # The registration during which the gateway settled the leader report, which means that it gave an answer that a
@@ -73,6 +74,7 @@ class MemberReports:
         self._failures = 0
         self._has_news = threading.Event()
         self._thread = threading.Thread(target=self._run, name=f"rollcall-reports-{loop.node_id}", daemon=True)
+        loop.on_address_change = self._update_readiness
 
     def start(self) -> None:
         self._thread.start()
@@ -88,6 +90,13 @@ class MemberReports:
     def set_unready(self, is_unready: bool, reason: str) -> None:
         with self._lock:
             self._loop.set_unready_reason(reason if is_unready else "")
+            self._is_declared_unready = is_unready
+            self._update_readiness()
+
+    def _update_readiness(self) -> None:
+        """Makes the member unready while the application declares it so, or its address is lost."""
+        with self._lock:
+            is_unready = self._is_declared_unready or self._loop.is_address_lost
             if is_unready != self._loop.is_unready:
                 self._loop.is_unready = is_unready
                 self._repeat_ready()
@@ -204,6 +213,10 @@ class MemberReports:
             # The node may have registered with a new session while this call was in flight. That session is still
             # listed as joining, so mark_ready returns False, and the report is sent again.
             report.is_acknowledged = self._loop.mark_ready(registration.incarnation, report.start.epoch)
+            with self._lock:
+                # The readiness may have changed during the very first report, which _repeat_ready does not replace.
+                if request.unready != self._loop.is_unready:
+                    self._repeat_ready()
         self._on_result()
 
     def _send_leader(self, registration: Registration) -> bool:

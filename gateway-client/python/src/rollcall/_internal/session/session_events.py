@@ -12,7 +12,7 @@ from rollcall import _arguments
 from rollcall._errors import GatewayError, cause_of
 from rollcall._internal.concurrent.backoff import Failure
 from rollcall._internal.connection.connections import Connections
-from rollcall._internal.connection.route import AdvertisedAddress
+from rollcall._internal.connection.route import ADDRESS_LOST
 from rollcall._internal.credentials.credentials import Validity
 from rollcall._model import Registration
 
@@ -105,6 +105,9 @@ class SessionListener:
         The address is checked before each heartbeat, also during an outage. The method is not called for a host name,
         or for an address that the machine has never had. The node keeps advertising the address until the application
         calls ``update``.
+
+        Until then, or until the address returns, a member is unready (B9). For any other node, the cluster's status
+        shows a warning.
         """
 
     def replaced(self) -> None:
@@ -147,7 +150,6 @@ class SessionNotifier:
         self._on_event = on_event
         self._reported_errors: Set[str] = set()  # The errors already reported during the current outage.
         self._warned: List[Validity] = []
-        self._address = AdvertisedAddress()
 
     def registered(self, registration: Registration) -> None:
         self._notify(lambda: self._listener.registered(registration))
@@ -196,15 +198,9 @@ class SessionNotifier:
                 self._notify(functools.partial(self._listener.credentials_expire_soon, path, expires_at))
         self._warned = expiring
 
-    def warn_if_address_lost(self, host: str) -> None:
-        if self._address.detect_loss(host):
-            _log.warning(
-                "Node %s is unreachable, because this machine no longer has the advertised address %s;"
-                " restore that address, or restart the node with the current one",
-                self._node_id,
-                host,
-            )
-            self._notify(lambda: self._listener.address_lost(host))
+    def address_lost(self, host: str) -> None:
+        _log.warning("Node %s is unreachable, because %s", self._node_id, ADDRESS_LOST.format(host))
+        self._notify(lambda: self._listener.address_lost(host))
 
     def _notify(self, callback: Callable[[], None]) -> None:
         self._on_event()

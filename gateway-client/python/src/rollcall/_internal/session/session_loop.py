@@ -14,6 +14,7 @@ from rollcall._errors import LOCKED_OUT, REVOKED, CredentialsError, GatewayError
 from rollcall._internal.concurrent.backoff import INITIAL_BACKOFF, Failure, jitter, needs_intervention, retry_delay
 from rollcall._internal.concurrent.worker import Worker
 from rollcall._internal.connection.calls import HEARTBEAT, REGISTER_NODE, REMOVE_NODE, Calls
+from rollcall._internal.connection.route import ADDRESS_LOST, AdvertisedAddress
 from rollcall._model import Registration, Revision
 from rollcall.v1 import gateway_pb2 as pb
 
@@ -75,6 +76,9 @@ class SessionLoop:
         self.incarnation = _fresh_incarnation()
         self.member_of_epoch = 0
         self.is_unready = False
+        self.is_address_lost = False
+        self.on_address_change: Callable[[], None] = lambda: None
+        """Called on the session's thread whenever ``is_address_lost`` has changed."""
         self.has_disk = False
         self.is_retiring = False
         self.failure = ""
@@ -86,6 +90,7 @@ class SessionLoop:
         self.latest_revision: Optional[Revision] = None
         self._calls = calls
         self._details = Details(description)
+        self._address = AdvertisedAddress()
         self._updater = Worker(f"rollcall-update-{node_id}", self._send_update)
         self._update_replies: deque[Registration] = deque()
         self._is_throttled = False
@@ -200,14 +205,16 @@ class SessionLoop:
         self._calls.connections.require_own_process()
         self.require_open()
         self._details.change(address, capabilities, metadata)
-        self._updater.start()
-        self._updater.wake()
+        self._update_soon()
 
     def set_unready_reason(self, reason: str) -> None:
         """Publishes in the background why the member is unready. An empty reason removes the previous one."""
         if self._details.set_unready_reason(reason):
-            self._updater.start()
-            self._updater.wake()
+            self._update_soon()
+
+    def _update_soon(self) -> None:
+        self._updater.start()
+        self._updater.wake()
 
     def _send_update(self) -> Optional[float]:
         """Sends the node's latest details to the gateway. Runs on the session's update thread.
@@ -371,7 +378,7 @@ class SessionLoop:
         stamp = self._calls.connections.credentials._stamp_with_token()
         self._stamp_at_fault = None
         try:
-            self.notifier.warn_if_address_lost(self._details.latest.address[0])
+            self._check_address()
             with self._call_lock:
                 if self._state is SessionState.REGISTERED:
                     self._send_heartbeat()
@@ -390,6 +397,24 @@ class SessionLoop:
                 self._schedule(self.heartbeat_interval)
         while self._details.refusals and not self._state.is_terminal:
             self.notifier.update_refused(self._details.refusals.popleft())
+
+    def _check_address(self) -> None:
+        """Publishes the loss or the return of the node's address.
+
+        The check concerns the address that the gateway lists, so after an update, the loss lasts until the gateway has
+        accepted the new address.
+        """
+        host = self._details.accepted_host
+        if self._address.is_lost(host) == self.is_address_lost:
+            return
+        self.is_address_lost = not self.is_address_lost
+        if self._details.set_address_loss(ADDRESS_LOST.format(host) if self.is_address_lost else ""):
+            self._update_soon()
+        self.on_address_change()
+        if self.is_address_lost:
+            self.notifier.address_lost(host)
+        else:
+            _log.info("Node %s advertises an address of this machine again: %s", self.node_id, host)
 
     def _is_revoked(self, failure: Failure, stamp_before_call: object) -> bool:
         """Returns whether a failed call shows that the node was revoked, so that its session must end.

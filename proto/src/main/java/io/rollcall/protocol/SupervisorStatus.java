@@ -65,11 +65,24 @@ public record SupervisorStatus(
 
     /**
      * The metadata key under which a client library publishes why its member is unready. {@link #of} uses this reason
-     * as the status's {@code check}, unless the node has also published a failing health check.
+     * as the status's {@code check}, unless the node has also published a failing health check. A lost address takes
+     * precedence over such a check, because it is the likely cause.
      */
     public static final String UNREADY_REASON_KEY = PREFIX + "unready-reason";
 
+    /**
+     * The start of the reason that a node publishes while its machine lacks its address. Even a node that cannot be
+     * unready publishes it. The gateway recognizes the text, so it must not change.
+     */
+    public static final String ADDRESS_LOST = "this machine no longer has the advertised address ";
+
+    /** Returns whether the node with this metadata reports that its machine has lost its address. */
+    public static boolean reportsLostAddress(Map<String, String> metadata) {
+        return metadata.getOrDefault(UNREADY_REASON_KEY, "").startsWith(ADDRESS_LOST);
+    }
+
     public static SupervisorStatus of(Map<String, String> metadata) {
+        String reason = metadata.getOrDefault(UNREADY_REASON_KEY, "");
         return new SupervisorStatus(
                 metadata.getOrDefault(PREFIX + "cluster", ""),
                 metadata.getOrDefault(PREFIX + "server-cluster", ""),
@@ -78,7 +91,7 @@ public record SupervisorStatus(
                 metadata.getOrDefault(ROLE_KEY, ""),
                 metadata.getOrDefault(PREFIX + "offer", ""),
                 metadata.getOrDefault(PREFIX + "waiting-for", ""),
-                metadata.getOrDefault(PREFIX + "check", metadata.getOrDefault(UNREADY_REASON_KEY, "")));
+                reportsLostAddress(metadata) ? reason : metadata.getOrDefault(PREFIX + "check", reason));
     }
 
     /** Returns whether the running server was started as an existing member, with its own data. */

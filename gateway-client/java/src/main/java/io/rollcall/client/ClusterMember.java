@@ -354,7 +354,8 @@ public final class ClusterMember implements AutoCloseable {
     /**
      * Marks this member as unready, or as ready again (B9). An unready node remains a member of its epoch, and its
      * epoch file does not change. It cannot be the leader, and is not offered to joining nodes, xDS clients or
-     * Prometheus. Never blocks; the latest value is sent in the background.
+     * Prometheus. Never blocks; the latest value is sent in the background. Whatever the value, the member is unready
+     * while its machine has {@linkplain SessionListener#addressLost lost its address}.
      *
      * @throws IllegalStateException if the node has never been ready
      */

@@ -7,6 +7,7 @@ import io.rollcall.client.internal.concurrent.SystemScheduler;
 import io.rollcall.client.internal.connection.CallLimits;
 import io.rollcall.client.internal.connection.ChannelPool;
 import io.rollcall.client.internal.connection.ClientContext;
+import io.rollcall.client.internal.connection.DefaultAddress;
 import io.rollcall.client.internal.connection.Failures;
 import io.rollcall.client.internal.connection.GatewayChannel;
 import io.rollcall.client.internal.connection.Reads;
@@ -19,7 +20,6 @@ import io.rollcall.client.internal.session.RegisteredSession;
 import io.rollcall.client.internal.session.SessionLoop;
 import io.rollcall.client.internal.watch.WatchLoop;
 import io.rollcall.net.Host;
-import io.rollcall.net.Route;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GetLeaderRequest;
 import io.rollcall.v1.GetNodesRequest;
@@ -28,10 +28,8 @@ import io.rollcall.v1.HealthCheckRequest;
 import io.rollcall.v1.RemoveNodeRequest;
 import io.rollcall.v1.ResetBootstrapRequest;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -126,14 +124,15 @@ public final class GatewayClient implements AutoCloseable {
      * local addresses, a loopback or link-local address is chosen only if there is no other kind. Blocks for DNS
      * lookups.
      *
+     * <p>If the gateway's name is this machine's own and resolves only to loopback addresses, as on Debian, and no proxy
+     * is used, the result is the address of the default route, if there is one. For {@code localhost} or a loopback
+     * address, the result is a loopback address.
+     *
      * @throws GatewayException if no gateway address can be resolved and routed to. This failure is transient.
      */
     public String localAddress() {
-        return pool.targets().stream()
-                .flatMap(target -> Target.lookUp(target.route().firstHop()).stream())
-                .flatMap(destination -> Route.sourceAddress(destination).stream())
-                .min(Comparator.comparing(InetAddress::isLinkLocalAddress)
-                        .thenComparing(InetAddress::isLoopbackAddress))
+        return new DefaultAddress()
+                .choose(pool.targets().stream().map(Target::route).toList())
                 .map(Host::of)
                 .orElseThrow(() -> Failures.from(
                         Status.UNAVAILABLE.withDescription("cannot resolve or find a route to " + pool.targets())));

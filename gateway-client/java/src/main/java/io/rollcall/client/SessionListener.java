@@ -47,6 +47,9 @@ public interface SessionListener {
      * heartbeat, also during an outage. The method is not called if the node advertises a host name, or an address that
      * the machine has never had, such as that of a NAT router. The node keeps advertising the address until the
      * application calls {@link NodeSession#update}.
+     *
+     * <p>Until then, or until the address returns, a {@link ClusterMember} is unready (B9). For any other node, the
+     * cluster's status shows a warning.
      */
     default void addressLost(String host) {}
 

@@ -3,9 +3,9 @@ package io.rollcall.cli.supervisor;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.net.Host;
+import io.rollcall.net.LocalMachine;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.NetworkInterface;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +16,9 @@ public final class LocalAddress {
 
     /**
      * Returns the IP address to advertise, waiting without a time limit until one is available. A member keeps its
-     * previous address if this machine still has it, so that a restart needs neither the gateway nor DNS (S1). In all
-     * other cases, the result is the local address from which this machine connects to the gateway.
+     * previous address if this machine still has it, so that a restart needs neither the gateway nor DNS (S1). That
+     * includes a loopback address, because servers such as etcd identify a member by its address. In all other cases,
+     * the result is {@link GatewayClient#localAddress}.
      *
      * @param volume the member's volume, or null if the node is a service, which is a program without a volume. A
      *     service does not wait for a response from the gateway. It needs only a network route to the gateway, so it
@@ -48,14 +49,11 @@ public final class LocalAddress {
                     break; // The network came up during the call.
                 }
                 String host = client.localAddress();
-                // If the gateway runs on this machine, it responds at the loopback address even while the network is
-                // down. A member must not replace its previous address with a loopback address, which the other
-                // machines cannot reach.
-                if (previous.isEmpty() || !Host.isLoopback(host)) {
+                if (previous.isEmpty() || canReplace(previous, host)) {
                     log.accept("using the address " + host + (previous.isEmpty() ? "" : " instead of " + previous));
                     return host;
                 }
-                log.accept(waiting + "the route to the gateway has only a loopback address");
+                log.accept(waiting + "the route to the gateway has only the address " + host);
             } catch (GatewayException e) {
                 if (!e.isTransient()) {
                     throw e;
@@ -69,8 +67,16 @@ public final class LocalAddress {
         return previous;
     }
 
+    /**
+     * A gateway on this machine responds even while the network is down, or has only one of IPv4 and IPv6 so far. A
+     * member must not take such a temporary address, which its peers may be unable to reach.
+     */
+    private static boolean canReplace(String previous, String host) {
+        boolean changesIpVersion = Host.isIpAddress(previous) && previous.contains(":") != host.contains(":");
+        return !Host.isLoopback(host) && !changesIpVersion;
+    }
+
     private static boolean isLocal(String host) throws IOException {
-        return Host.isLoopback(host)
-                || (Host.isIpAddress(host) && NetworkInterface.getByInetAddress(InetAddress.getByName(host)) != null);
+        return Host.isLoopback(host) || (Host.isIpAddress(host) && LocalMachine.has(InetAddress.getByName(host)));
     }
 }

@@ -3,13 +3,14 @@ package io.rollcall.cli.supervisor;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.NodeSession;
 import io.rollcall.client.SessionState;
+import io.rollcall.client.internal.session.AdvertisedAddress;
 import io.rollcall.client.internal.session.HealthCalls;
 import io.rollcall.client.internal.session.SessionEnds;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a program that has no volume, and keeps it registered while its check passes. The node is not leader-eligible,
+ * Runs a program that has no volume, and keeps it registered while its check passes and its machine has its address. The node is not leader-eligible,
  * so it never bootstraps or leads the namespace's cluster (B8).
  */
 public final class ServiceSupervisor {
@@ -21,7 +22,11 @@ public final class ServiceSupervisor {
 
     private final LocalNode node;
     private final Recipe recipe;
+    private final AdvertisedAddress address = new AdvertisedAddress();
     private @Nullable NodeSession session;
+
+    /** Whether the failure that the gateway shows for this service is the loss of its address. */
+    private boolean isLossReported;
 
     /**
      * When a failure was last reported to the gateway. The initial value is the supervisor's start, so a new service
@@ -49,11 +54,20 @@ public final class ServiceSupervisor {
                                     ? SessionEnds.REPLACED
                                     : "this node was evicted or revoked");
                 }
-                if (!check.health().failure().isEmpty()) {
-                    if (session != null || System.nanoTime() - reportedAt > REPORT_INTERVAL.toNanos()) {
+                String host = node.description().host();
+                if (address.isLost(host)) {
+                    // The loss also breaks the connection to the gateway, so repeat the report until it has arrived.
+                    if (!isLossReported || isReportDue()) {
+                        node.log().accept(AdvertisedAddress.describeLoss(host));
+                        isLossReported = reportFailure(AdvertisedAddress.describeLoss(host));
+                    }
+                } else if (!check.health().failure().isEmpty()) {
+                    if (isLossReported || isReportDue()) {
+                        isLossReported = false;
                         reportFailure(check.health().failure());
                     }
                 } else if (check.isReady() && session == null) {
+                    isLossReported = false;
                     register();
                     node.manager().reportStarted();
                 }
@@ -69,6 +83,10 @@ public final class ServiceSupervisor {
         }
     }
 
+    private boolean isReportDue() {
+        return session != null || System.nanoTime() - reportedAt > REPORT_INTERVAL.toNanos();
+    }
+
     private void register() {
         SessionEvents events = new SessionEvents(node.log());
         try {
@@ -81,18 +99,22 @@ public final class ServiceSupervisor {
 
     /**
      * Ends the service's session as failed, so that the cluster's health shows a failure and not an orderly stop (H2).
+     * Returns whether the gateway has received the report.
      */
-    private void reportFailure(String failure) {
+    private boolean reportFailure(String failure) {
         reportedAt = System.nanoTime();
         try {
             long incarnation = session == null
                     ? HealthCalls.registerForFailure(node.client(), node.description())
                     : session.registration().incarnation();
             HealthCalls.reportFailure(node.client(), incarnation, failure);
+            return true;
         } catch (GatewayException e) {
             node.log().accept("cannot report the failure to the gateway: " + e.getMessage());
+            return false;
+        } finally {
+            deregister();
         }
-        deregister();
     }
 
     private void deregister() {

@@ -11,11 +11,9 @@ import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import io.rollcall.client.CredentialsException;
 import io.rollcall.client.internal.credentials.CredentialFile;
+import io.rollcall.net.LocalMachine;
 import io.rollcall.protocol.JoinToken;
 import io.rollcall.protocol.MachineName;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.interfaces.ECPrivateKey;
@@ -54,24 +52,10 @@ final class EnrollmentRequest {
             }
             request.claims.put("join_token", proof);
         });
-        options.name().or(EnrollmentRequest::hostName).ifPresent(name -> request.claims.put("name", name));
+        options.name()
+                .or(() -> LocalMachine.name().filter(MachineName::isValid))
+                .ifPresent(name -> request.claims.put("name", name));
         return request;
-    }
-
-    /**
-     * Returns the machine's host name. On Linux, it is read from {@code /proc}, because
-     * {@code InetAddress.getLocalHost} fails if the name cannot be resolved.
-     */
-    private static Optional<String> hostName() {
-        Path file = Path.of("/proc/sys/kernel/hostname");
-        try {
-            String name = Files.isReadable(file)
-                    ? Files.readString(file).strip()
-                    : InetAddress.getLocalHost().getHostName();
-            return Optional.of(name).filter(MachineName::isValid);
-        } catch (IOException e) {
-            return Optional.empty(); // A missing label must not prevent the enrollment.
-        }
     }
 
     static EnrollmentRequest renewal(KeyPair key, EnrollmentState state, Optional<Path> kubernetesToken) {

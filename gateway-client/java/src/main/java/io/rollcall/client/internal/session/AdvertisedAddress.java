@@ -1,10 +1,12 @@
 package io.rollcall.client.internal.session;
 
 import io.rollcall.net.Host;
+import io.rollcall.protocol.SupervisorStatus;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.SocketException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,49 +20,63 @@ public final class AdvertisedAddress {
 
     private final Binder binder;
 
-    /** The advertised IP address if the machine had it at the previous check, or else empty. */
+    /** The advertised IP address if an earlier check has found it on this machine, or else empty. */
     private String localHost = "";
+
+    private boolean isLost;
 
     /** Throws a {@link BindException} unless the machine has the address. */
     interface Binder {
         void bind(InetAddress address) throws IOException;
     }
 
-    AdvertisedAddress() {
-        // Test the address by binding a socket to it. Listing the interfaces at each heartbeat would be too slow on a
-        // host with hundreds of containers.
-        this(address -> new DatagramSocket(0, address).close());
+    public AdvertisedAddress() {
+        this(AdvertisedAddress::bind);
     }
 
     AdvertisedAddress(Binder binder) {
         this.binder = binder;
     }
 
+    /** Listing the interfaces at each heartbeat would be too slow on a host with hundreds of containers. */
+    private static void bind(InetAddress address) throws IOException {
+        try (DatagramSocket socket = new DatagramSocket(0, address)) {
+            // With net.ipv4.ip_nonlocal_bind, as on many load balancers, Linux binds to any address, but finds no route
+            // from one that it lacks. Connecting a UDP socket sends no packet.
+            try {
+                socket.connect(socket.getLocalSocketAddress());
+            } catch (SocketException e) {
+                throw (BindException) new BindException("no route from " + address).initCause(e);
+            }
+        }
+    }
+
     /**
-     * Returns true if the machine had this IP address at the previous call, and no longer has it. A host name is never
-     * checked, because its lookup could delay a heartbeat.
+     * Checks the address, and returns whether it is lost. An address is lost if the machine had it at an earlier check,
+     * and lacks it now. A host name is never checked, because its lookup could delay a heartbeat.
      */
-    boolean detectLoss(String host) {
-        boolean wasLocal = host.equals(localHost);
-        if (!Host.isIpAddress(host)) {
+    public boolean isLost(String host) {
+        if (!host.equals(localHost)) {
             localHost = "";
-            return false;
+            isLost = false;
         }
         try {
-            binder.bind(InetAddress.getByName(host));
-            localHost = host;
+            if (Host.isIpAddress(host)) {
+                binder.bind(InetAddress.getByName(host));
+                localHost = host;
+                isLost = false;
+            }
         } catch (BindException e) {
-            localHost = "";
-            return wasLocal;
+            isLost = host.equals(localHost);
         } catch (IOException e) {
             log.debug("Cannot check whether this machine has the address {}: {}", host, e.getMessage());
         }
-        return false;
+        return isLost;
     }
 
-    /** Returns the text with which both the client library and the command line warn about a lost address. */
+    /** Returns the text with which the client library, the command line and the status report a lost address. */
     public static String describeLoss(String host) {
-        return "this machine no longer has the advertised address " + host
+        return SupervisorStatus.ADDRESS_LOST + host
                 + "; restore that address, or restart the node with the current one";
     }
 }

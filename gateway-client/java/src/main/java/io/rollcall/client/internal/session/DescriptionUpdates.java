@@ -50,6 +50,12 @@ final class DescriptionUpdates {
      */
     private boolean hasChanged;
 
+    /** The reason that the application has given for being unready, or empty. */
+    private String ownReason = "";
+
+    /** The description of the address's loss, or empty. While it is set, it is published instead of the own reason. */
+    private String addressLoss = "";
+
     private boolean isThrottled;
     private long notBefore;
 
@@ -82,7 +88,18 @@ final class DescriptionUpdates {
      * if an update must now be sent and none was pending before.
      */
     synchronized boolean setUnreadyReason(String reason) {
-        return replace(withReason(latest, Printable.line(reason, Printable.MAX_MESSAGE_LENGTH)));
+        ownReason = Printable.line(reason, Printable.MAX_MESSAGE_LENGTH);
+        return publishReason();
+    }
+
+    /** Like {@link #setUnreadyReason}, for the loss of the address. An empty text restores the application's reason. */
+    synchronized boolean setAddressLoss(String text) {
+        addressLoss = text;
+        return publishReason();
+    }
+
+    private boolean publishReason() {
+        return replace(withReason(latest, addressLoss.isEmpty() ? ownReason : addressLoss));
     }
 
     private static NodeDescription withReason(NodeDescription description, String reason) {

@@ -42,6 +42,9 @@ public final class MemberReports {
     private @Nullable Leader leader;
     private boolean isLeaderDue;
 
+    /** Whether the application has declared the member unready. */
+    private boolean isDeclaredUnready;
+
     /** The revision in the reply to the last leader report. */
     private long answeredAt;
 
@@ -120,6 +123,13 @@ public final class MemberReports {
     }
 
     public synchronized void setUnready(boolean isUnready) {
+        isDeclaredUnready = isUnready;
+        updateReadiness();
+    }
+
+    /** Makes the member unready while the application declares it so, or its address is lost, and otherwise ready. */
+    synchronized void updateReadiness() {
+        boolean isUnready = isDeclaredUnready || loop.isAddressLost();
         if (isUnready != loop.isUnready()) {
             loop.setUnready(isUnready);
             repeatReady();
@@ -266,6 +276,10 @@ public final class MemberReports {
         // returns false. Do not complete the future then, because the report is sent again for the new session.
         if (loop.markReady(registration.incarnation(), report.start().epoch())) {
             report.result().complete(null);
+            // The readiness may have changed during the very first report, which repeatReady does not replace.
+            if (request.getUnready() != loop.isUnready()) {
+                repeatReady();
+            }
         }
     }
 

@@ -63,6 +63,7 @@ public final class MemberSession {
     /** Registers the node as joining, in the background. {@code onChange} runs whenever the session has changed. */
     public void start(Runnable onChange) {
         calls.addObserver(observer);
+        loop.onAddressChange(reports::updateReadiness);
         watch.start();
         loop.startJoining(() -> {
             reports.sendSoon();

@@ -80,6 +80,7 @@ public final class SessionLoop {
     private final Backoff backoff;
     private final LongBackoff longBackoff;
     private final ExclusiveClaim claim = new ExclusiveClaim();
+    private final AdvertisedAddress address = new AdvertisedAddress();
 
     private volatile SessionState state = SessionState.REJOINING;
     private volatile @Nullable Registration registration;
@@ -88,6 +89,8 @@ public final class SessionLoop {
     private volatile boolean isJoining;
     private volatile boolean isUnready;
     private volatile boolean isLockedOut;
+    private volatile boolean isAddressLost;
+    private volatile Runnable onAddressChange = () -> {};
 
     /** The {@link SessionScheduler#nanoTime} at which the session began or last recovered from an outage. */
     private volatile long connectedSince;
@@ -189,7 +192,7 @@ public final class SessionLoop {
         List<String> stamps = calls.credentialStamps();
         try {
             notifier.warnIfExpiring(calls.credentials());
-            notifier.warnIfAddressLost(updates.latest().host());
+            checkAddress();
             if (state == SessionState.REGISTERED) {
                 sendHeartbeat();
             } else if (!state.isTerminal()) {
@@ -219,6 +222,34 @@ public final class SessionLoop {
                 scheduleStep(interval());
             }
         }
+    }
+
+    /**
+     * Publishes the loss or the return of the node's address. The check concerns the address that the gateway lists, so
+     * after an update, the loss lasts until the gateway has accepted the new address.
+     */
+    private void checkAddress() {
+        String host = updates.accepted().host();
+        if (address.isLost(host) == isAddressLost) {
+            return;
+        }
+        isAddressLost = !isAddressLost;
+        updates.setAddressLoss(isAddressLost ? AdvertisedAddress.describeLoss(host) : "");
+        onAddressChange.run();
+        if (isAddressLost) {
+            notifier.addressLost(host);
+        } else {
+            log.info("Node {} advertises an address of this machine again: {}", nodeId, host);
+        }
+    }
+
+    /** Sets an action that runs on the session's thread whenever {@link #isAddressLost} has changed. */
+    void onAddressChange(Runnable action) {
+        onAddressChange = action;
+    }
+
+    boolean isAddressLost() {
+        return isAddressLost;
     }
 
     /**

@@ -35,7 +35,6 @@ final class SessionNotifier {
     private volatile @Nullable GatewayException outage;
     private volatile Runnable onChange = () -> {};
     private final Set<Validity> warned = new HashSet<>();
-    private final AdvertisedAddress address = new AdvertisedAddress();
 
     SessionNotifier(int nodeId, SessionListener listener) {
         this.nodeId = nodeId;
@@ -82,11 +81,9 @@ final class SessionNotifier {
         warned.retainAll(credentials);
     }
 
-    void warnIfAddressLost(String host) {
-        if (address.detectLoss(host)) {
-            log.warn("Node {} is unreachable, because {}", nodeId, AdvertisedAddress.describeLoss(host));
-            invokeListener(() -> listener.addressLost(host));
-        }
+    void addressLost(String host) {
+        log.warn("Node {} is unreachable, because {}", nodeId, AdvertisedAddress.describeLoss(host));
+        invokeListener(() -> listener.addressLost(host));
     }
 
     /** Records a response from the gateway, and reports recovery if there was an outage. */

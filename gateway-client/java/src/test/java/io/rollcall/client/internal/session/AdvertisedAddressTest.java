@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.client.SharedCases;
 import java.net.BindException;
 import java.net.SocketException;
+import java.util.StringJoiner;
 import org.junit.jupiter.params.ParameterizedTest;
 
 class AdvertisedAddressTest {
@@ -12,17 +13,17 @@ class AdvertisedAddressTest {
 
     @ParameterizedTest
     @SharedCases("advertised-addresses")
-    void eachLoss_isReportedOnce(String host, String checks, int expected) {
+    void anAddress_isLost_onlyWhileTheMachineLacksOneThatItHad(String host, String checks, String expected) {
         AdvertisedAddress address = new AdvertisedAddress(ip -> {
             if (!check.equals("has")) {
                 throw check.equals("error") ? new SocketException("Too many open files") : new BindException();
             }
         });
-        int losses = 0;
+        StringJoiner results = new StringJoiner(" ");
         for (String next : checks.split(" ", -1)) {
             check = next;
-            losses += address.detectLoss(next.equals("other") ? "192.0.2.2" : host) ? 1 : 0;
+            results.add(address.isLost(next.equals("other") ? "192.0.2.2" : host) ? "lost" : "ok");
         }
-        assertThat(losses).isEqualTo(expected);
+        assertThat(results).hasToString(expected);
     }
 }
