@@ -6,13 +6,16 @@ import io.rollcall.client.CredentialsException;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Health;
+import io.rollcall.client.Node;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.NodeSession;
 import io.rollcall.client.Stats;
 import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.client.internal.enrollment.EnrollmentState;
+import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
+import io.rollcall.net.LocalMachine;
 import io.rollcall.net.Route;
 import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
@@ -251,10 +254,39 @@ final class Diagnostics implements AutoCloseable {
 
     List<Finding> peers() {
         try {
-            return new PeerCheck().run(client.nodes().nodes(), client.nodeId());
+            List<Node> nodes = client.nodes().nodes();
+            List<Finding> findings = new ArrayList<>();
+            boolean isOneMachine = true;
+            if (nodes.stream().anyMatch(node -> Host.isLoopback(node.host()))) {
+                findings.addAll(loopbackWarnings());
+                isOneMachine = findings.isEmpty() && !isGatewayRemote();
+            }
+            findings.addAll(new PeerCheck().run(nodes, client.nodeId(), isOneMachine));
+            return findings;
         } catch (GatewayException e) {
             return List.of(failedCall("peers", e));
+        } catch (IOException e) {
+            return List.of(Finding.failure("peers", "cannot find out where the gateway runs: " + e.getMessage()));
         }
+    }
+
+    /** Repeats the gateway's warning, because only the gateway knows from where the nodes connect. */
+    private List<Finding> loopbackWarnings() {
+        return ClusterJson.summary(client)
+                .path("issues")
+                .valueStream()
+                .filter(issue -> issue.path("cause").asText().equals("loopback_address"))
+                .map(issue -> Finding.warning(
+                        "peers",
+                        issue.path("summary").asText() + "; "
+                                + issue.path("remedy").asText()))
+                .toList();
+    }
+
+    /** Returns false behind a proxy, where the gateway's name may not resolve. */
+    private boolean isGatewayRemote() throws IOException {
+        return route.proxy().isEmpty()
+                && !LocalMachine.has(InetAddress.getByName(route.server().host()));
     }
 
     /**

@@ -3,6 +3,7 @@ package io.rollcall.cli;
 import io.rollcall.cli.Diagnostics.Finding;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeStatus;
+import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -54,8 +55,13 @@ final class PeerCheck {
         this.random = random;
     }
 
-    /** Returns a warning for each checked node that is unreachable, followed by a summary. */
-    List<Finding> run(List<Node> nodes, OptionalInt self) {
+    /**
+     * Returns a warning for each checked node that is unreachable, followed by a summary.
+     *
+     * @param isOneMachine whether all nodes run on this machine. If not, a connection to a loopback address proves
+     *     nothing, because it may reach another program.
+     */
+    List<Finding> run(List<Node> nodes, OptionalInt self, boolean isOneMachine) {
         List<Node> peers = nodes.stream()
                 .filter(node -> !self.equals(OptionalInt.of(node.id())))
                 .toList();
@@ -63,7 +69,8 @@ final class PeerCheck {
             return List.of(Finding.ok(STEP, "no other node is listed"));
         }
         List<CompletableFuture<Optional<Finding>>> checks = select(peers).stream()
-                .map(peer -> findFault(peer, nodes).thenApply(fault -> fault.map(it -> describe(peer, it))))
+                .map(peer ->
+                        findFault(peer, nodes, isOneMachine).thenApply(fault -> fault.map(it -> describe(peer, it))))
                 .toList();
         List<Finding> findings = new ArrayList<>();
         checks.forEach(check -> check.join().ifPresent(findings::add));
@@ -92,7 +99,11 @@ final class PeerCheck {
                 .toList();
     }
 
-    private CompletableFuture<Optional<String>> findFault(Node peer, List<Node> nodes) {
+    private CompletableFuture<Optional<String>> findFault(Node peer, List<Node> nodes, boolean isOneMachine) {
+        if (!isOneMachine && Host.isLoopback(peer.host())) {
+            return CompletableFuture.completedFuture(
+                    Optional.of("a loopback address works only if all nodes run on one machine"));
+        }
         // If two nodes advertise the same address, report that instead of connecting. A successful connection would
         // prove nothing, because it might have reached the wrong node.
         Optional<String> shared = nodes.stream()

@@ -34,7 +34,7 @@ class PeerCheckTest {
                     node(4, own.getLocalPort(), "ready", ""),
                     node(5, peer.getLocalPort(), "suspected", ""));
 
-            assertThat(new PeerCheck().run(nodes, OptionalInt.of(0)))
+            assertThat(new PeerCheck().run(nodes, OptionalInt.of(0), true))
                     .allMatch(finding -> finding.isOk() && finding.isWarning())
                     .map(Finding::message)
                     .satisfiesExactly(
@@ -46,6 +46,16 @@ class PeerCheckTest {
                 assertThat(accepted.getInputStream().readAllBytes()).isEmpty();
             }
         }
+    }
+
+    @Test
+    void aLoopbackAddress_countsAsReached_onlyIfAllNodesRunOnThisMachine() {
+        PeerCheck check = new PeerCheck(address -> Optional.empty(), Duration.ofMinutes(1), new Random(1));
+        List<Node> nodes = List.of(node(1, 5000, "ready", ""));
+
+        assertThat(check.run(nodes, OptionalInt.empty(), true)).noneMatch(Finding::isWarning);
+        assertThat(check.run(nodes, OptionalInt.empty(), false).get(0).message())
+                .startsWith("cannot reach node 1 at 127.0.0.1:5000: a loopback address");
     }
 
     @Test
@@ -62,7 +72,7 @@ class PeerCheckTest {
                 Duration.ofMinutes(1),
                 new Random(1));
 
-        assertThat(check.run(nodes, OptionalInt.empty()))
+        assertThat(check.run(nodes, OptionalInt.empty(), true))
                 .containsExactly(Finding.ok("peers", "reached 32 of 32 nodes over TCP, and did not check 968 more"));
         assertThat(ports).hasSize(32).contains(998, 999, 1_000);
     }
@@ -71,7 +81,7 @@ class PeerCheckTest {
     void aLookupThatHangs_timesOut() {
         CompletableFuture<Optional<String>> lookup = new CompletableFuture<>();
         List<Finding> findings = new PeerCheck(address -> lookup.join(), Duration.ofMillis(1), new Random(1))
-                .run(List.of(node(1, 1, "ready", "")), OptionalInt.empty());
+                .run(List.of(node(1, 1, "ready", "")), OptionalInt.empty(), true);
         lookup.complete(Optional.empty());
 
         assertThat(findings.get(0).message()).isEqualTo("cannot reach node 1 at 127.0.0.1:1: the check timed out");

@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.backend;
 
-import io.rollcall.net.HostPort;
 import io.rollcall.server.access.auth.Connections;
 import io.rollcall.server.access.expiry.LikelyCause;
 import io.rollcall.server.access.expiry.NodeCredentialMonitor;
@@ -12,7 +11,6 @@ import io.rollcall.server.base.identity.Caller.NodeCaller;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
-import io.rollcall.server.cluster.membership.LocalNetwork;
 import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.LeaderClaims;
 import io.rollcall.server.registry.NamespaceState;
@@ -23,10 +21,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 
 /** Describes a node for the console: its record in the registry, its heartbeats and its connections. Thread-safe. */
@@ -72,24 +67,6 @@ public record NodeViews(
         return connections.credentialsOf(new NodeCaller(namespace, node)).stream()
                 .map(use -> use.certificate().end())
                 .max(Comparator.naturalOrder());
-    }
-
-    /**
-     * Returns the first node in {@code nodes} that has a connection to this gateway from a machine other than the
-     * gateway's own.
-     */
-    public Optional<Node> firstRemote(NamespaceName namespace, List<Node> nodes) {
-        LocalNetwork network = new LocalNetwork();
-        // Check each host only once, because a check lists this machine's network interfaces, which is slow.
-        Set<String> checked = new HashSet<>();
-        return nodes.stream()
-                .filter(node -> connections.of(new NodeCaller(namespace, node.id())).stream()
-                        .map(connection ->
-                                HostPort.parse(connection.address(), 1).host())
-                        .filter(checked::add)
-                        .flatMap(host -> network.resolve(host).stream())
-                        .anyMatch(network::isRemote))
-                .findFirst();
     }
 
     private static ClaimView view(LeaderClaims.Claim claim, NamespaceState state) {

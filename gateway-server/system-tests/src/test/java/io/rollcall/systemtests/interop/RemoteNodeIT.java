@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class RemoteNodeIT {
     @Test
-    void theDefaultAddress_isReachable_andLoopbackFromAnotherHostIsAnIssue(@TempDir Path dir) throws Exception {
+    void theDefaultAddress_isReachable_andLoopbackIsAnIssueWhileANodeIsRemote(@TempDir Path dir) throws Exception {
         try (TestNetwork network = new TestNetwork();
                 InProcessGateway gateway =
                         GatewayBuilder.in(dir).options("--host=0.0.0.0").start()) {
@@ -38,7 +38,12 @@ class RemoteNodeIT {
                 local.awaitLine("staying registered");
                 assertThat(console.page("/namespaces/alpha"))
                         .contains(host.address() + ":5000")
-                        .doesNotContain("loopback", "0.0.0.0");
+                        .contains("node 2 advertises the loopback address 127.0.0.1")
+                        .doesNotContain("0.0.0.0");
+                assertThat(console.page("/namespaces/alpha/nodes/2")).contains("advertises the loopback address");
+                remote.terminate();
+                assertThat(console.page("/namespaces/alpha")).doesNotContain("loopback");
+                local.terminate();
             }
 
             try (ChildProcess remote = register(host.exec(), gateway, 3, target, "--address=127.0.0.1:5000")) {

@@ -2,7 +2,6 @@ package io.rollcall.server.admin.backend.advice;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.rollcall.net.Host;
 import io.rollcall.server.access.auth.LastRefusal;
 import io.rollcall.server.admin.backend.NodeViews;
 import io.rollcall.server.base.alarm.Alarm;
@@ -10,13 +9,14 @@ import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.cluster.membership.LocalNetwork;
 import io.rollcall.server.registry.BootstrapPolicy;
-import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.StoreHealth;
 import io.rollcall.server.registry.advice.ClusterIssues;
 import io.rollcall.server.registry.advice.DuplicateAddresses;
 import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.advice.Severity;
+import io.rollcall.server.registry.advice.UnreachableAddresses;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.NodeHealth;
 import java.time.Duration;
@@ -43,12 +43,11 @@ public final class NamespaceIssues {
      */
     private static final Duration MAX_ADVICE_AGE = Duration.ofSeconds(1);
 
-    private static final Duration MAX_LOOPBACK_AGE = Duration.ofSeconds(10);
-
     private final StoreHealth store;
     private final Alarms alarms;
     private final NodeDiagnoser diagnoser;
     private final NodeViews views;
+    private final UnreachableAddresses addresses = new UnreachableAddresses(new LocalNetwork()::isRemote);
 
     /** Keys are weak and compared by identity, so an entry is dropped when its key is garbage collected. */
     private final Cache<ClusterHealth, CachedResult> cache =
@@ -108,6 +107,7 @@ public final class NamespaceIssues {
         issues.addAll(rules.ofFlapping(
                 cluster.flapping().stream().filter(node -> node.id() == id).toList()));
         DuplicateAddresses.findFor(id, cluster.state()).ifPresent(issues::add);
+        issues.addAll(addresses.findFor(id, cluster.state()));
         return issues.stream()
                 .distinct()
                 .map(issue -> diagnoser.names().addTo(issue, name.value()))
@@ -170,11 +170,7 @@ public final class NamespaceIssues {
         ofClockSkew(name, inputs.skewed()).ifPresent(issues::add);
         inputs.alarms().forEach(alarm -> issues.add(of(alarm, "")));
         inputs.storeFailure().map(NamespaceIssues::ofUnwritableStore).ifPresent(issues::add);
-        List<Node> onLoopback = cluster.state()
-                .liveNodes()
-                .filter(node -> Host.isLoopback(node.details().host()))
-                .toList();
-        views.firstRemote(name, onLoopback).map(NamespaceIssues::ofLoopback).ifPresent(issues::add);
+        issues.addAll(addresses.find(cluster.state()));
         issues.replaceAll(issue -> diagnoser.names().addTo(issue, name.value()));
         issues.sort(Comparator.comparing(Issue::severity));
         if (cluster.ready() < cluster.total()
@@ -182,7 +178,7 @@ public final class NamespaceIssues {
                 || !inputs.skewed().isEmpty()) {
             return new CachedResult(inputs, issues, now.plus(MAX_ADVICE_AGE));
         }
-        return new CachedResult(inputs, issues, onLoopback.isEmpty() ? Instant.MAX : now.plus(MAX_LOOPBACK_AGE));
+        return new CachedResult(inputs, issues, Instant.MAX);
     }
 
     /**
@@ -221,18 +217,6 @@ public final class NamespaceIssues {
                 alarm.since(),
                 alarm.consequence(),
                 alarm.remedy());
-    }
-
-    /** Describes a node that advertises a loopback address, although it connects from another machine. */
-    private static Issue ofLoopback(Node node) {
-        return new Issue(
-                Severity.WARNING,
-                "loopback_address",
-                "node " + node.id() + " advertises the loopback address "
-                        + node.details().host(),
-                node.joinedAt(),
-                "the node connects from another machine, and only programs on that machine can reach it",
-                "register each node with an address that the other nodes can reach, for example with 'rollcall register --credentials DIR --address HOST:PORT'");
     }
 
     private static Issue ofUnwritableStore(StoreHealth.Failure failure) {

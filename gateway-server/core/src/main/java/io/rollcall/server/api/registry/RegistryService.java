@@ -15,6 +15,7 @@ import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.cluster.membership.LocalNetwork;
 import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.Command;
 import io.rollcall.server.registry.LostBranchDetector;
@@ -32,6 +33,8 @@ import io.rollcall.server.registry.ReportReady;
 import io.rollcall.server.registry.RequestEpoch;
 import io.rollcall.server.registry.ResetBootstrap;
 import io.rollcall.server.registry.advice.ClusterIssues;
+import io.rollcall.server.registry.advice.Issue;
+import io.rollcall.server.registry.advice.UnreachableAddresses;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.liveness.LeaseRenewer;
 import io.rollcall.server.registry.liveness.Leases;
@@ -53,6 +56,8 @@ import io.rollcall.v1.ResetBootstrapResponse;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -372,8 +377,10 @@ public record RegistryService(
         Instant now = clock.instant();
         Leases leases = lists.messages().leases();
         var issues = new ClusterIssues(name, cluster, policy, node -> leases.lastSeen(name, node, now), now);
+        List<Issue> found = new ArrayList<>(issues.find(Set.of()));
+        found.addAll(new UnreachableAddresses(new LocalNetwork()::isRemote).find(cluster.state()));
         return stats(cluster.state(), policy).toBuilder()
-                .setCluster(HealthMessages.of(cluster, issues.find(Set.of())))
+                .setCluster(HealthMessages.of(cluster, found))
                 .build();
     }
 

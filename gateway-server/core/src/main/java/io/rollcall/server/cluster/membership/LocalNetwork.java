@@ -1,8 +1,8 @@
 package io.rollcall.server.cluster.membership;
 
+import io.rollcall.net.LocalMachine;
 import io.rollcall.net.Route;
 import java.net.InetAddress;
-import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -42,7 +42,7 @@ public class LocalNetwork {
     /** Returns whether the address belongs to another machine. Returns false if that cannot be determined. */
     public boolean isRemote(InetAddress address) {
         try {
-            return !address.isLoopbackAddress() && NetworkInterface.getByInetAddress(address) == null;
+            return !LocalMachine.has(address);
         } catch (SocketException e) {
             log.debug("cannot list this machine's addresses: {}", e.getMessage());
             return false;
