@@ -52,7 +52,7 @@ class Shell:
 
 
 class Machine:
-    """Has its own network, processes, /etc, /run, /var/lib and home directory, and lasts until the end of the test."""
+    """Has its own network, host name, processes, /etc, /run, /var/lib and home directory, until the test ends."""
 
     def __init__(self, test):
         directory = tempfile.TemporaryDirectory(prefix="rollcall-machine")
@@ -69,7 +69,7 @@ class Machine:
         }
         (self.home / "gateway-client").symlink_to(ROOT / "gateway-client")
         self._shells = []
-        command = ["unshare", "--net", "--pid", "--mount-proc", "--kill-child", "bash", "-ec", _BOOT]
+        command = ["unshare", "--net", "--uts", "--pid", "--mount-proc", "--kill-child", "bash", "-ec", _BOOT]
         self._init = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         test.addCleanup(self._power_off)
         test.assertEqual("started\n", self._init.stdout.readline())
@@ -77,7 +77,7 @@ class Machine:
     def start(self, commands):
         """Starts a shell in the home directory. V/bin/python stands for the interpreter of the tests."""
         pid = self._init.pid
-        enter = ["nsenter", f"--target={pid}", "--mount", "--net", f"--pid=/proc/{pid}/ns/pid_for_children"]
+        enter = ["nsenter", f"--target={pid}", "--mount", "--net", "--uts", f"--pid=/proc/{pid}/ns/pid_for_children"]
         script = "cd\n" + commands.replace("V/bin/python", sys.executable)
         self._shells.append(Shell([*enter, "bash", "-ec", script], self.home, self._environment))
         return self._shells[-1]

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /**
@@ -24,6 +25,7 @@ final class Programs {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
     private static final Pattern RESOURCE = Pattern.compile("(?s)```\\w+ (\\S+)\n(.*?)```");
     private static final String JAVA_JOIN = "(?s)ClusterMember member =.*member\\.awaitEnd\\(\\);";
+    private static final String LOOPBACK = "127.0.0.1";
     private static final String SERVE = Ending.class.getName() + ".serve()";
 
     private static final String JAVA_LEGACY = """
@@ -74,6 +76,8 @@ final class Programs {
                     .formatted(Ending.SECRET);
 
     private final Path dir;
+    private final List<String> launcher;
+    private final String address;
     private Path python;
 
     /** Starts a process in the namespace's directory, as node 1. */
@@ -85,7 +89,17 @@ final class Programs {
     record Program(String policy, String failure, Launcher launcher) {}
 
     Programs(Path dir) {
+        this(dir, List.of(), LOOPBACK);
+    }
+
+    /**
+     * @param launcher the command that starts a Java program on another host
+     * @param address the address at which the Java programs listen
+     */
+    Programs(Path dir, List<String> launcher, String address) {
         this.dir = dir;
+        this.launcher = launcher;
+        this.address = address;
     }
 
     /** Returns the program for a row of the guide's table. */
@@ -140,16 +154,18 @@ final class Programs {
         Path classes = Files.createTempDirectory(dir, "classes");
         String source = replace(find("```java\n(.*?)```", page), wait, replacement);
         String main = find("public class (\\w+)", source);
-        Path file = Files.writeString(classes.resolve(main + ".java"), source);
+        Path file = Files.writeString(classes.resolve(main + ".java"), source.replace(LOOPBACK, address));
         compile(file, CLASS_PATH);
         for (MatchResult resource : RESOURCE.matcher(page).results().toList()) {
-            Files.writeString(classes.resolve(resource.group(1)), resource.group(2));
+            Files.writeString(
+                    classes.resolve(resource.group(1)), resource.group(2).replace(LOOPBACK, address));
         }
         return new Program(
                 policy,
                 ArithmeticException.class.getName(),
                 namespace -> ChildProcess.java(
-                        wrapper(namespace),
+                        Stream.concat(launcher.stream(), wrapper(namespace).stream())
+                                .toList(),
                         List.of(
                                 "-Drollcall.credentials=" + namespace.credentials(1),
                                 "-Drollcall.targets=localhost:" + namespace.gatewayPort,

@@ -15,6 +15,7 @@ import java.util.Map;
  *
  * <pre>
  *   1, 2, 3, …   the simulated hosts, each attached to the bridge by a veth pair
+ *   101, 102, …  the same hosts, while their addresses are changed
  *   252          the test process, on the bridge itself
  *   253          the load balancer, on the bridge itself
  *   254          etcd, on the bridge itself
@@ -62,10 +63,12 @@ public final class TestNetwork implements AutoCloseable {
     public final class Host {
         private final String name;
         private final String address;
+        private final String otherAddress;
 
         private Host(int number) {
             name = bridge + "-" + number;
             address = prefix + number;
+            otherAddress = prefix + (100 + number);
         }
 
         public String address() {
@@ -84,6 +87,12 @@ public final class TestNetwork implements AutoCloseable {
         /** Removes the host's address, as when a laptop leaves its network. */
         public void removeAddress() throws IOException, InterruptedException {
             ip("-n " + name + " address flush to " + address);
+        }
+
+        /** Replaces the host's address with another one, or restores it. */
+        public void changeAddress(boolean isChanged) throws IOException, InterruptedException {
+            ip("-n " + name + " -4 address flush dev eth0");
+            ip("-n " + name + " address add " + (isChanged ? otherAddress : address) + "/24 dev eth0");
         }
 
         public void cutOffFromEtcd(boolean isCut) throws IOException, InterruptedException {
