@@ -63,7 +63,7 @@ class RequestEpochTest {
 
         assertThat(remaining().waitingFor()).contains("node 1", "to refuse connections");
         assertThat(opens(TIMEOUT, remaining().probeId()))
-                .as("a timeout, or an older client")
+                .as("a timeout, or a client of the first release")
                 .isFalse();
         assertThat(opensAfterRefusalOf(3)).isFalse();
         assertThat(opensAfterRefusalOf(1)).as("node 3 may time out").isTrue();

@@ -98,8 +98,8 @@ public final class RestoreChecks {
      * Returns the node if its refusal suggests that it got its credentials after the backup.
      *
      * <p>The backup may lack even the CA of such a node, and a client with an expired certificate only tries to renew
-     * it. The gateway then cannot verify the node's claim. Such claims count only while the namespace waits, so that a
-     * stranger cannot prevent a bootstrap later on.
+     * it. The gateway then cannot verify the node's claim. Such claims count only while the namespace waits, so that an
+     * unauthenticated client cannot prevent a bootstrap later on.
      */
     private Optional<RefusedNode> asEvidence(
             NamespaceName name, Map.Entry<NodeId, LastRefusal> lockout, Restored restored) {

@@ -159,7 +159,7 @@ final class SimulatedMember {
                 refusing.add(member.session().node());
             } else if (listener.isPaused && listener.queuedConnections == LISTEN_QUEUE) {
                 if (!listener.isReportedAsReached) {
-                    unreachable.add(listener.listedIncarnation); // Every report was lost, or came from an older client.
+                    unreachable.add(listener.listedIncarnation); // Every report was lost, or was never sent.
                 }
             } else if (listener == session || !(session.isIsolated || listener.isIsolated)) {
                 listener.queuedConnections += listener.isPaused ? 1 : 0;
