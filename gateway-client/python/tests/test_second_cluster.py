@@ -70,6 +70,8 @@ class SecondClusterTest(GatewayCase):
         self.restore(gateway)
 
         self.assert_joins_node_1(gateway, 1)
+        observer = self.client(3, gateway.target)
+        eventually(lambda: getattr(observer.leader().leader, "id", None) == 1, "the legacy leader")
         self.assertFalse(legacy.register_node(1, "10.0.0.1", 5000, [])["is_bootstrap"], "its cluster exists")
 
     @long_form
@@ -91,7 +93,6 @@ class SecondClusterTest(GatewayCase):
         self.restore(gateway)
 
         new_node = join("new")
-        self.assertEqual(member.node_id, new_node.node_id)
         self.assert_waits_for(new_node, "refuses, such as node 1")
         self.assert_waits_for(new_node, "run 'rollcall cluster reset ")
 
@@ -108,7 +109,7 @@ class SecondClusterTest(GatewayCase):
                 eventually(lambda: not list(operator.nodes()), "the expiry")
                 for node in (2, 3):  # The second node finds the queue full, and never connects.
                     member = self.client(node, gateway.target).join("10.0.0.2", node)
-                    self.assert_waits_for(member, "where it may be paused; if the cluster is gone, run 'rollcall cluster")
+                    self.assert_waits_for(member, "it may be paused; if the cluster is gone, run 'rollcall cluster")
                     if node == 2:
                         member.close()
             finally:

@@ -125,9 +125,17 @@ class LeaderReporter:
                 self._drop_if_contradicted(self._claim, revision, leader_id, term)
 
     def _drop_if_contradicted(self, claim: _Claim, revision: Revision, leader_id: Optional[int], term: int) -> None:
-        is_same_cluster = (revision.registry_id, revision.epoch) == (claim.revision.registry_id, claim.revision.epoch)
-        if not is_same_cluster or leader_id not in (None, self._client.node_id) or term > 0:
+        if revision.registry_id != claim.revision.registry_id:
+            return  # That registry says nothing about this node's cluster until it has taken the node back.
+        if revision.epoch != claim.revision.epoch or leader_id not in (None, self._client.node_id) or term > 0:
             self._replace(claim, None)
+
+    def _move_claim(self, revision: Revision) -> None:
+        """Repeats the claim at a gateway that was restored or has lost its data, and has taken the node back (B11)."""
+        with self._lock:
+            claim = self._claim
+            if claim is not None and revision.registry_id != claim.revision.registry_id:
+                self._claim = _Claim(revision, None) if revision.epoch == claim.revision.epoch else None
 
     def _replace(self, claim: _Claim, successor: Optional[_Claim]) -> None:
         with self._lock:
@@ -137,6 +145,8 @@ class LeaderReporter:
     def _on_revision(self, revision: Revision, reply: object) -> None:
         if isinstance(reply, pb.HeartbeatResponse):
             self._session.present_epoch_if_replaced(revision)
+            if reply.status == "acknowledged":
+                self._move_claim(revision)
         self._seen = revision
         with self._lock:
             if self._claim is not None and self._claim.reported_in is not None and self._session._loop.is_unready:
@@ -156,7 +166,8 @@ class LeaderReporter:
             current = self._client.leader()
             self._checked = current.revision
             self._drop_if_contradicted(claim, current.revision, id_of(current.leader), current.term)
-            if self._claim is not claim or claim.reported_in == registrations:
+            is_taken_back = current.revision.registry_id == claim.revision.registry_id
+            if self._claim is not claim or claim.reported_in == registrations or not is_taken_back:
                 return
             if current.age > 0:
                 raise GatewayError("the gateway's state is stale, so there may be another leader", "UNAVAILABLE")

@@ -130,7 +130,8 @@ class EpochRequester:
             return _waiting_for(response, running[0], ", for as long as {} accepts connections on port {}")
         for member, result in results:
             if (member.has_accepted or member in self._unrecorded) and result is not ProbeResult.REFUSED:
-                return _waiting_for(response, member, ", or for {} to refuse connections on port {}, where it may be paused")
+                condition = ", or for {} to refuse connections on port {}, where it may be paused"
+                return _waiting_for(response, member, condition)
         # No expired member has accepted a connection this time. Tell the gateway that they are gone only when a whole
         # node timeout has passed since the last successful probe. Members that are running but cut off from the gateway
         # may be probed thousands of times, and one brief network fault during a probe must not end their epoch.

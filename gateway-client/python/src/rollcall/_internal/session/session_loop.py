@@ -91,6 +91,7 @@ class SessionLoop:
         self._calls = calls
         self._details = Details(description)
         self._address = AdvertisedAddress()
+        self._address.is_lost(self._details.accepted_host)  # The machine may lose it before the first registration.
         self._updater = Worker(f"rollcall-update-{node_id}", self._send_update)
         self._update_replies: deque[Registration] = deque()
         self._is_throttled = False

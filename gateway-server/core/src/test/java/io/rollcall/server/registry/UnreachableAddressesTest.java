@@ -60,6 +60,14 @@ class UnreachableAddressesTest {
                 .containsExactly("node 2 advertises the address 10.0.0.2, which its machine has lost");
     }
 
+    @Test
+    void aLostAddress_doesNotShowThatANodeIsRemote() {
+        register(1, "127.0.0.1 127.0.0.1", Map.of());
+        register(2, "10.0.0.2 127.0.0.1", Map.of(SupervisorStatus.UNREADY_REASON_KEY, SupervisorStatus.ADDRESS_LOST + "10.0.0.2"));
+
+        assertThat(addresses.find(alpha.state())).map(Issue::cause).containsExactly("address_lost");
+    }
+
     private void register(int id, String hostAndSource, Map<String, String> metadata) {
         String[] words = hostAndSource.split(" ", 2);
         NodeDetails details = new NodeDetails(words[0], 5000, List.of(), metadata).withSourceAddress(words[1]);

@@ -1,4 +1,5 @@
 package io.rollcall.systemtests.durability;
+import java.util.Optional;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -167,6 +168,10 @@ class RestoredClustersIT {
         assertThat(start.bootstrap()).isFalse();
         assertThat(start.epoch()).isEqualTo(wasUsed ? 2 : 1);
         assertThat(start.members()).extracting(Node::id).containsExactly(1);
+        if (client.equals("legacy")) {
+            GatewayClient observer = client(4);
+            await("the legacy leader").until(() -> observer.leader().leader().map(Node::id).equals(Optional.of(1)));
+        }
     }
 
     @Tag("e2e")
@@ -251,6 +256,8 @@ class RestoredClustersIT {
         gateway = builder.start();
         gateway.elapse(Duration.ofSeconds(40));
         MemberChannel newNode = awaitRefusedNode(4);
+        assertThat(AdminCli.at(gateway).ok("status shop").out())
+                .containsAnyOf("has refused node 1, which the backup lacks", "refuses, such as node 1");
 
         if (end.equals("reset")) {
             AdminCli.at(gateway).ok("cluster reset shop --force --yes --reason test");

@@ -61,6 +61,11 @@ class LostAddressIT {
                 host.changeAddress(false);
                 awaitHealthy(namespace, host);
                 assertThat(program.isAlive()).isTrue();
+                if (row.contains("legacy")) {
+                    namespace
+                            .poll("the leader")
+                            .until(() -> namespace.leaderId().isPresent());
+                }
             }
         }
     }

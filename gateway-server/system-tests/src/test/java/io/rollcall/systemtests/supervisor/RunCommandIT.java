@@ -612,7 +612,7 @@ class RunCommandIT {
         for (String elsewhere : List.of("203.0.113.77", "2001:db8::77", "db.example.org")) {
             editState(1, "host", elsewhere);
             member(1, "--address=:7001")
-                    .awaitLog("the route to the gateway has only a loopback address")
+                    .awaitLog("the route to the gateway has only the address 127.0.0.1")
                     .stop();
             assertThat(state).content().contains(elsewhere);
         }

@@ -258,7 +258,8 @@ final class ChangeDescriber {
 
     private static String restoreState(Map<?, ?> fields) {
         if (fields.containsKey("refused_nodes")) {
-            return "had refused nodes after a restore, with the IDs " + fields.get("refused_nodes");
+            return (Boolean.TRUE.equals(fields.get("awaits_members")) ? "had" : "waited only for its")
+                    + " refused nodes after a restore, with the IDs " + fields.get("refused_nodes");
         }
         return Boolean.TRUE.equals(fields.get("awaits_members"))
                 ? "was restored, and waited for its members"

@@ -1395,7 +1395,8 @@ components:
           type: string
           description: >-
             The reason of the affected nodes, an alarm's type, leader_conflict, no_leader, refused, loopback_address,
-            address_lost, duplicate_address, restart_loop, flapping, clock_skew or store_unwritable.
+            address_lost, duplicate_address, awaiting_readmission, restart_loop, flapping, clock_skew or
+            store_unwritable.
         summary: {type: string}
         since: {type: string, format: date-time}
         consequence: {type: string}

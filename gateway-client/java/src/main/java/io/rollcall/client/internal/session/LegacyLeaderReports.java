@@ -125,13 +125,26 @@ public final class LegacyLeaderReports implements ReplyObserver {
 
     @Override
     public synchronized void onReply(Revision revision, Message reply) {
+        boolean isAcknowledged = reply instanceof HeartbeatResponse heartbeat
+                && heartbeat.getStatus().equals("acknowledged");
+        if (claim != null && !revision.registryId().equals(claim.revision().registryId())) {
+            // The gateway was restored or has lost its data, and may not know the leader. Its replies say nothing about
+            // this node's cluster until it has taken the node back (B11).
+            if (!isAcknowledged) {
+                return;
+            }
+            claim = revision.epoch() == claim.revision().epoch() ? new Claim(claim.term(), revision, UNSENT) : null;
+        }
         if (claim != null && contradicts(claim, revision, reply)) {
             claim = null;
         }
+        if (claim != null && loop.isUnready()) {
+            // The node has lost its address. The gateway clears an unready leader, so the report must be repeated.
+            claim = new Claim(claim.term(), claim.revision(), UNSENT);
+        }
         if (reply instanceof GetLeaderResponse) {
             checkedAt = revision;
-        } else if (reply instanceof HeartbeatResponse heartbeat
-                && heartbeat.getStatus().equals("acknowledged")) {
+        } else if (isAcknowledged) {
             adoptGrant();
             // While this node believes that it leads, ask the gateway for the leader whenever the revision changes,
             // because the application may never ask. Without this check, the node might not learn that another node has
@@ -167,7 +180,8 @@ public final class LegacyLeaderReports implements ReplyObserver {
                 }
             }
             synchronized (sending) {
-                claim().filter(it -> it.incarnation() != loop.incarnation()).ifPresent(it -> send(nodeId, it.term()));
+                claim().filter(it -> it.incarnation() != loop.incarnation() && !loop.isUnready())
+                        .ifPresent(it -> send(nodeId, it.term()));
             }
         } catch (Throwable e) { // The application's interceptors can throw anything.
             if (!loop.state().isTerminal()) {
@@ -177,8 +191,7 @@ public final class LegacyLeaderReports implements ReplyObserver {
     }
 
     private boolean contradicts(Claim own, Revision revision, Message reply) {
-        if (revision.registryId().equals(own.revision().registryId())
-                && revision.number() < own.revision().number()) {
+        if (revision.number() < own.revision().number()) {
             return false; // The reply describes the time before the report.
         }
         return !isSameEpoch(own.revision(), revision)

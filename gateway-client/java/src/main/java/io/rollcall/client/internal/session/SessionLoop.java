@@ -128,6 +128,7 @@ public final class SessionLoop {
         this.run = description.run();
         this.updates = new DescriptionUpdates(description, scheduler::nanoTime, random);
         this.notifier = new SessionNotifier(nodeId, listener);
+        address.isLost(description.host()); // The machine may lose it before the first registration.
         this.heartbeats = new HeartbeatSender(calls, random, this::onStreamBroken);
         this.scheduler = scheduler;
         this.retryNotBefore = scheduler.nanoTime();

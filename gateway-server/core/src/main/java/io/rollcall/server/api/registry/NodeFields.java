@@ -155,20 +155,12 @@ final class NodeFields {
         return Refusal.BAD_FIELD.because(message);
     }
 
-    /** Returns the incarnation number of each member that has accepted a probe. */
-    static Map<NodeId, Long> accepted(List<ProbeTarget> members) {
-        requireProbed("accepted", members.size());
-        Map<NodeId, Long> incarnations = new HashMap<>();
-        members.forEach(member -> incarnations.put(nodeId("accepted", member.getNodeId()), member.getIncarnation()));
-        return incarnations;
-    }
-
     static Set<NodeId> refusing(List<Integer> ids) {
         requireProbed("refusing_node_ids", ids.size());
         return ids.stream().map(id -> nodeId("refusing_node_ids", id)).collect(Collectors.toSet());
     }
 
-    private static void requireProbed(String field, int count) {
+    static void requireProbed(String field, int count) {
         if (count > EpochWait.MAX_PROBED) {
             throw Refusal.BAD_FIELD.because(
                     field + ": " + count + " entries (expected: at most " + EpochWait.MAX_PROBED + ")");

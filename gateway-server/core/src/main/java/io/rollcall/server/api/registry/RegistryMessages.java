@@ -1,4 +1,7 @@
 package io.rollcall.server.api.registry;
+import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -213,5 +216,13 @@ public record RegistryMessages(Leases leases, Clock clock) {
                     "node_id: not set (expected: the id of the node to remove; for node 0, set explicit_node_id to 0)");
         }
         return NodeFields.nodeId("node_id", id);
+    }
+
+    /** Returns the incarnation number of each member that has accepted a probe. */
+    static Map<NodeId, Long> accepted(List<ProbeTarget> members) {
+        NodeFields.requireProbed("accepted", members.size());
+        Map<NodeId, Long> incarnations = new HashMap<>();
+        members.forEach(member -> incarnations.put(NodeFields.nodeId("accepted", member.getNodeId()), member.getIncarnation()));
+        return incarnations;
     }
 }

@@ -222,7 +222,7 @@ public record RegistryService(
         Duration connected = Duration.ofMillis(NodeFields.atLeast("connected_ms", request.getConnectedMs(), 0));
         BootstrapPolicy policy = quotas.bootstrapPolicy(namespace);
         requireWithinRate();
-        Map<NodeId, Long> reached = NodeFields.accepted(request.getAcceptedList());
+        Map<NodeId, Long> reached = RegistryMessages.accepted(request.getAcceptedList());
         RequestEpoch command = new RequestEpoch(
                 caller.node(),
                 request.getIncarnation(),

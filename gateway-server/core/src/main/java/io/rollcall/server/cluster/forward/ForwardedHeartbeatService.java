@@ -141,15 +141,7 @@ public final class ForwardedHeartbeatService extends PeerServiceImplBase {
 
     @Override
     public void reportRefusedNodes(RefusedNodes request, StreamObserver<RefusedNodesReply> reply) {
-        List<RefusedNode> refused = request.getNodesList().stream()
-                .map(node -> new RefusedNode(NodeId.of(node.getNodeId()), node.getKey()))
-                .toList();
-        Replies.send(
-                reply,
-                registry.of(new NamespaceName(request.getNamespace()))
-                        .submit(new UpdateRestored(
-                                refused, List.of(), false, registry.clock().instant())),
-                state -> RefusedNodesReply.getDefaultInstance());
+        Replies.send(reply, new RefusedNodeReports(registry).store(request), state -> RefusedNodesReply.getDefaultInstance());
     }
 
     @Override

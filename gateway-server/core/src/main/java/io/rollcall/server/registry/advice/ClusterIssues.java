@@ -1,4 +1,5 @@
 package io.rollcall.server.registry.advice;
+import io.rollcall.server.registry.Restored;
 
 import io.rollcall.protocol.NodeState;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -33,7 +34,7 @@ import java.util.stream.Collectors;
  * Explains why a cluster is not healthy, with one issue per cause. A problem that only follows from another one is
  * omitted. For example, if a member is unready because the other members have crashed, only the crashes are reported.
  *
- * <p>Even a healthy cluster can have one issue, which is the warning about {@link DuplicateAddresses}.
+ * <p>Even a healthy cluster can have warnings, such as that about {@link DuplicateAddresses}.
  *
  * @param lastSeen returns the time of a node's last heartbeat
  */
@@ -94,7 +95,26 @@ public record ClusterIssues(
         }
         issues.addAll(ofFlapping(cluster.flapping()));
         DuplicateAddresses.find(cluster.state()).ifPresent(issues::add);
+        cluster.state()
+                .bootstrap()
+                .restored()
+                .filter(restored -> !restored.refused().isEmpty() && wait.isEmpty())
+                .ifPresent(restored -> issues.add(ofRefusedAfterRestore(restored)));
         return issues;
+    }
+
+    /** The refusals themselves disappear once the nodes stop, but they keep preventing a grant (B11). */
+    private Issue ofRefusedAfterRestore(Restored restored) {
+        return new Issue(
+                Severity.WARNING,
+                "awaiting_readmission",
+                "the restored gateway has refused " + Issue.naming(restored.refusedIds()) + ", which the backup lacks",
+                restored.at(),
+                "no new cluster can start, because a refused node may be running one",
+                "enroll each of these nodes again under its ID",
+                "if no cluster is running, run 'rollcall cluster reset " + namespace + " --force --reason TEXT'",
+                List.of(),
+                "");
     }
 
     /** Returns the issue of nodes that are not ready for the same reason, with commands that name only these nodes. */
