@@ -92,5 +92,5 @@
     @template.part.tokenlist(model = model, tokens = model.ofOtherUsers())
 </section>
 @endif
-<p class="foot">The last use is updated at most once an hour. A revoked token stops working immediately, but the credentials that were created with it keep their access.</p>
+<p class="foot">The last use is updated at most once an hour. Revoking a token also revokes the usable join tokens, operators and readers that it has created. Its other creations, such as nodes, keep working, and are listed before you confirm.</p>
 </div>

@@ -47,6 +47,7 @@ class LeaderReporter:
         self._lock = threading.RLock()  # Guards the fields below, and is never held during a call.
         self._claim: Optional[_Claim] = None
         self._registrations = 0
+        self._acknowledging_registry = ""  # The registry that has acknowledged the latest heartbeat.
         self._seen: Optional[Revision] = None
         self._checked: Optional[Revision] = None
         self._is_observing = False
@@ -130,12 +131,15 @@ class LeaderReporter:
         if revision.epoch != claim.revision.epoch or leader_id not in (None, self._client.node_id) or term > 0:
             self._replace(claim, None)
 
-    def _move_claim(self, revision: Revision) -> None:
-        """Repeats the claim at a gateway that was restored or has lost its data, and has taken the node back (B11)."""
-        with self._lock:
-            claim = self._claim
-            if claim is not None and revision.registry_id != claim.revision.registry_id:
-                self._claim = _Claim(revision, None) if revision.epoch == claim.revision.epoch else None
+    def _move_claim(self, claim: _Claim) -> None:
+        """Moves the claim to a gateway that was restored or has lost its data, and has taken this node back (B11).
+
+        The claim ends instead if a node has failed there, because that node may have led in the meantime.
+        """
+        stats = self._client.stats()
+        is_kept = stats.revision.epoch == claim.revision.epoch and not stats.failed_nodes
+        self._replace(claim, _Claim(stats.revision, None) if is_kept else None)
+        self._worker.wake()
 
     def _replace(self, claim: _Claim, successor: Optional[_Claim]) -> None:
         with self._lock:
@@ -146,7 +150,7 @@ class LeaderReporter:
         if isinstance(reply, pb.HeartbeatResponse):
             self._session.present_epoch_if_replaced(revision)
             if reply.status == "acknowledged":
-                self._move_claim(revision)
+                self._acknowledging_registry = revision.registry_id
         self._seen = revision
         with self._lock:
             if self._claim is not None and self._claim.reported_in is not None and self._session._loop.is_unready:
@@ -166,8 +170,11 @@ class LeaderReporter:
             current = self._client.leader()
             self._checked = current.revision
             self._drop_if_contradicted(claim, current.revision, id_of(current.leader), current.term)
-            is_taken_back = current.revision.registry_id == claim.revision.registry_id
-            if self._claim is not claim or claim.reported_in == registrations or not is_taken_back:
+            if current.revision.registry_id != claim.revision.registry_id:
+                if current.revision.registry_id == self._acknowledging_registry:
+                    self._move_claim(claim)
+                return
+            if self._claim is not claim or claim.reported_in == registrations:
                 return
             if current.age > 0:
                 raise GatewayError("the gateway's state is stale, so there may be another leader", "UNAVAILABLE")

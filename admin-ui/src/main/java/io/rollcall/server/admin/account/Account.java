@@ -36,10 +36,10 @@ public record Account(
         @Nullable Creator rolesBy) {
 
     /**
-     * Returns a copy with the given roles, for display only. The copy keeps the old {@link #version}, so storing it
-     * would change the roles without ending the account's sessions.
+     * Returns a copy with the given roles. The copy keeps the old {@link #version}, so a running gateway must not store
+     * it: that would change the roles without ending the account's sessions.
      */
-    Account showing(RoleBindings roles) {
+    Account withAccess(RoleBindings roles) {
         return new Account(
                 name, roles, password, version, editVersion, passwordExpiresAt, passwordLocation, passwordBy, rolesBy);
     }

@@ -31,7 +31,7 @@ public record AccountOperations(Accounts accounts, Creations creations, AuditedA
     public List<Account> list(Context ctx) {
         AdminFacade gateway = Viewer.of(ctx).facade();
         return accounts.all().stream()
-                .map(account -> account.showing(gateway.withoutDeletedTeams(account.access())))
+                .map(account -> account.withAccess(gateway.withoutDeletedTeams(account.access())))
                 .toList();
     }
 

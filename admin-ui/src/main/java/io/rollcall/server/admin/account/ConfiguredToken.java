@@ -33,6 +33,11 @@ public final class ConfiguredToken {
 
     private ConfiguredToken() {}
 
+    /** Returns the name under which the token with this hash is imported. */
+    public static String nameOf(String fingerprint) {
+        return "admin-" + fingerprint.substring(0, HASH_DIGITS_IN_NAME);
+    }
+
     /**
      * @param fingerprint the SHA-256 hash of the token, in lowercase hexadecimal
      * @throws IOException if the audit log or the store cannot be written
@@ -42,7 +47,7 @@ public final class ConfiguredToken {
         if (tokens.wasImported(fingerprint)) {
             return;
         }
-        String name = "admin-" + fingerprint.substring(0, HASH_DIGITS_IN_NAME);
+        String name = nameOf(fingerprint);
         RoleBindings access = FirstAdministrator.FULL_ACCESS;
         UserAction action = AccountChange.CREATE_API_TOKEN.action(name + ": " + access.describe() + " for "
                 + LIFETIME.toDays() + " days, replacing any earlier configured token");

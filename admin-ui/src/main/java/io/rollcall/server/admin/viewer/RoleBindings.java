@@ -20,6 +20,7 @@ import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -122,6 +123,35 @@ public record RoleBindings(
         other.teams.forEach(
                 (id, team) -> mergedTeams.merge(id, team, BinaryOperator.maxBy(Comparator.comparing(TeamRole::role))));
         return new RoleBindings(highest, mergedTeams, merged);
+    }
+
+    /** Returns the access that both instances grant. A role in a team does not count for the team's namespaces. */
+    public RoleBindings intersection(RoleBindings other) {
+        RoleBindings everywhereInBoth =
+                new RoleBindings(lower(everywhere, other.everywhere), NONE.teams, NONE.namespaces);
+        return everywhereInBoth.union(
+                limitedTo(other).union(other.limitedTo(this)).minus(everywhereInBoth));
+    }
+
+    /** Returns the roles in teams and namespaces, each lowered to the role that {@code other} grants there. */
+    private RoleBindings limitedTo(RoleBindings other) {
+        SortedMap<String, TeamRole> inTeams = new TreeMap<>();
+        teams.forEach((id, team) -> highest(team.role(), role -> other.allowsInTeam(role, id))
+                .ifPresent(role -> inTeams.put(id, new TeamRole(team.name(), role))));
+        SortedMap<String, Role> inNamespaces = new TreeMap<>();
+        namespaces.forEach((name, own) ->
+                highest(own, role -> other.allows(role, name)).ifPresent(role -> inNamespaces.put(name, role)));
+        return new RoleBindings(null, inTeams, inNamespaces);
+    }
+
+    private static Optional<Role> highest(Role limit, Predicate<Role> isGranted) {
+        return Stream.of(Role.values())
+                .filter(role -> includes(limit, role) && isGranted.test(role))
+                .max(Comparator.naturalOrder());
+    }
+
+    private static @Nullable Role lower(@Nullable Role first, @Nullable Role second) {
+        return first == null || second == null ? null : Comparators.min(first, second);
     }
 
     /**

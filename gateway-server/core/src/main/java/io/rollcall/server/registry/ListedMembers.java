@@ -6,6 +6,7 @@ import com.google.common.primitives.Ints;
 import io.rollcall.protocol.SupervisorStatus;
 import io.rollcall.server.base.identity.NodeId;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -42,6 +43,10 @@ final class ListedMembers {
     static boolean omit(Bootstrap bootstrap, NodeId node) {
         return bootstrap.listedMembers() != null
                 && !parse(bootstrap.listedMembers()).contains(node.value());
+    }
+
+    static Set<Integer> of(Bootstrap bootstrap) {
+        return parse(bootstrap.listedMembers());
     }
 
     /**

@@ -5,6 +5,7 @@ import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.leader.LeaderRegister;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -223,6 +224,20 @@ public record NamespaceState(
     /** Returns the ready, leader-eligible nodes that are not suspected. */
     public Stream<Node> activeMembers() {
         return readyNodes().filter(node -> node.role() == NodeRole.MEMBER && node.status() == NodeStatus.ACTIVE);
+    }
+
+    /** Returns the node IDs that the cluster's supervisors have listed in {@code --members}. */
+    public Set<Integer> listedMemberIds() {
+        return ListedMembers.of(bootstrap);
+    }
+
+    /** Returns whether the node is listed, or counts as a member that is missing. */
+    public boolean shows(NodeId id) {
+        return node(id).isPresent()
+                || endedSessions
+                        .departureOf(id)
+                        .filter(departure -> departure.kind() != Departure.Kind.RETIRED)
+                        .isPresent();
     }
 
     /** Returns whether the cluster of the current epoch was bootstrapped, but no member holds a lease (B4). */

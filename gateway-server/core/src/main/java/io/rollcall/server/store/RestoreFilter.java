@@ -18,11 +18,10 @@ import java.util.Map;
  */
 public interface RestoreFilter {
     /**
-     * Returns the records to store in place of the given ones. The returned records must have the same keys as the
-     * given ones, but may have different values.
+     * Returns the records to store in place of the given ones.
      *
-     * @param records some or all of the restored records. A restore may call this method several times, but it passes
-     *     all records of the same kind in the same call.
+     * @param records all records of a backup. The adoption of a snapshot calls this method several times instead, with
+     *     all records of one kind, and the result must then have the same keys.
      * @throws IOException if the records must not be restored; the message explains what to do
      */
     List<RawRecord> apply(List<RawRecord> records, RestoreRecord restore) throws IOException;

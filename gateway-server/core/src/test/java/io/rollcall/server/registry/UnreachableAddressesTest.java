@@ -63,7 +63,10 @@ class UnreachableAddressesTest {
     @Test
     void aLostAddress_doesNotShowThatANodeIsRemote() {
         register(1, "127.0.0.1 127.0.0.1", Map.of());
-        register(2, "10.0.0.2 127.0.0.1", Map.of(SupervisorStatus.UNREADY_REASON_KEY, SupervisorStatus.ADDRESS_LOST + "10.0.0.2"));
+        register(
+                2,
+                "10.0.0.2 127.0.0.1",
+                Map.of(SupervisorStatus.UNREADY_REASON_KEY, SupervisorStatus.ADDRESS_LOST + "10.0.0.2"));
 
         assertThat(addresses.find(alpha.state())).map(Issue::cause).containsExactly("address_lost");
     }

@@ -43,7 +43,9 @@ class ConsoleRestartIT {
     private static String resetPassword(GatewayProcess gateway) throws Exception {
         CommandResult reset = CommandResult.run("reset-admin-password", "--data-dir", gateway.dataDir());
 
-        assertThat(reset.err()).startsWith("Sign in to the console as admin");
+        assertThat(reset.err())
+                .startsWith("The reset ends the sessions")
+                .contains("that this user has created keep working", "Sign in to the console as admin");
         assertThat(new ConsoleHttp(gateway).signIn("admin", ConsoleHttp.PASSWORD))
                 .isEqualTo(401);
         new AuditLines(gateway.dataDir())

@@ -56,7 +56,9 @@ class BackupTimerIT {
                 """);
 
         letTheTimerElapse();
-        String backup = host.sh("ls " + BACKUPS + "/*");
+        String backup = host.sh("ls " + BACKUPS + "/*.zip");
+        assertThat(host.sh("runuser -u rollcall -- rollcall-gateway audit verify " + BACKUPS + "/*.audit.jsonl.gz"))
+                .contains("Audit log OK");
         assertThat(host.sh("stat -c '%U %a' " + backup)).isEqualTo("rollcall 600");
         assertThat(scrape()).containsPattern(METRIC + " 1\\.\\d+E9");
 

@@ -123,8 +123,7 @@ class ExternalPkiGuideIT extends HostGuideFixture {
         run("backup");
         MemberNode late = join("beta", 2);
         assertThat(gateway.terminate()).isZero();
-        run("move-data");
-        assertThat(run("restore")).contains("Audit log OK");
+        assertThat(run("restore")).contains("The previous store and its audit log are now in", "Audit log OK");
         start();
         return late;
     }

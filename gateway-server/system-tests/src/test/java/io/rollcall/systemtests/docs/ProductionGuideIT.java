@@ -147,7 +147,6 @@ class ProductionGuideIT extends HostGuideFixture {
     private void backUpAndRestoreIntoAnEmptyDirectory() throws Exception {
         run("backup");
         assertThat(gateway.terminate()).isZero();
-        run("move-data");
         shell.run("rm -r \"$DATA_DIR\"");
         assertThat(run("restore")).contains("Audit log OK");
         start();

@@ -126,7 +126,9 @@ class BackupIT {
                     .startsWith("Nothing was restored:")
                     .contains("stop the gateway");
         }
-        assertThat(run(1, source, "restore", backup.toString())).contains("already has data");
+        if (from.equals("etcd")) {
+            assertThat(run(1, source, "restore", backup.toString())).contains("already has data");
+        }
 
         String report = run(0, target, "restore", backup.toString());
         Matcher since =

@@ -118,7 +118,8 @@ class RestoreProcessIT {
                 target,
                 "restore",
                 backup);
-        assertThat(run(1, target, "restore", backup.toString())).contains("already has data");
+        assertThat(run(to.equals("etcd") ? 1 : 0, target, "restore", backup.toString()))
+                .contains(to.equals("etcd") ? "already has data" : "The previous store and its audit log are now in");
         assertHasTheSourceState(target, metricsToken);
     }
 

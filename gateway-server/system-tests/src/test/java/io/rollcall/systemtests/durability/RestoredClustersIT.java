@@ -1,5 +1,4 @@
 package io.rollcall.systemtests.durability;
-import java.util.Optional;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -39,6 +38,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -170,7 +170,8 @@ class RestoredClustersIT {
         assertThat(start.members()).extracting(Node::id).containsExactly(1);
         if (client.equals("legacy")) {
             GatewayClient observer = client(4);
-            await("the legacy leader").until(() -> observer.leader().leader().map(Node::id).equals(Optional.of(1)));
+            await("the legacy leader")
+                    .until(() -> observer.leader().leader().map(Node::id).equals(Optional.of(1)));
         }
     }
 
@@ -256,6 +257,11 @@ class RestoredClustersIT {
         gateway = builder.start();
         gateway.elapse(Duration.ofSeconds(40));
         MemberChannel newNode = awaitRefusedNode(4);
+        assertThat(new EnrollmentClient("shop")
+                        .enroll(gateway, new EnrollingGateway(gateway).token("shop", 1))
+                        .identity())
+                .as("the next free ID, which must not be that of the refused member")
+                .isNotEqualTo("node/1");
         assertThat(AdminCli.at(gateway).ok("status shop").out())
                 .containsAnyOf("has refused node 1, which the backup lacks", "refuses, such as node 1");
 

@@ -14,6 +14,7 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
+import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.access.cert.GatewayCa;
 import io.rollcall.server.admin.account.AdminToken;
 import io.rollcall.server.app.command.CommandResult;
@@ -147,6 +148,12 @@ class InitIT {
     void resetAdminToken_replacesTheTokenOfARunningGateway() throws Exception {
         try (InProcessGateway gateway = copy("a").start()) {
             Path config = dir.resolve("a/gateway.yaml");
+            rollcall(gateway, "namespace", "create", "shop");
+            String joinToken = JoinToken.parse(
+                            rollcall(gateway, "join-token", "create", "shop").strip())
+                    .secret()
+                    .orElseThrow()
+                    .id();
             assertThat(listTokens(gateway).statusCode()).isEqualTo(200);
 
             CommandResult reset = CommandResult.run(
@@ -159,8 +166,43 @@ class InitIT {
 
             assertThat(reset.exit()).as(reset.err()).isZero();
             await().until(() -> listTokens(gateway).statusCode() == 401);
-            new AdminCli(dir.resolve("a/admin.json")).ok("namespace create alpha");
+            AdminCli cli = new AdminCli(dir.resolve("a/admin.json"));
+            cli.ok("namespace create alpha");
+            assertThat(reset.out()).contains("that the previous token has created keep");
+            String advised = reset.out().replaceFirst("(?s).*\n  rollcall (.*)\n", "$1");
+            assertThat(cli.ok(advised + " --yes").out()).contains(joinToken);
         }
+    }
+
+    @Test
+    void aDevelopmentGateway_refusesTheStore_andChangesNothing() throws Exception {
+        copy("a").start().close();
+        Path data = dir.resolve("a/data");
+        byte[] store = Files.readAllBytes(data.resolve("registry.db"));
+        String certificate = Files.readString(data.resolve("issued-server.pem"));
+
+        assertThatADevelopmentGatewayIsRefused("--data-dir=" + data);
+
+        assertThat(data.resolve("registry.db")).hasBinaryContent(store);
+        assertThat(data.resolve("issued-server.pem")).hasContent(certificate);
+    }
+
+    @Test
+    @Tag("long")
+    void aDevelopmentGateway_refusesTheStoreInEtcd() throws Exception {
+        GatewayBuilder builder = copyOnEtcd("a");
+        builder.start().close();
+
+        assertThatADevelopmentGatewayIsRefused(builder.arguments().stream()
+                .filter(option -> option.matches("--(store|etcd-.*)=.*"))
+                .toArray(String[]::new));
+    }
+
+    private void assertThatADevelopmentGatewayIsRefused(String... options) {
+        CommandResult result = CommandResult.run((Object[])
+                ObjectArrays.concat(new String[] {"serve", "--dev=" + dir.resolve("dev")}, options, String.class));
+        assertThat(result.err()).contains("belongs to a gateway without --dev");
+        assertThat(result.exit()).isEqualTo(1);
     }
 
     @Test

@@ -294,7 +294,9 @@ class PodEnrollmentIT {
         assertThat(send(key, token("web-0", "a", 30)).error()).isEqualTo("identity_revoked");
         assertThat(send(newKey(), token("web-0", "b", 0)).error()).isEqualTo("identity_revoked");
         admin.forget(namespace, IdentityName.node(10));
+        assertThat(send(key, token("web-0", "a", 0)).message()).contains("was revoked, and stays blocked");
         assertThat(send(newKey(), token("web-0", "b", 0)).identity()).isEqualTo("node/10");
+        assertThat(send(key, token("web-0", "b", 0)).error()).isEqualTo("identity_revoked");
     }
 
     @Test

@@ -1,4 +1,5 @@
 package io.rollcall.client.internal.session;
+import io.rollcall.v1.GetStatsRequest;
 
 import com.google.protobuf.Message;
 import io.rollcall.client.LeaderReport;
@@ -62,6 +63,10 @@ public final class LegacyLeaderReports implements ReplyObserver {
      * @param incarnation the session that has sent the report, or {@link #UNSENT}
      */
     private record Claim(OptionalLong term, Revision revision, long incarnation) {
+        boolean isFor(Revision other) {
+            return revision.registryId().equals(other.registryId());
+        }
+
         boolean isSupersededBy(LeaderState seen, int self) {
             if (seen.getTerm() < term.orElse(0)) {
                 // If the gateway has accepted this claim and now shows a lower term, an operator has cleared the leader
@@ -125,17 +130,7 @@ public final class LegacyLeaderReports implements ReplyObserver {
 
     @Override
     public synchronized void onReply(Revision revision, Message reply) {
-        boolean isAcknowledged = reply instanceof HeartbeatResponse heartbeat
-                && heartbeat.getStatus().equals("acknowledged");
-        if (claim != null && !revision.registryId().equals(claim.revision().registryId())) {
-            // The gateway was restored or has lost its data, and may not know the leader. Its replies say nothing about
-            // this node's cluster until it has taken the node back (B11).
-            if (!isAcknowledged) {
-                return;
-            }
-            claim = revision.epoch() == claim.revision().epoch() ? new Claim(claim.term(), revision, UNSENT) : null;
-        }
-        if (claim != null && contradicts(claim, revision, reply)) {
+        if (claim != null && claim.isFor(revision) && contradicts(claim, revision, reply)) {
             claim = null;
         }
         if (claim != null && loop.isUnready()) {
@@ -144,7 +139,8 @@ public final class LegacyLeaderReports implements ReplyObserver {
         }
         if (reply instanceof GetLeaderResponse) {
             checkedAt = revision;
-        } else if (isAcknowledged) {
+        } else if (reply instanceof HeartbeatResponse heartbeat
+                && heartbeat.getStatus().equals("acknowledged")) {
             adoptGrant();
             // While this node believes that it leads, ask the gateway for the leader whenever the revision changes,
             // because the application may never ask. Without this check, the node might not learn that another node has
@@ -175,8 +171,13 @@ public final class LegacyLeaderReports implements ReplyObserver {
             if (claim().isPresent()) {
                 GetLeaderRequest request =
                         Reads.notBefore(calls.position().get(), GetLeaderRequest.getDefaultInstance());
-                if (calls.call(GatewayServiceGrpc.getGetLeaderMethod(), request).getStateAgeMs() > 0) {
+                GetLeaderResponse reply = calls.call(GatewayServiceGrpc.getGetLeaderMethod(), request);
+                if (reply.getStateAgeMs() > 0) {
                     return; // Stale state may hide another leader (R2).
+                }
+                if (claim().filter(it -> !it.isFor(Replies.revision(reply))).isPresent()) {
+                    moveClaim(calls.call(GatewayServiceGrpc.getGetStatsMethod(), GetStatsRequest.getDefaultInstance()));
+                    return; // The next heartbeat checks the moved claim.
                 }
             }
             synchronized (sending) {
@@ -187,6 +188,18 @@ public final class LegacyLeaderReports implements ReplyObserver {
             if (!loop.state().isTerminal()) {
                 log.warn("Node {} could not confirm that it is the leader; retrying: {}", nodeId, e.toString());
             }
+        }
+    }
+
+    /**
+     * Moves the claim to a gateway that was restored or has lost its data, and has taken this node back (B11). The claim
+     * ends instead if a node has failed there, because that node may have led in the meantime.
+     */
+    private synchronized void moveClaim(GetStatsResponse stats) {
+        Revision revision = Replies.revision(stats);
+        if (claim != null && !claim.isFor(revision)) {
+            boolean isKept = revision.epoch() == claim.revision().epoch() && stats.getFailedNodes() == 0;
+            claim = isKept ? new Claim(claim.term(), revision, UNSENT) : null;
         }
     }
 

@@ -3,6 +3,7 @@ package io.rollcall.server.app.command;
 import io.rollcall.file.OtherUserException;
 import io.rollcall.server.app.check.RecordTypes;
 import io.rollcall.server.base.threads.Program;
+import io.rollcall.server.store.audit.AuditSource;
 import io.rollcall.server.store.backup.BackupDirectory;
 import io.rollcall.server.store.backup.BackupStamp;
 import io.rollcall.server.store.backup.Backups;
@@ -37,7 +38,7 @@ import picocli.CommandLine.Parameters;
         },
         exitCodeList = {
             "0:success",
-            "1:no backup was made, it includes damaged records, or old backups could not be deleted",
+            "1:no backup was made, it includes damaged records, old backups could not be deleted, or the audit log could not be copied",
             "2:the arguments or the configuration are invalid"
         },
         footer = {
@@ -52,8 +53,9 @@ final class BackupCommand extends Subcommand {
     @Option(
             names = "--keep",
             paramLabel = "N",
-            description = "Writes a dated file into a directory. If the backup is undamaged, then deletes all but the"
-                    + " newest N files that this option has written there for the same registry.")
+            description =
+                    "Writes a dated backup into a directory, and this gateway's audit log beside it. If the backup is undamaged, then deletes all but the"
+                            + " newest N backups and logs that this option has written there for the same registry.")
     private @Nullable Integer keep;
 
     @Parameters(
@@ -104,6 +106,20 @@ final class BackupCommand extends Subcommand {
             directory.prune(latest, count).forEach(deleted -> out().println("Deleted " + deleted));
         } catch (IOException e) {
             throw new CommandFailure(ExitCode.FAILED, "An old backup cannot be deleted: " + Program.describe(e), e);
+        }
+        // With etcd, the command may run on a machine that has no gateway.
+        if (new AuditSource(backups.dataDir()).hasDatabase()) {
+            copyAuditLog(backups.dataDir(), BackupDirectory.auditLogOf(latest));
+        }
+    }
+
+    private void copyAuditLog(Path dataDir, Path copy) {
+        try {
+            new AuditSource(dataDir).exportCompressed(copy);
+            out().println("Audit log written to " + copy);
+        } catch (IOException e) {
+            String message = "The backup was made, but the audit log cannot be copied: " + Program.describe(e);
+            throw new CommandFailure(ExitCode.FAILED, message, e);
         }
     }
 

@@ -41,6 +41,9 @@ final class ResetAdminPasswordCommand extends Subcommand {
         if (!result.isApplied()) {
             err().println("The gateway is not running. The reset takes effect when you start the gateway.");
         }
+        err().println("The reset ends the sessions and personal tokens of " + PasswordReset.USER + ". The join tokens,"
+                + " nodes, other API tokens and accounts that this user has created keep working. The console lists"
+                + " them on the page /account.");
         err().println("Sign in to the console as " + PasswordReset.USER
                 + " with this one-time password, which is valid for " + PasswordReset.PASSWORD_LIFETIME.toHours()
                 + " hours:");

@@ -4,21 +4,22 @@ import io.rollcall.server.store.backup.Backups;
 import io.rollcall.server.tenant.identity.EnrollmentRestore;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "restore",
         description = {
-            "Restores a backup into an empty store.",
+            "Restores a backup, and keeps the revocations that were made after it.",
             "",
-            "Stop all gateways first, and select a new data directory (SQLite) or a new etcd prefix, regardless of"
-                    + " where the backup was made. With SQLite, --data-dir is enough instead of --config, but the"
-                    + " master key is then not checked. If the"
-                    + " restore is interrupted, gateways refuse the store until you repeat it.",
+            "Stop all gateways first. With SQLite, the store in the data directory is set aside, and --data-dir is"
+                    + " enough instead of --config, but the master key is then not checked. With etcd, select a new"
+                    + " prefix. If the restore is interrupted, gateways refuse the store until you repeat it.",
             "",
-            "Everything after the backup's time is undone, including revocations. To find those changes, run"
+            "Everything else after the backup's time is undone. To find those changes, run"
                     + " 'rollcall-gateway audit export OLD_DATA_DIR --since TIME' for each old gateway."
         },
         exitCodeList = {
@@ -37,6 +38,13 @@ final class RestoreCommand extends Subcommand {
     @Mixin
     private RestoreOptions restore = new RestoreOptions();
 
+    @Option(
+            names = "--previous",
+            paramLabel = "DIR|PREFIX|none",
+            description = "The data directory or etcd prefix from which to carry over revocations. Default: the store"
+                    + " that this gateway last used.")
+    private @Nullable String previous;
+
     @Parameters(paramLabel = "FILE", description = "The backup to restore, or - for standard input.")
     private Path file = Path.of("");
 
@@ -54,8 +62,9 @@ final class RestoreCommand extends Subcommand {
         try (Backups backups = BackupCommand.open(config)) {
             // Read the configuration with source().read() instead of config.read(). Without --config, config.read()
             // would print the name of the default configuration file, which open() above has already printed.
-            EnrollmentRestore filter = restore.filter(
+            EnrollmentRestore enrollment = restore.filter(
                     config.isDataDirOnly() ? null : config.source().read());
+            BackupRestore filter = new BackupRestore(backups.findPrevious(previous), enrollment);
             String summary =
                     isStreamed ? backups.restore(System.in, filter) : backups.restore(file.toAbsolutePath(), filter);
             out().println(summary);

@@ -15,6 +15,8 @@ import io.rollcall.server.base.threads.Lifecycle;
 import io.rollcall.server.base.threads.OutOfMemory;
 import io.rollcall.server.base.threads.SharedExecutors;
 import io.rollcall.server.store.DataDirectory;
+import io.rollcall.server.store.backup.Backups;
+import io.rollcall.server.tenant.namespace.DevelopmentStore;
 import io.rollcall.text.Durations;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -119,9 +121,26 @@ final class ServeCommand extends Subcommand {
             throw usageError("--dev: the directory's name is empty");
         } else {
             DevGateway dev = new DevGateway(devDirectory, Clock.systemUTC(), new SecureRandom());
-            start(dev.prepare(options.values()), (gateway, config) -> announce(dev, gateway, config));
+            ConfigSource source = dev.prepare(options.values());
+            requireDevelopmentStore(dev, ConfigOptions.read(source));
+            start(source, (gateway, config) -> announce(dev, gateway, config));
         }
         new CountDownLatch(1).await(); // The shutdown hook halts the process.
+    }
+
+    /** Runs before the gateway starts, because a start already changes the store and its data directory. */
+    private static void requireDevelopmentStore(DevGateway dev, GatewayConfig config) throws IOException {
+        if (!config.isShared() && !config.isEmbedded()) {
+            return;
+        }
+        try (Backups store = Backups.of(config, Clock.systemUTC(), new SecureRandom())) {
+            if (!DevelopmentStore.accepts(store.readRecords(), dev.gatewayCaId())) {
+                String option = config.isShared() ? "--etcd-prefix" : "--data-dir";
+                throw new IOException("the store that " + option + " selects belongs to a gateway without --dev, and"
+                        + " --dev would give the development credentials access to it. Serve it with its own --config,"
+                        + " or choose another " + option);
+            }
+        }
     }
 
     @Override

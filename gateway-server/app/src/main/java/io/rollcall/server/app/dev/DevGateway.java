@@ -5,6 +5,7 @@ import io.rollcall.devcerts.DevDirectory;
 import io.rollcall.file.RootGuard;
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.Host;
+import io.rollcall.server.access.cert.PemFile;
 import io.rollcall.server.admin.account.AdminJson;
 import io.rollcall.server.admin.account.AdminToken;
 import io.rollcall.server.admin.account.InitialPassword;
@@ -14,6 +15,7 @@ import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.system.OwnerOnly;
 import io.rollcall.server.tenant.authority.MasterKey;
+import io.rollcall.server.tenant.enroll.PublicEndpoint;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -106,6 +108,12 @@ public final class DevGateway {
             // The host is a wildcard address, or it is invalid, which is reported when the configuration is read.
             return "localhost";
         }
+    }
+
+    /** Returns the ID under which a store records the CA of this directory's gateway. Call {@link #prepare} first. */
+    public String gatewayCaId() {
+        return PublicEndpoint.idOf(
+                PemFile.certificates("tls-ca", directory.gatewayCa()).get(0));
     }
 
     /** Writes {@code admin.json}. Call this only after the start, when the token works and the ports are known. */

@@ -2,15 +2,18 @@ package io.rollcall.server.app.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.store.backup.BackupDirectory;
 import io.rollcall.server.store.backup.BackupStamp;
 import io.rollcall.server.store.backup.Backups;
 import io.rollcall.server.store.sqlite.SqliteStore;
+import io.rollcall.server.store.sqlite.StoreCopy;
 import io.rollcall.server.tenant.identity.EnrollmentRestore;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -71,9 +74,8 @@ class BackupCommandTest {
         assertThat(before).filteredOn(name -> !after.contains(name)).hasSameElementsAs(obsolete);
         assertThat(after)
                 .filteredOn(name -> !before.contains(name))
-                .singleElement()
-                .asString()
-                .endsWith(registry + ".zip");
+                .map(name -> name.substring(name.indexOf(registry)))
+                .containsExactlyInAnyOrder(registry + ".zip", registry + ".audit.jsonl.gz");
         assertThat(output).contains(obsolete).contains("another machine", "tenants' databases");
         assertThat(new BackupStamp(data).read().orElseThrow()).isBetween(start, Instant.now());
     }
@@ -96,6 +98,26 @@ class BackupCommandTest {
 
         assertThat(earlier).exists();
         assertThat(new BackupStamp(data).read()).isEmpty();
+    }
+
+    @Test
+    void keep_alsoWritesTheAuditLog_andDeletesTheOldestCopies() throws IOException {
+        Path first = backups.resolve("first.zip");
+        backUp(0, first.toString());
+        assertThat(CommandResult.run("restore", "--data-dir", data, first).exit())
+                .isZero();
+        registry = StoreCopy.registryId(data.resolve(SqliteStore.FILE));
+        Path oldest = Files.createFile(BackupDirectory.auditLogOf(backups.resolve(name("2020-01-01"))));
+        Path kept = Files.createFile(BackupDirectory.auditLogOf(backups.resolve(name("2020-01-02"))));
+
+        String copy =
+                backUp(0, "--keep", "2", backups.toString()).replaceFirst("(?s).*Audit log written to (\\S+).*", "$1");
+
+        assertThat(oldest).doesNotExist();
+        assertThat(kept).exists();
+        assertThat(Files.getPosixFilePermissions(Path.of(copy)))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(CommandResult.run("audit", "verify", copy).out()).contains(": 1 record,", "Audit log OK");
     }
 
     @Test

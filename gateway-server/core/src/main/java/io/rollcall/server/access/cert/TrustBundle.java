@@ -166,6 +166,10 @@ public final class TrustBundle {
                 .toList();
     }
 
+    public boolean hasDevelopmentCa() {
+        return authorities().stream().anyMatch(TrustBundle::isDevelopmentCa);
+    }
+
     private static boolean isDevelopmentCa(X509Certificate ca) {
         try {
             return new LdapName(ca.getSubjectX500Principal().getName())

@@ -63,6 +63,15 @@ public record TrustMaterial(TrustBundle bundle, RevocationList revocations) {
      */
     public List<String> checkReplacement(TrustMaterial active, Instant now) {
         bundle.requireCanReplace(active.bundle, now);
+        return regressionsFrom(active);
+    }
+
+    /** Returns whether these CAs and CRLs refuse all that the other CRLs refuse, or supersede those CRLs. */
+    public boolean keepsRevocationsOf(TrustMaterial other) {
+        return regressionsFrom(other).isEmpty();
+    }
+
+    private List<String> regressionsFrom(TrustMaterial active) {
         return active.revocations.crls().stream()
                 .flatMap(crl -> revocations.regressionFrom(crl, bundle).stream())
                 .toList();

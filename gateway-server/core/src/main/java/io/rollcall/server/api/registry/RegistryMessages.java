@@ -1,7 +1,4 @@
 package io.rollcall.server.api.registry;
-import java.util.List;
-import java.util.HashMap;
-import java.util.Map;
 
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -30,6 +27,9 @@ import io.rollcall.v1.WatchChange;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -222,7 +222,8 @@ public record RegistryMessages(Leases leases, Clock clock) {
     static Map<NodeId, Long> accepted(List<ProbeTarget> members) {
         NodeFields.requireProbed("accepted", members.size());
         Map<NodeId, Long> incarnations = new HashMap<>();
-        members.forEach(member -> incarnations.put(NodeFields.nodeId("accepted", member.getNodeId()), member.getIncarnation()));
+        members.forEach(
+                member -> incarnations.put(NodeFields.nodeId("accepted", member.getNodeId()), member.getIncarnation()));
         return incarnations;
     }
 }

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets the pods of one StatefulSet enroll with their service account's token. A pod's node id is the first id of the
@@ -96,6 +97,13 @@ public record KubernetesRule(
      */
     public static String audience(String trustDomain, String rollcallNamespace) {
         return "rollcall/" + trustDomain + "/" + rollcallNamespace;
+    }
+
+    /** Returns whether the other rule names the same StatefulSet, service account and cluster, whatever its IDs are. */
+    public boolean admitsSamePodsAs(@Nullable KubernetesRule other) {
+        return other != null
+                && other.equals(new KubernetesRule(
+                        namespace, serviceAccount, statefulSet, other.nodeIds, issuer, jwks, other.jwksCa));
     }
 
     /** Returns the {@code sub} claim of the pods' tokens. */

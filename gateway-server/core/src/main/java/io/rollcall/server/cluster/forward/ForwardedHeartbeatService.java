@@ -20,13 +20,10 @@ import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.threads.OutOfMemory;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
-import io.rollcall.server.registry.Restored.RefusedNode;
-import io.rollcall.server.registry.UpdateRestored;
 import io.rollcall.server.registry.liveness.LeaseRenewer;
 import io.rollcall.server.registry.liveness.Leases;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -141,7 +138,10 @@ public final class ForwardedHeartbeatService extends PeerServiceImplBase {
 
     @Override
     public void reportRefusedNodes(RefusedNodes request, StreamObserver<RefusedNodesReply> reply) {
-        Replies.send(reply, new RefusedNodeReports(registry).store(request), state -> RefusedNodesReply.getDefaultInstance());
+        Replies.send(
+                reply,
+                new RefusedNodeReports(registry).store(request),
+                state -> RefusedNodesReply.getDefaultInstance());
     }
 
     @Override

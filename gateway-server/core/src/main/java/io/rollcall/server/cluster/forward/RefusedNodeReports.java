@@ -20,6 +20,7 @@ record RefusedNodeReports(Registry registry) {
                 .map(node -> new RefusedNode(NodeId.of(node.getNodeId()), node.getKey()))
                 .toList();
         return registry.of(new NamespaceName(report.getNamespace()))
-                .submit(new UpdateRestored(refused, List.of(), false, registry.clock().instant()));
+                .submit(new UpdateRestored(
+                        refused, List.of(), false, registry.clock().instant()));
     }
 }

@@ -1,5 +1,4 @@
 package io.rollcall.server.registry.advice;
-import io.rollcall.server.registry.Restored;
 
 import io.rollcall.protocol.NodeState;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -9,6 +8,7 @@ import io.rollcall.server.registry.EpochWait;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.Restored;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.FlappingNode;
 import io.rollcall.server.registry.health.Health;

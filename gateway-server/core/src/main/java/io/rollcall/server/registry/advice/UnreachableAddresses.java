@@ -59,7 +59,8 @@ public final class UnreachableAddresses {
     private boolean hasRemoteNode(NamespaceState state) {
         // An address that the gateway's own machine has lost would look like that of another machine.
         return state.liveNodes()
-                .filter(node -> !SupervisorStatus.reportsLostAddress(node.details().metadata()))
+                .filter(node ->
+                        !SupervisorStatus.reportsLostAddress(node.details().metadata()))
                 .map(UnreachableAddresses::location)
                 .distinct()
                 .filter(Host::isIpAddress)

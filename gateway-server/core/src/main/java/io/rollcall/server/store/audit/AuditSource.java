@@ -2,12 +2,17 @@ package io.rollcall.server.store.audit;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.rollcall.file.DurableFiles;
+import io.rollcall.server.base.system.OwnerOnly;
 import io.rollcall.server.base.system.UserPath;
 import io.rollcall.server.store.sqlite.AuditDatabase;
 import io.rollcall.server.store.sqlite.SqliteStore;
 import io.rollcall.text.Printable;
+import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,11 +21,13 @@ import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An audit log that a command-line tool reads: a gateway's data directory, a database file, or a file that
- * {@code rollcall-gateway audit export} has written.
+ * {@code rollcall-gateway audit export} or {@code backup --keep} has written.
  *
  * @param path the directory or file
  */
@@ -53,7 +60,9 @@ public record AuditSource(Path path) {
             }
             return;
         }
-        try (BufferedReader lines = Files.newBufferedReader(file, StandardCharsets.ISO_8859_1)) {
+        try (InputStream stored = Files.newInputStream(file);
+                InputStream text = file.toString().endsWith(".gz") ? new GZIPInputStream(stored) : stored;
+                BufferedReader lines = new BufferedReader(new InputStreamReader(text, StandardCharsets.ISO_8859_1))) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 consumer.accept(line);
             }
@@ -68,6 +77,11 @@ public record AuditSource(Path path) {
         return HeadFile.read(dataDir)
                 .filter(head -> head.database().equals(AuditDatabase.FILE))
                 .isPresent();
+    }
+
+    /** Returns whether this is a data directory that has an audit log. */
+    public boolean hasDatabase() {
+        return Files.exists(path.resolve(AuditDatabase.FILE)) || Files.exists(path.resolve(SqliteStore.FILE));
     }
 
     /**
@@ -102,6 +116,21 @@ public record AuditSource(Path path) {
             }
         });
         out.flush();
+    }
+
+    /** Atomically and durably writes the whole log to a file that only its owner can read, compressed with gzip. */
+    public void exportCompressed(Path file) throws IOException {
+        Path unfinished = Path.of(file + ".unfinished");
+        try {
+            OwnerOnly.createFile(unfinished);
+            try (OutputStream out = new BufferedOutputStream(new GZIPOutputStream(Files.newOutputStream(unfinished)))) {
+                export("", Instant.EPOCH, out);
+            }
+            DurableFiles.force(unfinished);
+            DurableFiles.replace(unfinished, file);
+        } finally {
+            Files.deleteIfExists(unfinished);
+        }
     }
 
     /**

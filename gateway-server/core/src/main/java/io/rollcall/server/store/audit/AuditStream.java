@@ -2,6 +2,7 @@ package io.rollcall.server.store.audit;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.rollcall.server.base.system.OwnerOnly;
+import io.rollcall.server.store.sqlite.AuditDatabase;
 import io.rollcall.text.Printable;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -27,7 +28,6 @@ import org.slf4j.LoggerFactory;
 final class AuditStream implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AuditStream.class);
 
-    static final String POSITION_FILE = "audit-stdout.position";
     private static final long POLL_MILLIS = 100;
 
     private final AuditReader reader;
@@ -48,7 +48,7 @@ final class AuditStream implements AutoCloseable {
     AuditStream(AuditReader reader, PrintStream out, Path dataDir, Duration closeTimeout) throws IOException {
         this.reader = reader;
         this.out = out;
-        this.positionFile = dataDir.resolve(POSITION_FILE);
+        this.positionFile = dataDir.resolve(AuditDatabase.STREAM_POSITION_FILE);
         this.closeTimeout = closeTimeout;
         OwnerOnly.createFile(positionFile);
         String saved =

@@ -24,11 +24,17 @@ import java.util.stream.Stream;
  * registry's ID, and only files with the current ID are pruned.
  */
 public record BackupDirectory(Path path, String registryId) {
+    private static final String AUDIT_LOG = ".audit.jsonl.gz";
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     public Path fileFor(Instant time) {
         return path.resolve("backup-" + TIME.format(time) + "-" + registryId + ".zip");
+    }
+
+    /** Returns the file beside a backup that holds the audit log of the same time. */
+    public static Path auditLogOf(Path backup) {
+        return Path.of(backup.toString().replaceFirst("\\.zip$", AUDIT_LOG));
     }
 
     /**
@@ -42,7 +48,7 @@ public record BackupDirectory(Path path, String registryId) {
     }
 
     /**
-     * Deletes the oldest backups, and the partial files that interrupted backups have left. Files whose names have a
+     * Deletes the oldest backups and audit logs, and the partial files that interrupted backups have left. Files whose names have a
      * later date than {@code latest} are neither counted nor deleted. Such files can exist if the clock was once set
      * too far ahead.
      *
@@ -52,7 +58,9 @@ public record BackupDirectory(Path path, String registryId) {
      */
     public List<Path> prune(Path latest, int keep) throws IOException {
         List<Path> obsolete = new ArrayList<>(filesBefore(latest, ".zip.unfinished"));
+        obsolete.addAll(filesBefore(auditLogOf(latest), AUDIT_LOG + ".unfinished"));
         filesBefore(latest, ".zip").stream().skip(keep - 1L).forEach(obsolete::add);
+        filesBefore(auditLogOf(latest), AUDIT_LOG).stream().skip(keep - 1L).forEach(obsolete::add);
         for (Path file : obsolete) {
             Files.deleteIfExists(file);
         }

@@ -33,6 +33,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Backs up and restores a gateway's store. Both operations return a report for the operator. Not thread-safe.
@@ -138,13 +140,30 @@ public record Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom
         return new Written(content.time(), content.store().records(), report);
     }
 
+    /** Reads the store's records without changing anything, and returns none if the store does not exist. */
+    public List<RawRecord> readRecords() throws IOException {
+        return store.records();
+    }
+
     /** Returns the object that names and prunes this registry's scheduled backups in the given directory. */
     public BackupDirectory scheduledIn(Path directory) throws IOException {
         return new BackupDirectory(directory, store.registryId());
     }
 
     /**
-     * Verifies a backup, and then restores it into an empty store, under a new registry id.
+     * Reads the store that a restore would replace. By default, that is the store that the data directory's gateway
+     * last used.
+     *
+     * @param choice a data directory, an etcd prefix, {@code none}, or null for the default
+     * @return empty if there is no such store
+     * @throws IOException if the store cannot be read, or a gateway is using the data directory
+     */
+    public Optional<PreviousStore> findPrevious(@Nullable String choice) throws IOException {
+        return PreviousStore.find(choice, dataDir, store);
+    }
+
+    /**
+     * Verifies a backup, and then restores it under a new registry id.
      *
      * @param filter checks and adjusts the backup's records before anything is written
      * @throws io.rollcall.server.store.UnfinishedException if the restore failed after it may have changed the store.
@@ -171,9 +190,11 @@ public record Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom
                 .forEach((name, marked) -> namespaces.put(name, marked.appliedTo(namespaces.get(name))));
         DataDirectory lock = DataDirectory.lockForCommand(dataDir);
         try (lock) {
-            store.restore(new StoreContent(namespaces, records), record);
+            String replaced = store.restore(new StoreContent(namespaces, records), record)
+                    .map(directory -> "\nThe previous store and its audit log are now in " + directory + ".")
+                    .orElse("");
+            return describeRestore(backup, record.registry()) + replaced + resumeAlerts(backup.time());
         }
-        return describeRestore(backup, record.registry()) + resumeAlerts(backup.time());
     }
 
     /**
@@ -198,8 +219,8 @@ public record Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom
     private String describeRestore(BackupContent backup, String registryId) {
         return """
                 Restored the backup of %1$s into %2$s: %3$s
-                Everything after %1$s is undone, including revocations, CRLs, certificate blocks, enrollments,
-                password changes and deletions. To find what you must repeat, read the audit log of each old gateway:
+                Everything after %1$s is undone, except for any revocations that are listed below.
+                The audit log of each old gateway shows the changes:
                   rollcall-gateway audit export OLD_DATA_DIR --since %1$s
                 If that directory has moved from SQLite to etcd, specify OLD_DATA_DIR/registry.db instead.
                 For one node timeout after the start, no node can bootstrap, so that running clusters can return.

@@ -1,12 +1,18 @@
 package io.rollcall.server.store.backup;
 
+import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.store.etcd.Etcd;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.EtcdRegistry;
 import io.rollcall.server.store.etcd.EtcdRestore;
+import io.rollcall.server.store.records.RecordStore.Kind;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Backs up and restores the store of a gateway cluster, which consists of the etcd keys under {@code prefix}.
@@ -30,8 +36,23 @@ record EtcdBackupStore(Etcd etcd, String prefix) implements BackupStore {
     }
 
     @Override
-    public void restore(StoreContent content, RestoreRecord record) throws IOException {
+    public List<RawRecord> records() throws IOException {
+        EtcdRegistry registry = new EtcdRegistry(etcd, new EtcdKeys(prefix));
+        List<RawRecord> records = new ArrayList<>();
+        for (Kind kind : Kind.values()) {
+            records.addAll(registry.records(kind));
+        }
+        return records;
+    }
+
+    Optional<String> findRegistryId() throws IOException {
+        return new EtcdRegistry(etcd, new EtcdKeys(prefix)).findId();
+    }
+
+    @Override
+    public Optional<Path> restore(StoreContent content, RestoreRecord record) throws IOException {
         new EtcdRestore(etcd, new EtcdKeys(prefix)).run(content, record.registry());
+        return Optional.empty();
     }
 
     @Override

@@ -1,13 +1,19 @@
 package io.rollcall.server.store.backup;
 
+import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.store.audit.RestoreAudit;
+import io.rollcall.server.store.etcd.SeenRevision;
+import io.rollcall.server.store.sqlite.AuditDatabase;
 import io.rollcall.server.store.sqlite.SqliteStore;
 import io.rollcall.server.store.sqlite.StoreCopy;
 import io.rollcall.server.store.sqlite.UnusableDatabaseException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 
 /** The database in the data directory of a single gateway. */
 record SqliteBackupStore(Path dataDir) implements BackupStore {
@@ -35,8 +41,18 @@ record SqliteBackupStore(Path dataDir) implements BackupStore {
     }
 
     @Override
-    public void restore(StoreContent content, RestoreRecord record) throws IOException {
-        StoreCopy.restore(content, dataDir, record.registry(), RestoreAudit.append(record, content.records()));
+    public List<RawRecord> records() throws IOException {
+        Path file = dataDir.resolve(SqliteStore.FILE).toAbsolutePath();
+        return Files.exists(file) ? StoreCopy.records(file) : List.of();
+    }
+
+    @Override
+    public Optional<Path> restore(StoreContent content, RestoreRecord record) throws IOException {
+        if (SeenRevision.hasUsedEtcd(dataDir) && AuditDatabase.wasStartedIn(dataDir)) {
+            throw new IOException(dataDir + " has been used with etcd; restore into a new data-dir");
+        }
+        return StoreCopy.restore(
+                content, dataDir, record.registry(), record.time(), RestoreAudit.append(record, content.records()));
     }
 
     @Override

@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Operations on a whole registry in etcd, for the commands that run outside a gateway. Not thread-safe. */
@@ -42,6 +43,11 @@ public record EtcdRegistry(Etcd etcd, EtcdKeys keys) {
     public String id() throws IOException {
         requireRegistry();
         return etcd.get(keys.meta()).getValue().toStringUtf8();
+    }
+
+    /** Like {@link #id}, but returns empty if the prefix has no complete registry. */
+    public Optional<String> findId() throws IOException {
+        return etcd.exists(keys.meta()) ? Optional.of(id()) : Optional.empty();
     }
 
     /** Reads all namespaces and records at one etcd revision. */

@@ -326,7 +326,8 @@ public final class RollbackDetector {
     /** Saves the remembered state in the data directory, together with the latest applied etcd revision. */
     public synchronized void save(long etcdRevision) throws IOException {
         isSaveUrgent.set(false);
-        files.update(new SeenKeys(registry, replacedIds.stream().sorted().toList(), Map.copyOf(seen)));
+        files.update(new SeenKeys(
+                registry, keys.prefix(), replacedIds.stream().sorted().toList(), Map.copyOf(seen)));
         files.update(registry, etcdRevision);
     }
 }

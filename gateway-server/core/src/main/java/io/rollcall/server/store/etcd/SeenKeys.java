@@ -2,18 +2,20 @@ package io.rollcall.server.store.etcd;
 
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The part of etcd's content that a gateway remembers across restarts, for the {@link RollbackDetector}. The names of
  * the components are stored as JSON field names, so they must not change.
  *
  * @param registry the registry id, or an empty string if none has been seen yet
+ * @param prefix the etcd prefix of the registry, which a restore reads, or null if none has been recorded
  * @param replaced the earlier ids of this registry. After etcd was restored from a snapshot, {@code adopt-restore}
  *     gives the registry a new id
  * @param keys the latest version of each key, by the key's {@linkplain EtcdKeys#name name}
  */
-record SeenKeys(String registry, List<String> replaced, Map<String, Version> keys) {
-    static final SeenKeys NONE = new SeenKeys("", List.of(), Map.of());
+record SeenKeys(String registry, @Nullable String prefix, List<String> replaced, Map<String, Version> keys) {
+    static final SeenKeys NONE = new SeenKeys("", null, List.of(), Map.of());
 
     /**
      * One version of an etcd key.

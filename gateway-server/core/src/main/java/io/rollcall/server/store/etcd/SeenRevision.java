@@ -10,6 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The files in the data directory that record this gateway's id, and what the {@link RollbackDetector} has seen in
@@ -53,15 +55,29 @@ public final class SeenRevision {
         if (!Files.exists(file)) {
             write(file, ROW, new Seen(RegistryIds.newId(random), "", 0));
         }
-        Path keysFile = directory.resolve(KEYS_FILE);
-        return new SeenRevision(
-                file, read(file, ROW), Files.exists(keysFile) ? read(keysFile, KEYS_ROW) : SeenKeys.NONE);
+        return new SeenRevision(file, read(file, ROW), readKeys(directory));
     }
 
     /** Returns whether the directory's gateway has ever used a registry in etcd. Changes nothing. */
     public static boolean hasUsedEtcd(Path directory) throws IOException {
+        return lastUse(directory).isPresent();
+    }
+
+    /** @param prefix the registry's etcd prefix, or null if it has not been recorded */
+    public record LastUse(String registry, @Nullable String prefix) {}
+
+    /** Returns the registry in etcd that the directory's gateway last used, if there is one. Changes nothing. */
+    public static Optional<LastUse> lastUse(Path directory) throws IOException {
         Path file = directory.resolve(FILE);
-        return Files.exists(file) && !read(file, ROW).registry().isEmpty();
+        String registry = Files.exists(file) ? read(file, ROW).registry() : "";
+        return registry.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new LastUse(registry, readKeys(directory).prefix()));
+    }
+
+    private static SeenKeys readKeys(Path directory) throws IOException {
+        Path file = directory.resolve(KEYS_FILE);
+        return Files.exists(file) ? read(file, KEYS_ROW) : SeenKeys.NONE;
     }
 
     private static <T> T read(Path file, Row<T> row) throws IOException {

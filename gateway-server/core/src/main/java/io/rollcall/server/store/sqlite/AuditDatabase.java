@@ -19,13 +19,16 @@ public final class AuditDatabase {
     /** The name of the file in the data directory that identifies the audit log's database and latest checkpoint. */
     public static final String HEAD_FILE = "audit.head";
 
+    /** The name of the file in the data directory that holds how much of the log was written to standard output. */
+    public static final String STREAM_POSITION_FILE = "audit-stdout.position";
+
     private AuditDatabase() {}
 
     /**
      * Returns whether a gateway has ever written an audit log in the data directory, regardless of where that gateway
      * stored its registry.
      */
-    static boolean wasStartedIn(Path directory) {
+    public static boolean wasStartedIn(Path directory) {
         return Files.exists(directory.resolve(HEAD_FILE)) || Files.isRegularFile(directory.resolve(FILE));
     }
 

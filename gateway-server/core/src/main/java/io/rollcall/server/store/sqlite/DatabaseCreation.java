@@ -86,8 +86,18 @@ final class DatabaseCreation {
         return true;
     }
 
+    boolean isRestoring() {
+        return restoring.exists();
+    }
+
+    /** Keeps gateways out of the data directory until {@link #restore} has finished. */
+    void beginRestore() throws IOException {
+        restoring.createOwnerOnly();
+        DurableFiles.forceParentDirectory(restoring.path());
+    }
+
     void requireNoUnfinishedRestore() throws IOException {
-        if (restoring.exists()) {
+        if (isRestoring()) {
             throw new IOException("a restore into " + file.path().getParent()
                     + " has not finished; run 'rollcall-gateway restore' again if it was interrupted");
         }

@@ -6,11 +6,13 @@ import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.store.UnfinishedException;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Reads and writes the whole content of an embedded database, for backups and restores. Audit records are never copied,
@@ -32,6 +34,17 @@ public final class StoreCopy {
             Sqlite.checkRegistry(file, connection);
             Schema.current().requireSupported(connection);
             return new StoreContent(SqliteStore.read(file, connection), SqliteRecordStore.readAll(connection));
+        } catch (SQLException e) {
+            throw Sqlite.failure(file, e);
+        }
+    }
+
+    /** Like {@link #read}, but reads only the records, so that damage to the registry's own rows does not matter. */
+    public static List<RawRecord> records(Path from) throws IOException {
+        DatabaseFile file = existing(from);
+        try (Connection connection = Sqlite.connectReadOnly(file)) {
+            Schema.current().requireSupported(connection);
+            return SqliteRecordStore.readAll(connection);
         } catch (SQLException e) {
             throw Sqlite.failure(file, e);
         }
@@ -76,30 +89,32 @@ public final class StoreCopy {
     }
 
     /**
-     * Restores a backup by creating the database in an unused data directory. The caller must have locked the
-     * directory.
+     * Restores a backup by creating the database in a data directory, which the caller must have locked.
      *
      * @param audit appends the first record of the new audit log
+     * @return the directory to which the previous store has {@linkplain ReplacedFiles moved}, if there was one
      * @throws UnfinishedException if the restore failed after it may have changed the directory. The operator must then
      *     run the restore again.
-     * @throws IOException if the directory has been used, in which case nothing has changed
+     * @throws IOException if the database is a symbolic link, in which case nothing has changed
      */
-    public static void restore(StoreContent content, Path dataDir, String registryId, Database.Work audit)
+    public static Optional<Path> restore(
+            StoreContent content, Path dataDir, String registryId, Instant now, Database.Work audit)
             throws IOException {
         SqliteLibrary.require();
-        DatabaseFile file = DatabaseFile.in(dataDir);
-        if (Files.exists(file.path(), LinkOption.NOFOLLOW_LINKS)
-                || file.hasWal()
-                || AuditDatabase.wasStartedIn(dataDir)) {
-            throw new IOException(dataDir + " already has data; move its files to another directory, and keep"
-                    + " them for their audit log, or restore into a new data-dir");
+        Path path = dataDir.resolve(SqliteStore.FILE);
+        if (Files.isSymbolicLink(path)) {
+            throw new IOException(
+                    path + " is a symbolic link; restore into a new data-dir, with --previous " + dataDir);
         }
+        DatabaseFile file = DatabaseFile.in(dataDir);
         try {
+            Optional<Path> replaced = new ReplacedFiles(dataDir).setAside(now);
             new DatabaseCreation(file).restore(connection -> {
                 fill(connection, content);
                 Sqlite.inTransaction(connection, audit);
                 DatabaseFile.mark(connection, registryId, DatabaseFile.LIVE);
             });
+            return replaced;
         } catch (SQLException e) {
             throw UnfinishedException.ofRestore(Sqlite.failure(file, e));
         } catch (IOException e) {

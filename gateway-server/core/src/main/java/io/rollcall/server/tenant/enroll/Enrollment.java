@@ -47,6 +47,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     private final Optional<ServerChainGuard> chainGuard;
     private final Optional<Uptime> uptime;
     private final IdentityCollector collector;
+    private final RevokedNodes revokedNodes;
     private final AtomicLongMap<String> counts = AtomicLongMap.create();
 
     /** Runs the background writes, which may wait for the store. */
@@ -77,6 +78,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         EnrollmentLimits limits = new EnrollmentLimits(quotas::of, base.tenants(), base.ticker());
         EnrollmentAudit enrollmentAudit = new EnrollmentAudit(audit, identity, counts, clock);
         collector = new IdentityCollector(state, limits, enrollmentAudit, clock, base.ticker());
+        revokedNodes = new RevokedNodes(state, collector, clock);
         issuing = authorities.map(keys -> {
             PublicEndpoint endpoint = new PublicEndpoint(() -> config, reports);
             Rollout rollout = new Rollout(state, endpoint, limits, clock);
@@ -143,6 +145,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         // return while that call is still writing to the store.
         synchronized (writer) {
             collector.sweep();
+            revokedNodes.sweep();
             uptime.ifPresent(Uptime::update);
             flush();
             state.prune();

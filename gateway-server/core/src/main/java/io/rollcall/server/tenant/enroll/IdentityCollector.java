@@ -17,6 +17,7 @@ import io.rollcall.server.tenant.identity.EnrolledIdentity;
 import io.rollcall.server.tenant.identity.EnrolledIdentity.State;
 import io.rollcall.server.tenant.identity.EnrollmentState;
 import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace.Ref;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -32,6 +33,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -128,6 +130,25 @@ public final class IdentityCollector {
         return new Usage(used, limits.maxIdentities(namespace.ref()));
     }
 
+    /** Returns the nodes that the namespace's supervisors have listed as members of their cluster. Never blocks. */
+    Set<IdentityName> listedMembers(ManagedNamespace namespace) {
+        return registryOf(namespace.ref()).stream()
+                .flatMap(nodes -> nodes.state().listedMemberIds().stream())
+                .filter(id -> id >= 0)
+                .map(IdentityName::node)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the nodes that a restored gateway has refused, and that need their IDs for their readmission (B11). */
+    Set<IdentityName> awaitingReadmission(ManagedNamespace namespace) {
+        return registryOf(namespace.ref())
+                .flatMap(nodes -> nodes.state().bootstrap().restored())
+                .stream()
+                .flatMap(restored -> restored.refusedIds().stream())
+                .map(IdentityName::node)
+                .collect(Collectors.toSet());
+    }
+
     /** Checks that the namespace may have one more identity, and forgets an unused one if that is necessary. */
     void makeSpace(ManagedNamespace namespace) throws IOException, EnrollmentRefusedException {
         long max = limits.maxIdentities(namespace.ref());
@@ -157,7 +178,7 @@ public final class IdentityCollector {
 
     private boolean isUnused(ManagedNamespace namespace, EnrolledIdentity identity) {
         if (identity.revocation() != null
-                || registryOf(identity).isEmpty()
+                || registryOf(identity.namespace()).isEmpty()
                 || node(identity).filter(Node::isLive).isPresent()) {
             return false;
         }
@@ -183,7 +204,7 @@ public final class IdentityCollector {
         Map<String, Sighting> latest = new HashMap<>();
         Map<String, List<EnrolledIdentity>> unused = new HashMap<>();
         for (List<EnrolledIdentity> identities : state.identities().ephemeralByNamespace()) {
-            registryOf(identities.get(0)).ifPresent(nodes -> {
+            registryOf(identities.get(0).namespace()).ifPresent(nodes -> {
                 List<EnrolledIdentity> gone = findGone(nodes.state(), identities, latest);
                 state.namespaces()
                         .find(nodes.name().value())
@@ -264,7 +285,7 @@ public final class IdentityCollector {
         // this node ID would otherwise appear to have failed. If the removal does not succeed, the entry still
         // disappears after the time set by failed-retention.
         failed.map(node -> List.of(new LeaseVerdict(node.session(), LeaseVerdict.Kind.FORGET)))
-                .ifPresent(verdicts -> registryOf(identity)
+                .ifPresent(verdicts -> registryOf(identity.namespace())
                         .ifPresent(nodes -> nodes.submit(new ApplyLeaseVerdicts(verdicts, clock.instant()))));
     }
 
@@ -272,16 +293,15 @@ public final class IdentityCollector {
         OptionalInt id = identity.name().nodeId();
         return id.isEmpty()
                 ? Optional.empty()
-                : registryOf(identity).flatMap(nodes -> nodes.state().node(NodeId.of(id.getAsInt())));
+                : registryOf(identity.namespace())
+                        .flatMap(nodes -> nodes.state().node(NodeId.of(id.getAsInt())));
     }
 
     /**
-     * Returns the registry of the identity's namespace, or empty while that namespace is not served, for example
+     * Returns the registry of a namespace, or empty while that namespace is not served, for example
      * because its data is damaged.
      */
-    private Optional<NamespaceRegistry> registryOf(EnrolledIdentity identity) {
-        return Optional.ofNullable(registry)
-                .flatMap(opened ->
-                        opened.find(new NamespaceName(identity.namespace().name())));
+    Optional<NamespaceRegistry> registryOf(Ref namespace) {
+        return Optional.ofNullable(registry).flatMap(opened -> opened.find(new NamespaceName(namespace.name())));
     }
 }

@@ -10,6 +10,7 @@ import io.rollcall.server.tenant.change.Conflicts;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
 import io.rollcall.server.tenant.identity.EnrolledIdentity;
 import io.rollcall.server.tenant.identity.EnrolledIdentity.Pod;
+import io.rollcall.server.tenant.identity.EnrolledKey;
 import io.rollcall.server.tenant.identity.Identities;
 import io.rollcall.server.tenant.kubernetes.KubernetesKeys;
 import io.rollcall.server.tenant.kubernetes.KubernetesKeys.SignedToken;
@@ -136,6 +137,10 @@ record PodEnrollment(
         Optional<EnrolledIdentity> repeated = renew(namespace, name, pod, attempt);
         if (repeated.isPresent()) {
             return repeated.get(); // Another gateway has just enrolled this key.
+        }
+        EnrolledKey known = identities.findKey(namespace.ref(), attempt.key()).orElse(null);
+        if (known != null) {
+            IdentityRules.requireNotBlocked(known);
         }
         if (previous == null) {
             collector.makeSpace(namespace);

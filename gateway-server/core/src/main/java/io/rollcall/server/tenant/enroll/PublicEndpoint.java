@@ -176,7 +176,7 @@ public final class PublicEndpoint {
      * Returns the ID by which a {@link #digest} names a CA. The ID covers both the subject and the key, because a
      * client needs both to match when it verifies a certificate.
      */
-    static String idOf(X509Certificate ca) {
+    public static String idOf(X509Certificate ca) {
         String content = ca.getSubjectX500Principal().getName() + KeyFingerprint.of(ca.getPublicKey());
         return "ca-"
                 + Long.toHexString(Hashing.sha256().hashUnencodedChars(content).asLong());

@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.enroll;
 
+import com.google.common.collect.Sets;
 import com.google.common.util.concurrent.Striped;
 import io.rollcall.server.access.https.limits.FairPool;
 import io.rollcall.server.base.config.NodeIdRange;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.time.Clock;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
@@ -76,13 +78,21 @@ record TokenEnrollment(
         requireUsable(token, attempt);
         requireKind(token, proof);
         IdentityName claimed = known == null ? proof.identity() : known.identity();
-        boolean startsOver = claimed != null && proof.acceptsAnyId() && isLost(namespace, claimed, token, attempt);
+        // Whoever has a member's ID gets that cluster's secrets, so only a token for particular IDs hands one out (E1).
+        Set<IdentityName> members = token.options().isForAnyId() ? collector.listedMembers(namespace) : Set.of();
+        boolean claimsMember = known == null && claimed != null && members.contains(claimed);
+        boolean startsOver =
+                claimed != null && proof.acceptsAnyId() && (claimsMember || isLost(namespace, claimed, token, attempt));
         IdentityName kept = startsOver ? null : claimed;
         if (kept != null) {
             requirePermits(token, kept);
+            if (claimsMember) {
+                throw Reason.KEY_IN_USE.because(kept + " is listed as a member of the cluster, and needs a join token"
+                        + " that names its ID; " + IdentityRules.readmissionAdvice(namespace.name(), kept));
+            }
         }
         IdentityName required = kept == null ? token.options().identity() : kept;
-        IdentityName name = chooseName(namespace, token, required);
+        IdentityName name = chooseName(namespace, token, required, members);
         attempt.concerns(name);
         if (required != null && known == null && mayReclaim(namespace, name, token)) {
             collector.reclaim(namespace, name::equals);
@@ -234,7 +244,8 @@ record TokenEnrollment(
         }
     }
 
-    private IdentityName chooseName(ManagedNamespace namespace, JoinTokenRecord token, @Nullable IdentityName name)
+    private IdentityName chooseName(
+            ManagedNamespace namespace, JoinTokenRecord token, @Nullable IdentityName name, Set<IdentityName> members)
             throws IOException, EnrollmentRefusedException {
         NodeIdRange podIds = namespace.podIds();
         if (name != null) {
@@ -245,9 +256,10 @@ record TokenEnrollment(
             return name;
         }
         NodeIdRange range = Objects.requireNonNull(token.options().nodeIds());
-        Optional<IdentityName> free = identities.firstFree(namespace.ref(), range, podIds);
+        Set<IdentityName> skipped = Sets.union(members, collector.awaitingReadmission(namespace));
+        Optional<IdentityName> free = identities.firstFree(namespace.ref(), range, podIds, skipped);
         if (free.isEmpty()) {
-            free = collector.reclaim(namespace, taken -> range.contains(taken, podIds));
+            free = collector.reclaim(namespace, taken -> range.contains(taken, podIds) && !skipped.contains(taken));
         }
         return free.orElseThrow(() -> Reason.NO_FREE_NODE_ID.because("all node ids from " + range.first() + " to "
                 + range.last() + " are taken; free one with 'rollcall node remove " + namespace.name()

@@ -127,7 +127,7 @@ public final class EnrollmentRestore implements RestoreFilter {
         if (!listed.isEmpty()) {
             lines.add(
                     keepsTokens
-                            ? "These join tokens remain usable, even if they were used or revoked later:"
+                            ? "These join tokens remain usable:"
                             : "These join tokens are now revoked. Create new ones for the nodes that still need them:");
             lines.addAll(listed);
         }

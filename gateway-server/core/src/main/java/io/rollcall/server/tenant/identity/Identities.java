@@ -31,6 +31,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -129,8 +130,8 @@ public final class Identities {
                     return Absence.REVOKED;
                 }
                 if (known == null) {
-                    // The presented key has no EnrolledKey record. The keys of pods never have one, because that record
-                    // is written only for an enrollment with a join token. So if the identity belongs to a pod, assume
+                    // The presented key has no EnrolledKey record. A pod's key gets one only when its revoked
+                    // identity is removed. So if the identity belongs to a pod, assume
                     // that the presented key is one that the pod has since replaced.
                     return holder != null && holder.pod() != null ? Absence.SUPERSEDED : Absence.UNKNOWN;
                 }
@@ -156,8 +157,8 @@ public final class Identities {
     }
 
     /**
-     * Returns the record of the key with this fingerprint, or empty if there is none. Only keys that were enrolled with
-     * a join token have a record. Reads the store instead of the cache.
+     * Returns the record of the key with this fingerprint, or empty if there is none. A pod's key has a record only if
+     * it is blocked. Reads the store instead of the cache.
      */
     public Optional<EnrolledKey> findKey(Ref namespace, String key) throws IOException {
         return keys.refresh(namespace.key(key));
@@ -179,13 +180,15 @@ public final class Identities {
      * Returns the lowest id of the range that no identity has.
      *
      * @param reserved the ids of the namespace's pods, or null if there are none
+     * @param skipped further names that must not be returned
      */
-    public Optional<IdentityName> firstFree(Ref namespace, NodeIdRange range, @Nullable NodeIdRange reserved) {
+    public Optional<IdentityName> firstFree(
+            Ref namespace, NodeIdRange range, @Nullable NodeIdRange reserved, Set<IdentityName> skipped) {
         for (long id = range.first(); id <= range.last(); id++) {
             IdentityName name = IdentityName.node((int) id);
             if (reserved != null && reserved.contains(name)) {
                 id = reserved.last();
-            } else if (find(namespace, name).isEmpty()) {
+            } else if (!skipped.contains(name) && find(namespace, name).isEmpty()) {
                 return Optional.of(name);
             }
         }
@@ -202,7 +205,7 @@ public final class Identities {
         NodeIdRange range = options.nodeIds();
         NodeIdRange podIds = namespace.podIds();
         if (range != null
-                && firstFree(namespace.ref(), range, podIds).isEmpty()
+                && firstFree(namespace.ref(), range, podIds, Set.of()).isEmpty()
                 && all(namespace.ref()).stream()
                         .filter(this::isTemporary)
                         .noneMatch(identity -> range.contains(identity.name(), podIds))) {
@@ -223,6 +226,11 @@ public final class Identities {
     private boolean isTemporary(EnrolledIdentity identity) {
         return identity.revocation() == null
                 && (identity.ephemeral() || identity.state(clock.instant()) == EnrolledIdentity.State.EXPIRED);
+    }
+
+    /** Returns the revoked identities of all namespaces. */
+    public Collection<EnrolledIdentity> revoked() {
+        return records.matching(identity -> identity.revocation() != null).values();
     }
 
     /** Returns one list for each namespace that has ephemeral identities. */
@@ -345,8 +353,8 @@ public final class Identities {
      * Deletes an identity. If the identity was not revoked, its key can enroll again with a usable join token.
      *
      * <p>If the identity was revoked, its key stays blocked permanently. The key may have been stolen, so enrolling it
-     * again would also readmit the thief's copy (E4). The block is stored in the key's {@link EnrolledKey} record. A
-     * pod's key has no such record, so it is no longer blocked once its identity has been deleted.
+     * again would also readmit the thief's copy (E4). The block is stored in the key's {@link EnrolledKey} record, which
+     * this method creates for a pod's key.
      *
      * @param seen the identity as the administrator saw it. The deletion is refused if its key or its revocation has
      *     changed since then
@@ -358,10 +366,10 @@ public final class Identities {
                     seen,
                     latest ->
                             latest.key().equals(seen.key()) && Objects.equals(latest.revocation(), seen.revocation()));
-            Optional<EnrolledKey> key =
-                    identity.revocation() == null ? Optional.empty() : findKey(namespace, identity.key());
-            if (key.isPresent()) {
-                keys.replace(namespace.key(identity.key()), key.get(), key.get().asRevoked(), by.conditions());
+            if (identity.revocation() != null) {
+                EnrolledKey known = findKey(namespace, identity.key()).orElse(null);
+                EnrolledKey key = known == null ? EnrolledKey.withoutToken(identity) : known;
+                keys.replace(namespace.key(identity.key()), known, key.asRevoked(), by.conditions());
             }
             records.replace(key(identity), identity, null, by.conditions());
             return identity;
@@ -409,7 +417,7 @@ public final class Identities {
             }
         }
         for (EnrolledKey key : keys.all()) {
-            if ((key.revoked() || key.replaced()) ? deleted.contains(key.namespace()) : isUnused(key)) {
+            if (key.isBlocked() ? deleted.contains(key.namespace()) : isUnused(key)) {
                 keys.replace(key.namespace().key(key.key()), key, null, List.of());
             }
         }

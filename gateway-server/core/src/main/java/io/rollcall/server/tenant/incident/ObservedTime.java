@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +82,20 @@ public final class ObservedTime {
         for (Map.Entry<String, Span> old : newestFirst.stream().skip(MAX_SPANS).toList()) {
             records.replace(old.getKey(), old.getValue(), null, List.of());
         }
+    }
+
+    /**
+     * Returns whether a store has recorded the run of the gateways during which a backup was made, at least up to that
+     * backup. Returns empty if the spans cannot tell, because the backup has none, or the store has dropped that run.
+     */
+    public static Optional<Boolean> includesLastRun(Collection<Span> ofStore, Collection<Span> ofBackup) {
+        return ofBackup.stream()
+                .max(Comparator.comparing(Span::until))
+                .filter(last -> ofStore.size() < MAX_SPANS
+                        || ofStore.stream().anyMatch(span -> !span.from().isAfter(last.from())))
+                .map(last -> ofStore.stream()
+                        .anyMatch(span ->
+                                span.from().equals(last.from()) && !span.until().isBefore(last.until())));
     }
 
     /** Returns the start of the oldest stored span, before which nothing is known. Never blocks. */

@@ -60,12 +60,17 @@ public record JoinTokenOptions(
         return nodeIds == null ? candidate.equals(identity) : nodeIds.contains(candidate);
     }
 
+    /** Returns whether the token names neither an identity nor a range, and so is not meant for particular IDs. */
+    public boolean isForAnyId() {
+        return NodeIdRange.DEFAULT.equals(nodeIds);
+    }
+
     /** Returns a description such as {@code reader/prometheus} or {@code nodes 0-7}. */
     public String describe() {
         if (nodeIds == null) {
             return String.valueOf(identity);
         }
-        String ids = nodeIds.equals(NodeIdRange.DEFAULT) ? "the next free node id" : "nodes " + nodeIds;
+        String ids = isForAnyId() ? "the next free node id" : "nodes " + nodeIds;
         return ephemeral ? ids + " (ephemeral)" : ids;
     }
 }

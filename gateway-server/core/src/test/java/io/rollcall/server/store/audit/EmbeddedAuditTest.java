@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,7 +88,7 @@ class EmbeddedAuditTest {
         StoreCopy.write(StoreCopy.read(dataDir.resolve(SqliteStore.FILE)), backup, new SecureRandom());
         assertThat(Files.readString(backup, StandardCharsets.ISO_8859_1)).doesNotContain("spiffe://", "checkpoint");
         Files.delete(dataDir.resolve(SqliteStore.FILE));
-        StoreCopy.restore(StoreCopy.read(backup), backups, "restored", connection -> {});
+        StoreCopy.restore(StoreCopy.read(backup), backups, "restored", Instant.EPOCH, connection -> {});
         Files.move(backups.resolve(SqliteStore.FILE), dataDir.resolve(SqliteStore.FILE));
         start();
         assertThat(registry.of(ALPHA).state().liveCount()).isEqualTo(1);

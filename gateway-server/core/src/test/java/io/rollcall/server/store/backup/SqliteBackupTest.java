@@ -5,8 +5,10 @@ import static io.rollcall.server.store.backup.SampleData.OLD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.rollcall.server.store.DataDirectory;
+import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.store.UnfinishedException;
 import io.rollcall.server.store.audit.AuditSource;
@@ -27,6 +29,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -35,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests backups of a data directory, and restores into one. */
 class SqliteBackupTest {
@@ -104,28 +108,66 @@ class SqliteBackupTest {
     }
 
     @Test
-    void aRestore_needsAnUnusedDirectory_thatNoOtherProcessHasLocked() throws IOException {
+    void aRestore_needsADirectory_thatNoOtherProcessHasLocked() throws IOException {
         DataDirectory gateway = DataDirectory.lock(dir);
         try (gateway) {
             assertThatThrownBy(() -> restore(dir, NEW)).hasMessageContaining("stop the gateway");
-        }
-        for (String name : List.of("registry.db", "registry.db-wal", "audit.head", "audit.db")) {
-            Path file = Files.writeString(dir.resolve(name), "old data");
-            assertThatThrownBy(() -> restore(dir, NEW))
-                    .hasMessageContainingAll("already has data", "move its files", "new data-dir");
-            assertThat(files(dir, "")).containsOnly(name, "gateway.lock");
-            assertThat(file).hasContent("old data");
-            Files.delete(file);
+            assertThatThrownBy(() -> backups(dir).findPrevious(null)).hasMessageContaining("stop the gateway");
         }
         restore(dir, NEW);
         assertThat(files(dir, "")).containsOnly("registry.db", "gateway.lock", "last-backup");
         assertThat(start(dir)).isEqualTo(State.of(NEW));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"registry.db", "registry.db-wal", "audit.head", "audit.db"})
+    void aRestore_setsTheOldFilesAside_evenIfTheyAreDamaged(String name) throws IOException {
+        Files.writeString(dir.resolve(name), "old data");
+
+        restore(dir, NEW);
+
+        assertThat(replaced(dir).resolve(name)).hasContent("old data");
+        assertThat(start(dir)).isEqualTo(State.of(NEW));
+    }
+
+    private static Path replaced(Path data) throws IOException {
+        return data.resolve(Iterables.getOnlyElement(files(data, "replaced-")));
+    }
+
+    @Test
+    void thePreviousStore_mustBeReadable_unlessItIsDeclined() throws IOException {
+        Files.writeString(dir.resolve(SqliteStore.FILE), "old data");
+
+        assertThatThrownBy(() -> backups(dir).findPrevious(null))
+                .hasMessageContainingAll("cannot be read (it has no SQLite header)", "--previous none");
+        assertThatThrownBy(() -> backups(dir).findPrevious("/rollcall/"))
+                .hasMessageContaining("is not a directory that contains registry.db");
+        assertThat(backups(dir).findPrevious("none")).isEmpty();
+    }
+
+    @Test
+    void i6_aRestoreThatIsInterruptedWhileItMovesTheOldStore_stillFindsThatStore() throws IOException {
+        Path data = withOldState("data");
+        List<RawRecord> old = backups(data).readRecords();
+        Files.writeString(data.resolve("audit-stdout.position"), "1");
+        assertThatThrownBy(() -> StoreCopy.restore(NEW.store(), data, "new", Instant.EPOCH, connection -> {
+                    throw new IOException("the disk failed");
+                }))
+                .isInstanceOf(UnfinishedException.class);
+        Files.move(replaced(data).resolve("audit-stdout.position"), data.resolve("audit-stdout.position"));
+
+        assertThat(backups(data).findPrevious(null).orElseThrow().records()).isEqualTo(old);
+        restore(data, NEW);
+
+        assertThat(replaced(data).resolve("audit-stdout.position")).hasContent("1");
+        assertThat(auditRecords(replaced(data))).hasSize(1);
+        assertThat(start(data)).isEqualTo(State.of(NEW));
+    }
+
     @Test
     void d3_anInterruptedRestore_keepsGatewaysOut_andCanBeRepeatedWithAnyBackup() throws IOException {
         Files.createFile(dir.resolve("registry.db.create")); // left by a first start that crashed
-        assertThatThrownBy(() -> StoreCopy.restore(NEW.store(), dir, "new", connection -> {
+        assertThatThrownBy(() -> StoreCopy.restore(NEW.store(), dir, "new", Instant.EPOCH, connection -> {
                     throw new IOException("the disk failed");
                 }))
                 .isInstanceOf(UnfinishedException.class);
@@ -149,15 +191,15 @@ class SqliteBackupTest {
         List<String> files = files(data, "");
         String reason = name + " has schema version " + version + ", but the oldest released version is 20";
 
-        assertThatThrownBy(() -> restore(data, NEW)).hasMessageContaining("already has data");
-        assertThat(files(data, "")).hasSameElementsAs(files);
         if (name.equals("audit.db")) {
             assertThatThrownBy(() -> AuditDatabase.open(data)).hasMessageContaining(reason);
         } else {
             assertThatThrownBy(() -> start(data)).hasMessageContaining(reason);
             assertThatThrownBy(() -> backups(data).backUp(dir.resolve("backup")))
                     .hasMessageContaining(reason);
+            assertThatThrownBy(() -> backups(data).findPrevious(null)).hasMessageContaining(reason);
         }
+        assertThat(files(data, "")).hasSameElementsAs(files);
         assertThat(data.resolve(name)).hasBinaryContent(content);
     }
 

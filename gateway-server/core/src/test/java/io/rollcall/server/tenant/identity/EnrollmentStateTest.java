@@ -271,10 +271,10 @@ class EnrollmentStateTest {
         ManagedNamespace alpha = create("alpha");
         enroll(alpha, "key");
 
-        assertThat(state.identities().firstFree(alpha.ref(), NodeIdRange.DEFAULT, new NodeIdRange(2, 9)))
+        assertThat(state.identities().firstFree(alpha.ref(), NodeIdRange.DEFAULT, new NodeIdRange(2, 9), Set.of()))
                 .contains(IdentityName.node(10));
         assertThat(state.identities()
-                        .firstFree(alpha.ref(), NodeIdRange.DEFAULT, new NodeIdRange(2, Integer.MAX_VALUE)))
+                        .firstFree(alpha.ref(), NodeIdRange.DEFAULT, new NodeIdRange(2, Integer.MAX_VALUE), Set.of()))
                 .isEmpty();
     }
 

@@ -296,7 +296,9 @@ class KubernetesGuideIT {
         String abandoned = values;
         String revision = run("helm -n rollcall get metadata rollcall | sed -n 's/^REVISION: //p'");
         values = values.contains("endpoints:") ? values.replace("config:\n", blocks.get(1)) : blocks.get(0) + values;
-        follow(Guide.ENROLLMENT, "Restore", 2);
+        String previous = values.contains("endpoints:") ? "/rollcall/" : "/var/lib/rollcall/data";
+        assertThat(run(Guide.function() + blocks.get(2).replace("PREVIOUS", previous)))
+                .contains("has no revocations that the backup lacks");
         follow(Guide.ENROLLMENT, "Restore", 3);
         Pod pod = gateway(0);
         assertThatTheAbandonedStoreStaysClosed(abandoned, revision);

@@ -2,12 +2,18 @@ package io.rollcall.server.tenant.namespace.record;
 
 import com.google.common.collect.Sets;
 import io.rollcall.server.access.limits.NamespaceBudget;
+import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceKind;
 import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.store.RecordSet;
+import io.rollcall.server.store.records.RecordStore.Kind;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +73,18 @@ public record NamespaceRecord(
         return issued == null ? null : new ManagedNamespace(name, id, settings, issued);
     }
 
+    /**
+     * Returns the trust of a namespace with its own CA.
+     *
+     * @param records the store's records, which have the further pieces of large files
+     */
+    public ExternalTrust trustIn(RecordSet records) throws IOException {
+        return Objects.requireNonNull(external)
+                .load(new NamespaceName(name), key -> records.find(Kind.TRUST_CHUNK, key, Namespaces.Chunk.class)
+                        .orElseThrow(() -> new IOException("a part of the trust of " + name + " is missing"))
+                        .content());
+    }
+
     public NamespaceRecord with(NamespaceSettings changed) {
         return new NamespaceRecord(name, id, firstRevision, team, source, changed, issued, external);
     }
@@ -74,6 +92,10 @@ public record NamespaceRecord(
     public NamespaceRecord with(ManagedNamespace changed) {
         return new NamespaceRecord(
                 name, id, firstRevision, team, source, changed.settings(), changed.issuance(), external);
+    }
+
+    public NamespaceRecord with(StoredTrust changed) {
+        return new NamespaceRecord(name, id, firstRevision, team, source, settings, issued, changed);
     }
 
     NamespaceRecord startingAt(long revision) {

@@ -10,7 +10,6 @@ import io.rollcall.server.access.limits.NamespaceBudget;
 import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.Tenants;
-import io.rollcall.server.base.system.InputFile;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
@@ -23,9 +22,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -299,20 +296,12 @@ public final class Namespaces {
      *     been replaced since {@code stored} was read
      */
     public ExternalTrust load(NamespaceName name, StoredTrust stored) throws IOException {
-        Map<String, InputFile> files = new HashMap<>();
-        for (Map.Entry<String, StoredTrust.Content> file : stored.files().entrySet()) {
-            StringBuilder text = new StringBuilder(file.getValue().start());
-            for (String key : file.getValue().chunks()) {
-                if (chunks.get(key).isEmpty()) {
-                    chunks.refresh(key);
-                }
-                text.append(
-                        chunks.get(key).orElseThrow(WriteConflictException::new).content());
+        return stored.load(name, key -> {
+            if (chunks.get(key).isEmpty()) {
+                chunks.refresh(key);
             }
-            byte[] content = Base64.getDecoder().decode(text.toString());
-            files.put(file.getKey(), new InputFile("the stored " + file.getKey(), () -> content));
-        }
-        return new ExternalTrust(name, stored.options(), files);
+            return chunks.get(key).orElseThrow(WriteConflictException::new).content();
+        });
     }
 
     /**

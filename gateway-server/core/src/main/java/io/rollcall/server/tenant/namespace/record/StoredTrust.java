@@ -6,9 +6,13 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.google.common.base.Splitter;
 import com.google.common.hash.Hashing;
 import io.rollcall.server.base.config.ExternalTrust;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.system.InputFile;
 import io.rollcall.server.store.records.StoredRecords;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +89,26 @@ public record StoredTrust(Map<String, String> options, Map<String, Content> file
         Map<String, String> options = new LinkedHashMap<>(trust.options());
         options.remove(ExternalTrust.FORCE);
         return new StoredTrust(options, files);
+    }
+
+    /** Provides the content of a chunk. */
+    @FunctionalInterface
+    public interface ChunkSource {
+        String read(String key) throws IOException;
+    }
+
+    /** Reverses {@link #of}. */
+    public ExternalTrust load(NamespaceName name, ChunkSource chunks) throws IOException {
+        Map<String, InputFile> loaded = new HashMap<>();
+        for (Map.Entry<String, Content> file : files.entrySet()) {
+            StringBuilder text = new StringBuilder(file.getValue().start());
+            for (String key : file.getValue().chunks()) {
+                text.append(chunks.read(key));
+            }
+            byte[] content = Base64.getDecoder().decode(text.toString());
+            loaded.put(file.getKey(), new InputFile("the stored " + file.getKey(), () -> content));
+        }
+        return new ExternalTrust(name, options, loaded);
     }
 
     /**
