@@ -65,6 +65,7 @@ prepare_gateway() {
 prepare_supervisor() {
   unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
   JAVA_OPTS="-XX:+PerfDisableSharedMem ${ROLLCALL_JAVA_OPTS:-}"
+  hide_join_token
   ROLLCALL_WRAPPER=$(signal_wrapper 2>/dev/null)
   export ROLLCALL_WRAPPER
   if [ -n "${ROLLCALL_JAVA_HOME:-}" ]; then
@@ -76,6 +77,18 @@ prepare_supervisor() {
     done
     fail "Java $min_java or later was not found. Install it, and add it to PATH or set ROLLCALL_JAVA_HOME."
   fi
+}
+
+# Moves the join token from the environment into a pipe, which the supervisor empties before it starts its server. The
+# server runs as the same user, so it can read the supervisor's environment in /proc. Leaves descriptor 9 alone if the
+# caller uses it, for example to hold a lock.
+hide_join_token() {
+  [ -n "${ROLLCALL_JOIN_TOKEN:-}" ] && [ -d /proc/self/fd ] && [ ! -e /proc/self/fd/9 ] || return 0
+  exec 9<<END
+$ROLLCALL_JOIN_TOKEN
+END
+  unset ROLLCALL_JOIN_TOKEN
+  JAVA_OPTS="$JAVA_OPTS -Drollcall.joinTokenPipe=/proc/self/fd/9"
 }
 
 # Prints a command prefix, one word per line, with which the supervisor starts its children with default signal

@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
                     + " keeps its id, unless it is ephemeral and that id is taken. While the gateways are down, unexpired credentials are reported as unverified."
         },
         footer = {
-            "  rollcall enroll JOIN-TOKEN --credentials /var/lib/node/rollcall",
+            "  ROLLCALL_JOIN_TOKEN=JOIN-TOKEN rollcall enroll --credentials /var/lib/node/rollcall",
             "  rollcall enroll - --credentials /var/lib/node/rollcall < join-token.txt",
             "  rollcall enroll --credentials /var/lib/node/rollcall --keep"
         })
@@ -55,8 +55,8 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
             arity = "0..1",
             paramLabel = "JOIN-TOKEN",
             description =
-                    "The output of 'rollcall join-token create'. Other users can see a command's arguments, so on a"
-                            + " shared machine, pass - to read standard input, or set ROLLCALL_JOIN_TOKEN.")
+                    "The output of 'rollcall join-token create'. Other users can see a command's arguments, so"
+                            + " pass - to read standard input, or set ROLLCALL_JOIN_TOKEN.")
     private @Nullable String joinToken;
 
     @Option(
@@ -116,7 +116,7 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
         Enrollment enrollment = Enrollment.in(directory, timeout);
         if (token.isEmpty() && (enrollment.state().isEmpty() || kubernetesToken != null || shouldReplace)) {
             throw new IllegalArgumentException("missing join token; to enroll " + directory
-                    + ", pass the output of 'rollcall join-token create', or set ROLLCALL_JOIN_TOKEN");
+                    + ", set ROLLCALL_JOIN_TOKEN to the output of 'rollcall join-token create'");
         }
         if (token.isPresent()) {
             report(enroll(enrollment, token.get()));

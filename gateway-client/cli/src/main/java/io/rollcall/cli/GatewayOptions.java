@@ -1,4 +1,7 @@
 package io.rollcall.cli;
+import java.nio.file.Files;
+import java.io.UncheckedIOException;
+import java.io.IOException;
 
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayClientBuilder;
@@ -129,13 +132,26 @@ final class GatewayOptions {
      * if the variable is not set, or if {@code --cert} provides the credentials.
      */
     Optional<JoinToken> useJoinToken(EnrollmentOptions options) {
-        Optional<JoinToken> token = Optional.ofNullable(System.getenv("ROLLCALL_JOIN_TOKEN"))
+        Optional<JoinToken> token = readJoinToken()
                 .filter(text -> !text.isBlank() && certificate == null)
                 .map(text -> Enrollment.parse(text, Optional.empty()));
         if (token.isPresent() && credentials == null) {
             credentials = DefaultDirectories.choose(token.get(), options, System::getenv);
         }
         return token;
+    }
+
+    /** The launcher of {@code rollcall run} passes the variable's value through a pipe, which can be read only once. */
+    private static Optional<String> readJoinToken() {
+        String pipe = System.getProperty("rollcall.joinTokenPipe");
+        if (pipe == null) {
+            return Optional.ofNullable(System.getenv("ROLLCALL_JOIN_TOKEN"));
+        }
+        try {
+            return Optional.of(Files.readString(Path.of(pipe)));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read ROLLCALL_JOIN_TOKEN from the launcher", e);
+        }
     }
 
     /** Returns whether the named directory holds credentials that do not come from an enrollment. */

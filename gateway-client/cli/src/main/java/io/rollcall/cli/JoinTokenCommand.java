@@ -177,7 +177,7 @@ final class JoinTokenCommand {
         output.note("Join token " + AdminCommand.text(token, "id") + " enrolls " + subject + " in " + namespace
                 + ", and expires at " + AdminCommand.time(token, "expires_at") + ".");
         output.note(
-                "Keep it secret. It is not shown again. To use it, run: rollcall enroll JOIN-TOKEN --credentials DIR");
+                "Keep it secret. It is not shown again. To use it, run: ROLLCALL_JOIN_TOKEN=JOIN-TOKEN rollcall enroll --credentials DIR");
     }
 
     private static String subject(JsonNode token) {

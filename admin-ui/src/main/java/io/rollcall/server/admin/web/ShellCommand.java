@@ -21,7 +21,8 @@ public final class ShellCommand {
      */
     public static String curl(String path, GatewayView gateway) {
         String trust = gateway.console().hasOwnCertificate() ? "--cacert gateway/ca.pem " : "";
-        return "curl " + trust + "-H \"Authorization: Bearer $TOKEN\" '"
+        // The shell's own echo keeps the token out of curl's arguments, which every user of the machine can see.
+        return "echo \"Authorization: Bearer $TOKEN\" | curl " + trust + "-H @- '"
                 + gateway.console().url() + path + "'";
     }
 }

@@ -143,6 +143,16 @@ class DocumentationTest {
                 .isEmpty();
     }
 
+    /** Every user of a machine can see a command's arguments. */
+    @Test
+    void commands_takeNoSecretAsAnArgument() {
+        Pattern secretArgument = Pattern.compile(
+                "rollcall enroll( --\\S+ \\S+)* (JOIN-TOKEN|\"?\\$)|-H \\\\?\"Authorization: Bearer|(-p ?|:)PASSWORD");
+        assertThat(Stream.of(".md", ".jte").flatMap(DocumentationTest::filesEndingWith).flatMap(page -> page.text().lines()))
+                .isNotEmpty()
+                .noneMatch(secretArgument.asPredicate());
+    }
+
     @Test
     void readme_staysShort() throws IOException {
         assertThat(Files.readString(Checkout.path("README.md")).split("\\s+", -1).length)

@@ -58,6 +58,7 @@ class EnrollmentBrowserIT {
             String command = createToken();
             failRefresh(503, Map.of("HX-Refresh", "true"));
             failRefresh(404, Map.of("Rollcall-Refresh", "true"));
+            assertThat(command).startsWith("ROLLCALL_JOIN_TOKEN=rollcall1.").containsOnlyOnce("rollcall1.");
             assertThat(run(command, "first")).contains("node/1");
             assertThat(step(1)).containsText("Enrolled as node 1");
             assertThat(step(2)).hasAttribute("data-state", "waiting");
@@ -128,7 +129,9 @@ class EnrollmentBrowserIT {
 
     /** Runs a command of the page with another credentials directory, and returns its output. */
     private String run(String command, String directory) {
-        String[] arguments = command.substring("rollcall ".length())
+        // This JVM cannot set the variable for the command, so the token becomes an argument.
+        String[] arguments = command.replaceFirst("^ROLLCALL_JOIN_TOKEN=(\\S+) (.*)", "$2 $1")
+                .substring("rollcall ".length())
                 .replace(" orders-node", " " + dir.resolve(directory))
                 .split(" ");
         StringWriter output = new StringWriter();

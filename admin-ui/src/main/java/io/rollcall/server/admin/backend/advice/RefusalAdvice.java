@@ -24,7 +24,7 @@ public final class RefusalAdvice {
     public static final String DOCTOR = "run 'rollcall doctor --credentials DIR' on the node";
 
     private static final String NEW_TOKEN = "'rollcall join-token create NAMESPACE'";
-    private static final String ENROLL = "'rollcall enroll JOIN-TOKEN --credentials DIR'";
+    private static final String ENROLL = "'ROLLCALL_JOIN_TOKEN=JOIN-TOKEN rollcall enroll --credentials DIR'";
     private static final String ENROLL_REVOKED =
             "if the caller should regain access, run 'rollcall node remove NAMESPACE NODE' if it is still listed, and "
                     + NEW_TOKEN + ". Then run " + ENROLL + " on its machine, with an empty credentials directory";

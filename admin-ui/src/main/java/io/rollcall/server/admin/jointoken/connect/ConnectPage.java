@@ -78,7 +78,7 @@ public record ConnectPage(Pages pages, AuditedActions actions, Clock clock) {
         try {
             CreatedToken created = actions.perform(ctx, JoinTokenOperations.create(namespace.name(), options), "");
             JoinTokenRecord stored = created.stored();
-            String command = "rollcall enroll " + created.token().format() + " --credentials "
+            String command = "ROLLCALL_JOIN_TOKEN=" + created.token().format() + " rollcall enroll --credentials "
                     + JoinTokenModel.directory(stored);
             render(ctx, EnrollmentLinks.progress(stored), command, "", () -> progressView(viewer, stored));
         } catch (ChangeRefusedException e) {

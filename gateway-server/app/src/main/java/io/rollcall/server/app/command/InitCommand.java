@@ -185,7 +185,7 @@ final class InitCommand extends Subcommand {
                   rollcall namespace create alpha%s
                   rollcall join-token create alpha%s
                 Then, on the node:
-                  rollcall enroll JOIN-TOKEN --credentials DIR
+                  ROLLCALL_JOIN_TOKEN=JOIN-TOKEN rollcall enroll --credentials DIR
                 """, start, admin, admin);
     }
 

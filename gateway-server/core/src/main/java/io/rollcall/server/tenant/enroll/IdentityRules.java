@@ -29,7 +29,7 @@ public final class IdentityRules {
         return "keep the machine's data and credentials. If it should be " + identity
                 + ", run 'rollcall join-token create "
                 + arguments
-                + "', and then 'rollcall enroll JOIN-TOKEN --credentials DIR' on the machine. This locks out any other"
+                + "', and then 'ROLLCALL_JOIN_TOKEN=JOIN-TOKEN rollcall enroll --credentials DIR' on the machine. This locks out any other"
                 + " machine with that ID";
     }
 
