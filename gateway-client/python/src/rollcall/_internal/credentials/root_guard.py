@@ -2,7 +2,7 @@
 
 The owner of a directory can replace anything below it with a link at any time, and so choose which file root reads or
 overwrites. A path therefore counts as another user's if that user owns the file, or any directory or link that leads to
-it. A process that does not run as root is not restricted. The Java client's RootGuard has the same rules.
+it. Other users are restricted only by ``owner_guard``. The Java client's RootGuard has the same rules.
 """
 
 import contextlib

@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Callable, Iterator, Mapping, NamedTuple, Optional
 
 from rollcall._errors import CredentialsError, EnrollmentError
-from rollcall._internal.credentials import root_guard
+from rollcall._internal.credentials import owner_guard, root_guard
 from rollcall._internal.credentials.credentials import jwt_claims, parse_jwt, read_ca_certificates, read_certificates
 from rollcall._internal.credentials.files import file_stamp, read_file, sync_directory
 
@@ -87,11 +87,12 @@ class EnrolledDirectory:
     def signing_key(self) -> NodeKey:
         """Returns the node's key, which signs enrollment and renewal requests. Raises CredentialsError.
 
-        This method fails if the process runs as root and the directory belongs to another user. The directory's files
-        name the server that receives the request, and the file that the request includes as a pod's service account
-        token. By editing them, that user could make root send any file to any server.
+        This method fails if the directory belongs to another user. The directory's files name the server that receives
+        the request, and the file that the request includes as a pod's service account token. By editing them, that user
+        could make this process send any file to any server.
         """
         with self._writing():
+            self._require_own_or_shared()
             if not root_guard.check(self.key):
                 raise self._lost("key.pem")
         return self.read_key()
@@ -141,25 +142,48 @@ class EnrolledDirectory:
         return link_target(self.path / name) == f"current/{name}"
 
     def _check_owner(self) -> None:
-        """Raises PermissionError if this process runs as root, and another user controls the directory.
+        """Raises PermissionError if another user controls the directory.
 
         The files are checked as well as the directory. In a pod, a shared volume belongs to root, but the files in it
-        belong to the user of the sidecar container that wrote them.
+        belong to the user of the sidecar container that wrote them. An ordinary user may still use such a directory if
+        it is read-only, or if its setgid bit shows that it is shared with its group.
         """
         root_guard.check(self.key)
         for source in sources(self.path):
             root_guard.check(source / ENROLLMENT_STATE)
             root_guard.check(source / "ca.pem")
+        if self._has_write_access():
+            self._require_own_or_shared()
+
+    def _require_own_or_shared(self) -> None:
+        if not owner_guard.has_set_group_id(self.path):
+            self._require_own()
+
+    def _require_own(self) -> None:
+        entries = [self.path / name for name in ("key.pem", "current", *_LINKED_FILES)]
+        copies = [source / name for source in sources(self.path) for name in (ENROLLMENT_STATE, "ca.pem")]
+        owner_guard.check(self.path, entries + copies)
+
+    def make_private(self) -> None:
+        """Creates the parents of a directory that the user has not named, and that therefore never counts as shared."""
+        with self._writing():
+            self._require_own()
+            for parent in reversed(self.path.parents):
+                if not parent.is_dir():
+                    parent.mkdir(0o700, exist_ok=True)
 
     def is_writable(self) -> bool:
         """Returns whether this process may write renewed credentials to the directory.
 
-        A process that runs as root treats another user's directory as read-only.
+        Another user's directory counts as read-only.
         """
         try:
             self._check_owner()
         except PermissionError:
             return False
+        return self._has_write_access()
+
+    def _has_write_access(self) -> bool:
         return os.access(self.path, os.W_OK, effective_ids=os.access in os.supports_effective_ids)
 
     def prepare(self, generate_key: Callable[[], bytes]) -> None:
@@ -178,6 +202,7 @@ class EnrolledDirectory:
             self.path.mkdir(0o700, parents=True, exist_ok=True)
             if not root_guard.check(self.path):  # Another user may have created the directory first.
                 raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT))
+            self._require_own_or_shared()
             # Write a new key to a temporary file even if the directory already has a key. This proves that the
             # directory is writable. If it is not, the enrollment fails here, before it has used up the join token.
             temporary = self.path / f".key-{secrets.token_hex(8)}"

@@ -22,6 +22,7 @@ from rollcall import _arguments
 from rollcall._errors import CredentialsError
 from rollcall._internal.credentials.credentials import NodeCredentials
 
+from .enrolled_directory import EnrolledDirectory
 from .enrollment import EnrollmentOptions, enroll_directory
 from .enrollment_state import is_enrolled
 from .join_token import JoinToken
@@ -83,6 +84,7 @@ def credentials(
             directory, ephemeral = _temporary_directory(token), True
         else:
             directory = _fixed_directory(token, node_id)
+            EnrolledDirectory(directory.absolute()).make_private()
     return enroll_directory(directory, token, EnrollmentOptions(node_id=node_id, ephemeral=ephemeral), timeout)
 
 

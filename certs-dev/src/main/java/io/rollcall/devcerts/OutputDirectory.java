@@ -1,4 +1,5 @@
 package io.rollcall.devcerts;
+import io.rollcall.issuer.KeyDirectory;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -40,6 +41,7 @@ final class OutputDirectory {
     String read(String name) {
         Path file = path(name);
         try {
+            new KeyDirectory(root).requireOwn(file);
             return Files.readString(file, UTF_8);
         } catch (NoSuchFileException e) {
             return null;
@@ -84,7 +86,7 @@ final class OutputDirectory {
         Path file = path(name);
         Path directory = root.resolve(name).resolveSibling("");
         try {
-            Files.createDirectories(directory);
+            new KeyDirectory(root).create(directory);
             Path temporary = Files.createTempFile(
                     directory,
                     ".new-",

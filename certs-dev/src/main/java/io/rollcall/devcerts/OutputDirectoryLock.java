@@ -1,4 +1,5 @@
 package io.rollcall.devcerts;
+import io.rollcall.issuer.KeyDirectory;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -43,7 +44,9 @@ final class OutputDirectoryLock {
 
     private static Path privateDirectory(Path root) throws IOException {
         Path directory = root.resolve(IssuerFiles.DIRECTORY);
-        Files.createDirectories(root);
+        KeyDirectory keys = new KeyDirectory(root);
+        keys.create(root);
+        keys.requireOwn(directory.resolve("lock"));
         if (!Files.isDirectory(directory)) {
             Files.createDirectories(directory, mode("rwx------"));
         }

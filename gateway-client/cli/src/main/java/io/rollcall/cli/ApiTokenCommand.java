@@ -1,4 +1,5 @@
 package io.rollcall.cli;
+import io.rollcall.file.OwnerGuard;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.file.FileErrors;
@@ -82,7 +83,7 @@ final class ApiTokenCommand {
             if (isGlobal != (namespaces.isEmpty() && teams.isEmpty())) {
                 throw new IllegalArgumentException("give --team or --namespace, or else only --all-namespaces");
             }
-            RootGuard.check(file);
+            OwnerGuard.checkOutput(file);
             AdminFile old = Files.exists(file) ? AdminFile.readFirst(List.of(file)) : null;
             // A file with another URL may have been edited for a user who reaches the gateway through another address.
             boolean isEdited = old != null && !old.url().equals(api.file().url());

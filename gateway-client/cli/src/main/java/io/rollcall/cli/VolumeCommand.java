@@ -1,4 +1,5 @@
 package io.rollcall.cli;
+import io.rollcall.file.OwnerGuard;
 
 import io.rollcall.cli.supervisor.ClusterCa;
 import io.rollcall.cli.supervisor.Volume;
@@ -75,7 +76,7 @@ final class VolumeCommand {
         @Override
         public Integer call() throws Exception {
             Volume.checkOwner(directory);
-            RootGuard.check(target);
+            OwnerGuard.check(target);
             return reportingFailure(output, () -> {
                 List<String> files = new ClusterCa(directory).writeClientFiles(target, user);
                 output.print(Map.of("files", files), "wrote " + String.join(", ", files) + " to " + target);

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Thrown if {@link RootGuard} refuses a path. */
+/** Thrown if {@link RootGuard} or {@link OwnerGuard} refuses a path. */
 public final class OtherUserException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
@@ -27,7 +27,8 @@ public final class OtherUserException extends IllegalStateException {
         String group = groupId == 0 ? user : Integer.toUnsignedString(groupId);
         Optional<String> name = ownerName(path, userId);
         problem =
-                path + " belongs to user " + name.orElse(user) + ", who could make root read or overwrite other files";
+                path + " belongs to user " + name.orElse(user) + ", who could make "
+                + (ProcessUser.IS_ROOT ? "root" : "this program") + " read or overwrite other files";
         // runuser works only for a user who has an account. The user of a container often has none, so setpriv is
         // suggested in that case.
         switchUser = name.map(known -> "runuser -u " + ShellWords.quote(known) + " --")
@@ -48,15 +49,18 @@ public final class OtherUserException extends IllegalStateException {
 
     @Override
     public String getMessage() {
-        return problem + "; use a path that belongs to root, or run this program as that user";
+        return problem + "; use a path that belongs to " + (ProcessUser.IS_ROOT ? "root" : "you") + ", or run this program as that user";
     }
 
     /**
-     * Returns the message, followed by a shell command that runs the program as the path's owner.
+     * Returns the message, followed by a shell command with which root can run the program as the path's owner.
      *
      * @param arguments the program's arguments, without secrets
      */
     public String withCommand(String program, List<String> arguments) {
+        if (!ProcessUser.IS_ROOT) {
+            return getMessage();
+        }
         return getMessage() + ": " + switchUser + " " + program + " "
                 + arguments.stream().map(ShellWords::quote).collect(Collectors.joining(" "));
     }

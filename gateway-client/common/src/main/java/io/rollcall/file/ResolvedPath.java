@@ -74,10 +74,7 @@ final class ResolvedPath {
     }
 
     private void examine(Entry entry) throws IOException {
-        // Treat the owner of "/" like root, because that user can replace any program anyway. This matters inside a
-        // Linux user namespace, where the files that belong to the host's root appear under a user ID other than 0.
-        boolean isRoots =
-                entry.userId() == 0 || entry.userId() == Entry.read(top).userId();
+        boolean isRoots = ProcessUser.isRoot(entry.userId());
         if (!isRoots) {
             firstOfOtherUser = Objects.requireNonNullElse(firstOfOtherUser, entry);
             linkOfOtherUser = entry.isLink() ? entry.path() : linkOfOtherUser;

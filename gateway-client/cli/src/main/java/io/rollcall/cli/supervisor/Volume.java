@@ -1,4 +1,5 @@
 package io.rollcall.cli.supervisor;
+import io.rollcall.file.OwnerGuard;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
@@ -50,6 +51,7 @@ import java.util.stream.Stream;
  * </pre>
  */
 public final class Volume implements AutoCloseable {
+    private static final List<String> OWN_FILES = List.of("rollcall-lock", "rollcall-state", "rollcall-ca.pem", "rollcall-tls");
     /**
      * The maximum number of {@code data.abandoned-N} directories that failed starts may leave. Without a limit, a
      * server that fails during each bootstrap would fill the disk.
@@ -87,7 +89,7 @@ public final class Volume implements AutoCloseable {
         if (!RootGuard.checkExists(root) || !Files.isDirectory(root) || !Files.isWritable(root)) {
             throw new IOException(root + " is not a directory that this user can write to; create or mount it first");
         }
-        checkOwner(root);
+        OwnerGuard.check(root, OWN_FILES.stream().map(root::resolve).toList());
         lock = FileChannel.open(root.resolve("rollcall-lock"), CREATE, READ, WRITE);
         try {
             requireUnused();
@@ -106,7 +108,7 @@ public final class Volume implements AutoCloseable {
      * @throws OtherUserException if this process runs as root, and the volume is another user's
      */
     public static void checkOwner(Path directory) {
-        Stream.of("rollcall-lock", "rollcall-state", "rollcall-ca.pem", "rollcall-tls")
+        OWN_FILES.stream()
                 .map(directory::resolve)
                 .forEach(RootGuard::check);
     }

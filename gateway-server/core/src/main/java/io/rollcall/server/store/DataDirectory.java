@@ -1,4 +1,7 @@
 package io.rollcall.server.store;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import io.rollcall.file.OwnerGuard;
 
 import io.rollcall.file.RootGuard;
 import io.rollcall.server.base.system.FileFailure;
@@ -37,6 +40,8 @@ public final class DataDirectory implements AutoCloseable {
     private static final String LOCK_FILE = "gateway.lock";
     private static final String ROOT = "root";
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
+    private static final Pattern OWN_FILE = Pattern.compile(
+            "gateway\\.lock|last-backup|metrics-token|(registry\\.db|audit[.-]|etcd[.-]|issued-|replaced-|\\.?console-admin-).*");
     private static final int MAX_HOLDER_BYTES = 200;
 
     private final Path path;
@@ -61,14 +66,15 @@ public final class DataDirectory implements AutoCloseable {
     /** Like {@link #lock(Path)}, for a command-line tool that must not run while a gateway is using the directory. */
     public static DataDirectory lockForCommand(Path path) throws IOException {
         requireNotRootForOtherUser(path);
-        RootGuard.check(path);
         return lock(path, "a running gateway", "stop the gateway first");
     }
 
     private static DataDirectory lock(Path path, String holder, String remedy) throws IOException {
         FileChannel lockFile = null;
         try {
+            checkOwner(path);
             OwnerOnly.createDirectory(path);
+            checkOwner(path); // Another user may have created the directory first.
             OwnerOnly.createFile(path.resolve(LOCK_FILE));
             lockFile = FileChannel.open(path.resolve(LOCK_FILE), StandardOpenOption.READ, StandardOpenOption.WRITE);
             if (!tryLock(lockFile)) {
@@ -85,6 +91,17 @@ public final class DataDirectory implements AutoCloseable {
                 lockFile.close();
             }
             throw e instanceof FileSystemException failure ? unusable(path, failure) : e;
+        }
+    }
+
+    /** @throws io.rollcall.file.OtherUserException if the directory or one of the gateway's files is another user's */
+    private static void checkOwner(Path path) throws IOException {
+        if (!Files.isDirectory(path)) {
+            OwnerGuard.check(path);
+            return;
+        }
+        try (Stream<Path> entries = Files.list(path)) {
+            OwnerGuard.check(path, entries.filter(entry -> OWN_FILE.matcher(String.valueOf(entry.getFileName())).matches()).toList());
         }
     }
 

@@ -1,4 +1,7 @@
 package io.rollcall.client.internal.enrollment;
+import io.rollcall.file.OtherUserException;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
 
 import io.rollcall.client.CredentialsException;
 import io.rollcall.file.FileErrors;
@@ -43,9 +46,10 @@ public final class DefaultDirectories {
     private DefaultDirectories() {}
 
     /**
-     * Returns the directory for a node, and creates it if it is temporary.
+     * Returns the directory for a node. Creates it if it is temporary, and otherwise its parents.
      *
-     * @throws CredentialsException if the node needs a named directory, or the temporary one cannot be created
+     * @throws CredentialsException if the node needs a named directory, or the chosen one is another user's or cannot be
+     *     created
      */
     public static Path choose(
             JoinToken token, EnrollmentOptions options, Function<String, @Nullable String> environment) {
@@ -61,12 +65,27 @@ public final class DefaultDirectories {
                 .filter(value -> !value.isEmpty())
                 .orElse(System.getProperty("user.home"));
         String ca = HexFormat.of().formatHex(Base64.getUrlDecoder().decode(token.pin()), 0, CA_BYTES);
-        return Path.of(
+        return requirePrivate(Path.of(
                 home,
                 ".rollcall",
                 ca,
                 token.namespace(),
-                "node-" + options.nodeId().getAsInt());
+                "node-" + options.nodeId().getAsInt()));
+    }
+
+    /** Creates the directory's parents. The user has not named this directory, so it never counts as a shared one. */
+    private static Path requirePrivate(Path directory) {
+        try {
+            new EnrollmentDirectory(EnrollmentDirectory.absolute(directory)).requireOwn();
+            Files.createDirectories(
+                    Objects.requireNonNull(directory.getParent()),
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            return directory;
+        } catch (OtherUserException e) {
+            throw EnrollmentFailures.of(e);
+        } catch (IOException | UnsupportedOperationException e) {
+            throw new EnrollmentWriter(directory).unwritable(e);
+        }
     }
 
     private static synchronized Path temporaryFor(JoinToken token) {

@@ -1,4 +1,5 @@
 package io.rollcall.client.internal.enrollment;
+import io.rollcall.file.OwnerGuard;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
@@ -77,11 +78,12 @@ public record EnrollmentDirectory(Path path) {
     }
 
     /**
-     * Keeps root from using a directory that another user controls. This method checks the owner of each file that
+     * Keeps this process from renewing a directory that another user controls. This method checks the owner of each file that
      * affects a renewal, because the files may have a different owner than the directory. For example, a volume that a
      * pod's containers share belongs to root, while its files belong to the sidecar's user.
      *
-     * @throws OtherUserException if this process runs as root, and one of the files belongs to another user
+     * @throws OtherUserException if one of the files belongs to another user. An ordinary user may still use such a
+     *     directory if it is read-only, or if its setgid bit shows that it is shared with its group
      */
     public void checkOwner() {
         RootGuard.check(path.resolve(KEY));
@@ -89,6 +91,23 @@ public record EnrollmentDirectory(Path path) {
             RootGuard.check(source.resolve(STATE));
             RootGuard.check(source.resolve(GATEWAY_CA));
         });
+        if (Files.isWritable(path)) {
+            requireOwnOrShared();
+        }
+    }
+
+    private void requireOwnOrShared() {
+        if (!OwnerGuard.hasSetGroupId(path)) {
+            requireOwn();
+        }
+    }
+
+    /** @throws OtherUserException if the directory, or one of its files or links, belongs to another user */
+    void requireOwn() {
+        Stream<Path> entries = Stream.concat(Stream.of(KEY, CURRENT), LINKS.stream()).map(path::resolve);
+        Stream<Path> copies = sources(path, target(CURRENT))
+                .flatMap(source -> Stream.of(source.resolve(STATE), source.resolve(GATEWAY_CA)));
+        OwnerGuard.check(path, Stream.concat(entries, copies).toList());
     }
 
     /**
@@ -178,6 +197,7 @@ public record EnrollmentDirectory(Path path) {
     KeyPair signingKey() {
         try {
             checkOwner();
+            requireOwnOrShared();
             if (!RootGuard.checkExists(path.resolve(KEY))) {
                 throw lost(KEY);
             }

@@ -75,7 +75,7 @@ record EnrollmentWriter(Path path) {
         }
     }
 
-    /** Returns whether this process may renew the directory. Root treats another user's directory as read-only. */
+    /** Returns whether this process may renew the directory. Another user's directory counts as read-only. */
     boolean isWritable() {
         return findRefusal().isEmpty();
     }
@@ -234,7 +234,7 @@ record EnrollmentWriter(Path path) {
         return PosixFilePermissions.fromString(text);
     }
 
-    private EnrollmentException unwritable(Exception cause) {
+    EnrollmentException unwritable(Exception cause) {
         String detail = FileErrors.reason(cause);
         if (cause instanceof AccessDeniedException) {
             detail = "permission denied, or the file system is read-only";

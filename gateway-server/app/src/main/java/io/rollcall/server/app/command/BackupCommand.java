@@ -1,4 +1,5 @@
 package io.rollcall.server.app.command;
+import io.rollcall.file.OwnerGuard;
 
 import io.rollcall.file.OtherUserException;
 import io.rollcall.server.app.check.RecordTypes;
@@ -72,6 +73,11 @@ final class BackupCommand extends Subcommand {
         }
         if (keep != null && (keep < 1 || isStreamed || !Files.isDirectory(file))) {
             throw usageError("--keep needs a number of 1 or more, and an existing directory instead of a file");
+        }
+        if (keep != null) {
+            OwnerGuard.check(file);
+        } else if (!isStreamed) {
+            OwnerGuard.checkOutput(file);
         }
         try (Backups backups = open(config)) {
             if (keep != null) {

@@ -102,7 +102,7 @@ final class InitCommand extends Subcommand {
                 Objects.requireNonNullElse(dataDir, defaults.dataDir())
                         .toAbsolutePath()
                         .normalize());
-        RootGuard.check(installation.directory());
+        Installation.checkOwner(installation.directory());
         if (installation.exists()) {
             out().println("The installation in " + installation.directory() + " already exists, and is unchanged.");
             return;

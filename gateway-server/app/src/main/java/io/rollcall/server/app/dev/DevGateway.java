@@ -1,4 +1,5 @@
 package io.rollcall.server.app.dev;
+import io.rollcall.file.OwnerGuard;
 
 import io.rollcall.devcerts.DevCertsException;
 import io.rollcall.devcerts.DevDirectory;
@@ -61,7 +62,7 @@ public final class DevGateway {
      * @throws IOException if a file cannot be used, or the directory has other credentials
      */
     public ConfigSource prepare(Map<String, String> options) throws IOException {
-        RootGuard.check(directory.dir());
+        OwnerGuard.check(directory.dir(), DevDirectory.ADMIN_FILE);
         Map<String, String> all = new HashMap<>();
         try {
             directory.issue(DevDirectory.DEFAULT_NODES);

@@ -81,7 +81,7 @@ record ConfigDirectory(Path path) {
         if (directory.equals(path)) {
             OwnerOnly.createDirectory(directory);
         } else {
-            Files.createDirectory(directory);
+            Files.createDirectory(directory, OwnerOnly.parentDirectory());
         }
         created.push(directory);
     }

@@ -1,4 +1,5 @@
 package io.rollcall.server.app.init;
+import io.rollcall.file.OwnerGuard;
 
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.rollcall.file.DurableFiles;
@@ -134,11 +135,18 @@ public record Installation(Path directory, List<String> hosts, Ports ports, Stri
         return true;
     }
 
+    /** @throws io.rollcall.file.OtherUserException if the directory or one of its files is another user's */
+    public static void checkOwner(Path directory) {
+        OwnerGuard.check(directory, CONFIG, CA, CA_KEY, MASTER_KEY, ADMIN);
+    }
+
     /**
      * Generates a new administrator token. Writes the token's hash to the configuration file, and the token itself to
      * the file {@value #ADMIN} in the same directory. Returns the path of that file.
      */
     public static Path resetAdminToken(Path configFile, GatewayConfig config, SecureRandom random) throws IOException {
+        OwnerGuard.checkOutput(configFile);
+        OwnerGuard.checkOutput(configFile.resolveSibling(ADMIN));
         AdminToken token = AdminToken.generate(random);
         String host = config.get(Setting.PUBLIC_ADDRESSES).stream()
                 .map(PublicAddress::host)

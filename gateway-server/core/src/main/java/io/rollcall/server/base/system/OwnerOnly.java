@@ -35,6 +35,11 @@ public final class OwnerOnly {
         return mode("rw-------");
     }
 
+    /** Returns the attributes for creating a directory in which no other user can replace a private one. */
+    public static FileAttribute<?>[] parentDirectory() {
+        return mode("rwxr-xr-x");
+    }
+
     /** Creates an empty file, or restricts the permissions of the file if it already exists. */
     public static void createFile(Path file) throws IOException {
         try {
@@ -56,7 +61,7 @@ public final class OwnerOnly {
         }
         Path parent = directory.toAbsolutePath().getParent();
         if (parent != null) {
-            Files.createDirectories(parent);
+            Files.createDirectories(parent, parentDirectory());
         }
         Files.createDirectories(directory, mode("rwx------"));
     }
