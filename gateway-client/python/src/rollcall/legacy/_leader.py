@@ -7,6 +7,7 @@ from rollcall import _arguments
 from rollcall._client import GatewayClient
 from rollcall._errors import GatewayError
 from rollcall._internal.concurrent.worker import Worker
+from rollcall._internal.connection.calls import GET_STATS
 from rollcall._internal.connection.freshness import is_before
 from rollcall._model import Node, Registration, Revision
 from rollcall._session import EligibleSession
@@ -134,11 +135,12 @@ class LeaderReporter:
     def _move_claim(self, claim: _Claim) -> None:
         """Moves the claim to a gateway that was restored or has lost its data, and has taken this node back (B11).
 
-        The claim ends instead if a node has failed there, because that node may have led in the meantime.
+        The claim ends instead if that gateway has chosen another node to bootstrap, which may have another cluster.
         """
-        stats = self._client.stats()
-        is_kept = stats.revision.epoch == claim.revision.epoch and not stats.failed_nodes
-        self._replace(claim, _Claim(stats.revision, None) if is_kept else None)
+        stats = self._client._reads.read(GET_STATS, pb.GetStatsRequest())
+        has_rival = stats.HasField("bootstrap_node_id") and stats.bootstrap_node_id != self._client.node_id
+        is_kept = stats.epoch == claim.revision.epoch and not has_rival
+        self._replace(claim, _Claim(Revision._of(stats), None) if is_kept else None)
         self._worker.wake()
 
     def _replace(self, claim: _Claim, successor: Optional[_Claim]) -> None:

@@ -154,9 +154,10 @@ class GetStatsRequest(_message.Message):
     def __init__(self, not_before: _Optional[_Union[Position, _Mapping]] = ..., with_cluster: bool = ...) -> None: ...
 
 class GetStatsResponse(_message.Message):
-    __slots__ = ["active_nodes", "bootstrap_initiated", "bootstrap_policy", "branch", "cluster", "epoch", "failed_nodes", "leader_id", "leader_node_id", "registry_id", "registry_version", "revision", "state_age_ms", "suspected_nodes", "term", "total_nodes", "uptime"]
+    __slots__ = ["active_nodes", "bootstrap_initiated", "bootstrap_node_id", "bootstrap_policy", "branch", "cluster", "epoch", "failed_nodes", "leader_id", "leader_node_id", "registry_id", "registry_version", "revision", "state_age_ms", "suspected_nodes", "term", "total_nodes", "uptime"]
     ACTIVE_NODES_FIELD_NUMBER: _ClassVar[int]
     BOOTSTRAP_INITIATED_FIELD_NUMBER: _ClassVar[int]
+    BOOTSTRAP_NODE_ID_FIELD_NUMBER: _ClassVar[int]
     BOOTSTRAP_POLICY_FIELD_NUMBER: _ClassVar[int]
     BRANCH_FIELD_NUMBER: _ClassVar[int]
     CLUSTER_FIELD_NUMBER: _ClassVar[int]
@@ -174,6 +175,7 @@ class GetStatsResponse(_message.Message):
     UPTIME_FIELD_NUMBER: _ClassVar[int]
     active_nodes: int
     bootstrap_initiated: bool
+    bootstrap_node_id: int
     bootstrap_policy: str
     branch: int
     cluster: ClusterSummary
@@ -189,7 +191,7 @@ class GetStatsResponse(_message.Message):
     term: int
     total_nodes: int
     uptime: float
-    def __init__(self, total_nodes: _Optional[int] = ..., active_nodes: _Optional[int] = ..., leader_id: _Optional[int] = ..., registry_version: _Optional[int] = ..., bootstrap_initiated: bool = ..., uptime: _Optional[float] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., term: _Optional[int] = ..., suspected_nodes: _Optional[int] = ..., failed_nodes: _Optional[int] = ..., branch: _Optional[int] = ..., state_age_ms: _Optional[int] = ..., leader_node_id: _Optional[int] = ..., bootstrap_policy: _Optional[str] = ..., cluster: _Optional[_Union[ClusterSummary, _Mapping]] = ...) -> None: ...
+    def __init__(self, total_nodes: _Optional[int] = ..., active_nodes: _Optional[int] = ..., leader_id: _Optional[int] = ..., registry_version: _Optional[int] = ..., bootstrap_initiated: bool = ..., uptime: _Optional[float] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., term: _Optional[int] = ..., suspected_nodes: _Optional[int] = ..., failed_nodes: _Optional[int] = ..., branch: _Optional[int] = ..., state_age_ms: _Optional[int] = ..., leader_node_id: _Optional[int] = ..., bootstrap_policy: _Optional[str] = ..., cluster: _Optional[_Union[ClusterSummary, _Mapping]] = ..., bootstrap_node_id: _Optional[int] = ...) -> None: ...
 
 class HealthCheckRequest(_message.Message):
     __slots__ = ["enrollment_version"]

@@ -1,8 +1,8 @@
 package io.rollcall.devcerts;
-import io.rollcall.issuer.KeyDirectory;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rollcall.issuer.KeyDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -1,9 +1,9 @@
 package io.rollcall.devcerts;
-import io.rollcall.issuer.KeyDirectory;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.rollcall.issuer.KeyDirectory;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

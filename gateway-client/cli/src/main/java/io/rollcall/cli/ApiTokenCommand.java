@@ -1,9 +1,8 @@
 package io.rollcall.cli;
-import io.rollcall.file.OwnerGuard;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.file.FileErrors;
-import io.rollcall.file.RootGuard;
+import io.rollcall.file.OwnerGuard;
 import io.rollcall.text.ActionWarnings;
 import io.rollcall.text.Durations;
 import java.io.IOException;

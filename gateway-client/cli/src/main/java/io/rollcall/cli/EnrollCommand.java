@@ -54,9 +54,8 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
     @Parameters(
             arity = "0..1",
             paramLabel = "JOIN-TOKEN",
-            description =
-                    "The output of 'rollcall join-token create'. Other users can see a command's arguments, so"
-                            + " pass - to read standard input, or set ROLLCALL_JOIN_TOKEN.")
+            description = "The output of 'rollcall join-token create'. Other users can see a command's arguments, so"
+                    + " pass - to read standard input, or set ROLLCALL_JOIN_TOKEN.")
     private @Nullable String joinToken;
 
     @Option(

@@ -1,7 +1,4 @@
 package io.rollcall.cli;
-import java.nio.file.Files;
-import java.io.UncheckedIOException;
-import java.io.IOException;
 
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayClientBuilder;
@@ -13,6 +10,9 @@ import io.rollcall.client.internal.enrollment.EnrollmentOptions;
 import io.rollcall.client.internal.enrollment.EnrollmentState;
 import io.rollcall.file.RootGuard;
 import io.rollcall.protocol.JoinToken;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,12 +1,11 @@
 package io.rollcall.cli;
-import io.rollcall.file.OwnerGuard;
 
 import io.rollcall.cli.supervisor.ClusterCa;
 import io.rollcall.cli.supervisor.Volume;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.file.FileErrors;
-import io.rollcall.file.RootGuard;
+import io.rollcall.file.OwnerGuard;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -26,8 +26,7 @@ public final class OtherUserException extends IllegalStateException {
         // that case, use the user ID as the group ID.
         String group = groupId == 0 ? user : Integer.toUnsignedString(groupId);
         Optional<String> name = ownerName(path, userId);
-        problem =
-                path + " belongs to user " + name.orElse(user) + ", who could make "
+        problem = path + " belongs to user " + name.orElse(user) + ", who could make "
                 + (ProcessUser.IS_ROOT ? "root" : "this program") + " read or overwrite other files";
         // runuser works only for a user who has an account. The user of a container often has none, so setpriv is
         // suggested in that case.
@@ -49,7 +48,8 @@ public final class OtherUserException extends IllegalStateException {
 
     @Override
     public String getMessage() {
-        return problem + "; use a path that belongs to " + (ProcessUser.IS_ROOT ? "root" : "you") + ", or run this program as that user";
+        return problem + "; use a path that belongs to " + (ProcessUser.IS_ROOT ? "root" : "you")
+                + ", or run this program as that user";
     }
 
     /**

@@ -1,5 +1,4 @@
 package io.rollcall.file;
-import java.util.stream.Stream;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
@@ -11,6 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * Keeps a process from writing keys or backups into a directory that another user has prepared. That user could have

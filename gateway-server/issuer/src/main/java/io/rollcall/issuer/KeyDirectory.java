@@ -22,7 +22,8 @@ public record KeyDirectory(Path root) {
     /** Creates the root or a directory below it, with its parents. Only the owner can write to them, whatever the umask. */
     public void create(Path directory) throws IOException {
         requireOwn(directory);
-        Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-xr-x")));
+        Files.createDirectories(
+                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-xr-x")));
         requireOwn(directory); // Another user may have created it first.
     }
 }

@@ -1,5 +1,4 @@
 package io.rollcall.cli.supervisor;
-import io.rollcall.file.OwnerGuard;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
@@ -16,6 +15,7 @@ import io.rollcall.client.GatewayClient;
 import io.rollcall.client.internal.session.ClusterRecovery;
 import io.rollcall.file.DurableFiles;
 import io.rollcall.file.OtherUserException;
+import io.rollcall.file.OwnerGuard;
 import io.rollcall.file.RootGuard;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -51,7 +51,8 @@ import java.util.stream.Stream;
  * </pre>
  */
 public final class Volume implements AutoCloseable {
-    private static final List<String> OWN_FILES = List.of("rollcall-lock", "rollcall-state", "rollcall-ca.pem", "rollcall-tls");
+    private static final List<String> OWN_FILES =
+            List.of("rollcall-lock", "rollcall-state", "rollcall-ca.pem", "rollcall-tls");
     /**
      * The maximum number of {@code data.abandoned-N} directories that failed starts may leave. Without a limit, a
      * server that fails during each bootstrap would fill the disk.
@@ -108,9 +109,7 @@ public final class Volume implements AutoCloseable {
      * @throws OtherUserException if this process runs as root, and the volume is another user's
      */
     public static void checkOwner(Path directory) {
-        OWN_FILES.stream()
-                .map(directory::resolve)
-                .forEach(RootGuard::check);
+        OWN_FILES.stream().map(directory::resolve).forEach(RootGuard::check);
     }
 
     private void requireUnused() throws IOException {

@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -471,6 +472,7 @@ final class FakeNamespace {
                 .setBootstrapPolicy(bootstrapsWhenEmpty ? "when-empty" : "once")
                 .setBootstrapInitiated(!bootstrap.isOpen())
                 .setTerm(term);
+        Optional.ofNullable(bootstrap.holder()).ifPresent(holder -> reply.setBootstrapNodeId(holder.getNodeId()));
         return (leader == NO_NODE ? reply : reply.setLeaderId(leader).setLeaderNodeId(leader)).build();
     }
 

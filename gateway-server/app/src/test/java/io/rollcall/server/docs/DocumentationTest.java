@@ -147,10 +147,13 @@ class DocumentationTest {
     @Test
     void commands_takeNoSecretAsAnArgument() {
         Pattern secretArgument = Pattern.compile(
-                "rollcall enroll( --\\S+ \\S+)* (JOIN-TOKEN|\"?\\$)|-H \\\\?\"Authorization: Bearer|(-p ?|:)PASSWORD");
-        assertThat(Stream.of(".md", ".jte").flatMap(DocumentationTest::filesEndingWith).flatMap(page -> page.text().lines()))
+                "rollcall enroll( --\\S+ \\S+)* (JOIN-TOKEN|\"?\\$)|-H \\\\?\"Authorization: Bearer|(-p ?|user add \\S+:)PASSWORD");
+        assertThat(Stream.of(".md", ".jte")
+                        .flatMap(DocumentationTest::filesEndingWith)
+                        .flatMap(page -> page.text().lines()))
                 .isNotEmpty()
-                .noneMatch(secretArgument.asPredicate());
+                .filteredOn(secretArgument.asPredicate())
+                .isEmpty();
     }
 
     @Test

@@ -1,9 +1,6 @@
 package io.rollcall.server.store;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import io.rollcall.file.OwnerGuard;
 
-import io.rollcall.file.RootGuard;
+import io.rollcall.file.OwnerGuard;
 import io.rollcall.server.base.system.FileFailure;
 import io.rollcall.server.base.system.OwnerOnly;
 import java.io.IOException;
@@ -24,6 +21,8 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.spi.FileSystemProvider;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -101,7 +100,11 @@ public final class DataDirectory implements AutoCloseable {
             return;
         }
         try (Stream<Path> entries = Files.list(path)) {
-            OwnerGuard.check(path, entries.filter(entry -> OWN_FILE.matcher(String.valueOf(entry.getFileName())).matches()).toList());
+            OwnerGuard.check(
+                    path,
+                    entries.filter(entry -> OWN_FILE.matcher(String.valueOf(entry.getFileName()))
+                                    .matches())
+                            .toList());
         }
     }
 

@@ -1,17 +1,16 @@
 package io.rollcall.systemtests.distribution;
-import io.rollcall.server.testing.Tool;
-import io.rollcall.systemtests.harness.Script.Result;
-import io.rollcall.systemtests.harness.BackupCommands;
-import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.AdminCli;
+import io.rollcall.systemtests.harness.BackupCommands;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.PythonClient;
+import io.rollcall.systemtests.harness.Script.Result;
 import java.nio.file.Path;
-import org.assertj.core.api.SoftAssertions;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -50,7 +49,8 @@ class TwoUsersIT {
         Tool.requireRoot("running programs as other users");
         dir = temporary;
         admin = EnrollingGateway.start(GatewayBuilder.in(gateway).options(AdminCli.TOKEN_OPTION));
-        BackupCommands.run(0, Stream.of("backup", "--data-dir=" + admin.gateway().dataDir(), dir + "/backup.zip"));
+        BackupCommands.run(
+                0, Stream.of("backup", "--data-dir=" + admin.gateway().dataDir(), dir + "/backup.zip"));
         ShellCommand.lines(
                 dir,
                 "mkdir app; tar -xzf $1 -C app --strip-components 1 --no-same-owner; cp $2 admin.json",
@@ -86,7 +86,7 @@ class TwoUsersIT {
             ln -s ../real/file mine/registry.db                       | rollcall-gateway restore --data-dir mine ../backup.zip
             mkdir backups                                             | rollcall-gateway backup --data-dir mine backups/new.zip
             mkdir tokens                                              | rollcall api-token create a --all-namespaces --output tokens/a.json
-            mkdir volume                                              | rollcall run --credentials node --volume volume --address 127.0.0.1:1 -- true
+            mkdir volume                                              | rollcall run --credentials node --volume volume --address 127.0.0.1:1 --check true -- true
             """)
     void aDirectoryThatAnotherUserHasPrepared_isRefused(String preparation, String command) throws Exception {
         Result result = run(preparation, command);

@@ -119,7 +119,12 @@ class RestoredAccessIT {
                     .contains(ways.stream().map(Way::reported).toList())
                     .contains("were deleted after the backup", "\n  namespace gone\n  team ml\n")
                     .doesNotContain("may be valid again", "may therefore");
-            assertThat(cli().ok("namespace show beta").out()).contains("kept").doesNotContain("added");
+            assertThat(api("GET", "/security", Map.of()).path("credentials"))
+                    .filteredOn(ca -> ca.path("namespace").asText().equals("beta"))
+                    .as("the CAs of beta, which has got another one after the backup")
+                    .singleElement()
+                    .asString()
+                    .contains("CA kept");
             assertThatTheRevokedNodeLeavesTheList();
         }
     }

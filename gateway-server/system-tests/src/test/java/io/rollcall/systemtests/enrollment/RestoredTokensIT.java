@@ -76,7 +76,7 @@ class RestoredTokensIT {
         if (command.equals("restore")) {
             arguments.add(backup);
         } else { // This gives etcd the content of an earlier snapshot.
-            BackupCommands.run(0, builder, "restore", "--keep-join-tokens", backup);
+            BackupCommands.run(0, builder, "restore", "--keep-join-tokens", "--previous=none", backup);
         }
         if (keeps) {
             arguments.add("--keep-join-tokens");

@@ -57,10 +57,7 @@ class ServerGuidesIT {
         assertThat(run("""
                 supervisor=/proc/$(systemctl show --property MainPID --value $UNIT)
                 runuser -u $user -- cat $supervisor/environ $supervisor/cmdline $supervisor/fd/9 | tr '\\0' ' '
-                """))
-                .as("what the server can read")
-                .contains("VOLUME=")
-                .doesNotContain("rollcall1.");
+                """)).as("what the server can read").contains("VOLUME=").doesNotContain("rollcall1.");
         if (guide.server() != StockServer.GALERA) {
             assertThat(run(guide.block("Administer the cluster", 0)))
                     .contains(cluster.machine(1).address());

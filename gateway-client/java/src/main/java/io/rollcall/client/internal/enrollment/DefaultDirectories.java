@@ -1,20 +1,20 @@
 package io.rollcall.client.internal.enrollment;
-import io.rollcall.file.OtherUserException;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Objects;
 
 import io.rollcall.client.CredentialsException;
 import io.rollcall.file.FileErrors;
+import io.rollcall.file.OtherUserException;
 import io.rollcall.protocol.JoinToken;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;

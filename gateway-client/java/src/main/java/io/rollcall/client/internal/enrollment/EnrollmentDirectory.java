@@ -1,5 +1,4 @@
 package io.rollcall.client.internal.enrollment;
-import io.rollcall.file.OwnerGuard;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
@@ -9,6 +8,7 @@ import io.rollcall.client.internal.credentials.BearerToken;
 import io.rollcall.client.internal.credentials.CredentialFile;
 import io.rollcall.client.internal.credentials.JsonFields;
 import io.rollcall.file.OtherUserException;
+import io.rollcall.file.OwnerGuard;
 import io.rollcall.file.RootGuard;
 import io.rollcall.file.UnsafeLinkException;
 import io.rollcall.pem.KeyPairPem;
@@ -104,7 +104,8 @@ public record EnrollmentDirectory(Path path) {
 
     /** @throws OtherUserException if the directory, or one of its files or links, belongs to another user */
     void requireOwn() {
-        Stream<Path> entries = Stream.concat(Stream.of(KEY, CURRENT), LINKS.stream()).map(path::resolve);
+        Stream<Path> entries =
+                Stream.concat(Stream.of(KEY, CURRENT), LINKS.stream()).map(path::resolve);
         Stream<Path> copies = sources(path, target(CURRENT))
                 .flatMap(source -> Stream.of(source.resolve(STATE), source.resolve(GATEWAY_CA)));
         OwnerGuard.check(path, Stream.concat(entries, copies).toList());

@@ -1,5 +1,4 @@
 package io.rollcall.client.internal.session;
-import io.rollcall.v1.GetStatsRequest;
 
 import com.google.protobuf.Message;
 import io.rollcall.client.LeaderReport;
@@ -13,6 +12,7 @@ import io.rollcall.client.internal.connection.RetryingCalls;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GetLeaderRequest;
 import io.rollcall.v1.GetLeaderResponse;
+import io.rollcall.v1.GetStatsRequest;
 import io.rollcall.v1.GetStatsResponse;
 import io.rollcall.v1.HeartbeatResponse;
 import io.rollcall.v1.LeaderState;
@@ -193,12 +193,13 @@ public final class LegacyLeaderReports implements ReplyObserver {
 
     /**
      * Moves the claim to a gateway that was restored or has lost its data, and has taken this node back (B11). The claim
-     * ends instead if a node has failed there, because that node may have led in the meantime.
+     * ends instead if that gateway has chosen another node to bootstrap, which may have formed another cluster.
      */
     private synchronized void moveClaim(GetStatsResponse stats) {
         Revision revision = Replies.revision(stats);
         if (claim != null && !claim.isFor(revision)) {
-            boolean isKept = revision.epoch() == claim.revision().epoch() && stats.getFailedNodes() == 0;
+            boolean isKept = revision.epoch() == claim.revision().epoch()
+                    && (!stats.hasBootstrapNodeId() || stats.getBootstrapNodeId() == nodeId);
             claim = isKept ? new Claim(claim.term(), revision, UNSENT) : null;
         }
     }

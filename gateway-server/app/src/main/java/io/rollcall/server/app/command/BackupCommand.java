@@ -1,7 +1,7 @@
 package io.rollcall.server.app.command;
-import io.rollcall.file.OwnerGuard;
 
 import io.rollcall.file.OtherUserException;
+import io.rollcall.file.OwnerGuard;
 import io.rollcall.server.app.check.RecordTypes;
 import io.rollcall.server.base.threads.Program;
 import io.rollcall.server.store.audit.AuditSource;

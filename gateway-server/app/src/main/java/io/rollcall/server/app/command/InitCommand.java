@@ -1,6 +1,5 @@
 package io.rollcall.server.app.command;
 
-import io.rollcall.file.RootGuard;
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.Host;
 import io.rollcall.server.access.cert.GatewayCa;

@@ -1,9 +1,8 @@
 package io.rollcall.server.app.dev;
-import io.rollcall.file.OwnerGuard;
 
 import io.rollcall.devcerts.DevCertsException;
 import io.rollcall.devcerts.DevDirectory;
-import io.rollcall.file.RootGuard;
+import io.rollcall.file.OwnerGuard;
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.Host;
 import io.rollcall.server.access.cert.PemFile;

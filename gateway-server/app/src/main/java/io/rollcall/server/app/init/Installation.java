@@ -1,8 +1,8 @@
 package io.rollcall.server.app.init;
-import io.rollcall.file.OwnerGuard;
 
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.rollcall.file.DurableFiles;
+import io.rollcall.file.OwnerGuard;
 import io.rollcall.issuer.Credential;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.access.cert.GatewayCa;

@@ -134,7 +134,7 @@ public record RegistryMessages(Leases leases, Clock clock) {
                 .setIncarnation(member.session().incarnation().number());
     }
 
-    private static OptionalInt idOf(@Nullable Session session) {
+    static OptionalInt idOf(@Nullable Session session) {
         return session == null
                 ? OptionalInt.empty()
                 : OptionalInt.of(session.node().value());

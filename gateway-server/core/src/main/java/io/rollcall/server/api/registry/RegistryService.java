@@ -393,6 +393,7 @@ public record RegistryService(
                 .setBootstrapInitiated(state.bootstrap().isInitiated())
                 .setBootstrapPolicy(policy.wireName())
                 .setUptime(Duration.between(startedAt, clock.instant()).toMillis() / MILLIS_PER_SECOND);
+        RegistryMessages.idOf(state.bootstrap().bootstrapNode()).ifPresent(response::setBootstrapNodeId);
         RegistryMessages.leaderId(state)
                 .ifPresent(id -> response.setLeaderId(id).setLeaderNodeId(id));
         return response.build();

@@ -86,21 +86,20 @@ record TokenEnrollment(
         IdentityName kept = startsOver ? null : claimed;
         if (kept != null) {
             requirePermits(token, kept);
-            if (claimsMember) {
-                throw Reason.KEY_IN_USE.because(kept + " is listed as a member of the cluster, and needs a join token"
-                        + " that names its ID; " + IdentityRules.readmissionAdvice(namespace.name(), kept));
-            }
         }
         IdentityName required = kept == null ? token.options().identity() : kept;
         IdentityName name = chooseName(namespace, token, required, members);
         attempt.concerns(name);
-        if (required != null && known == null && mayReclaim(namespace, name, token)) {
+        if (required != null && known == null && !claimsMember && mayReclaim(namespace, name, token)) {
             collector.reclaim(namespace, name::equals);
         }
         EnrolledIdentity previous = required == null
                 ? null
                 : identities.findLatest(namespace.ref(), name).orElse(null);
-        if (previous == null) {
+        if (previous == null && claimsMember && !startsOver) {
+            throw Reason.KEY_IN_USE.because(name + " is listed as a member of the cluster, and needs a join token that"
+                    + " names its ID; " + IdentityRules.readmissionAdvice(namespace.name(), name));
+        } else if (previous == null) {
             collector.makeSpace(namespace);
         } else if (kept != null
                 && previous.revocation() != null

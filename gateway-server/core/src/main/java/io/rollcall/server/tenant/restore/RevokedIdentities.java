@@ -71,8 +71,6 @@ final class RevokedIdentities {
                         ? carryOver.isLater()
                         : backedUp.map(EnrolledIdentity::revocation).isEmpty())) {
             restored.put(Kind.ENROLLED_IDENTITY, id, later);
-            // Without the record of its key, removing the identity would not block that key.
-            restored.copy(Kind.ENROLLED_KEY, later.namespace().key(later.key()), previous);
             carryOver.report(later.namespace().name() + "/" + later.name() + " stays revoked");
         }
     }
