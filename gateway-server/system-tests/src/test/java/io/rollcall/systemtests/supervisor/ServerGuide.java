@@ -37,7 +37,7 @@ record ServerGuide(StockServer server) {
         String script = (adminFunction() + commands)
                 .replace("/var/lib/rollcall-" + server.label(), machine.volume.toString())
                 .replace("MEMBER", machine.address())
-                .replace("mariadb -e", "mariadb --user nobody -e")
+                .replaceAll("mariadb (-e|<<<)", "mariadb --user nobody $1")
                 .replace("--user mysql", "--user nobody");
         String installation = StockServer.installation().toString();
         return String.join("\n", machine.call("bash", "-euc", PRELUDE + script, installation, machine.home.toString()));
