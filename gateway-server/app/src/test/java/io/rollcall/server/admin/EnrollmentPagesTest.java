@@ -187,7 +187,7 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
                 "true");
 
         assertResponse(created, 200);
-        String secret = Pattern.compile("\\.([\\w-]{43}) --credentials alpha-node")
+        String secret = Pattern.compile("\\.([\\w-]{43}) rollcall enroll --credentials alpha-node")
                 .matcher(created.body())
                 .results()
                 .findFirst()
