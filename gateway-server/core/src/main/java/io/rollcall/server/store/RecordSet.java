@@ -1,4 +1,5 @@
 package io.rollcall.server.store;
+import java.util.ArrayList;
 
 import com.google.common.collect.Table;
 import com.google.common.collect.TreeBasedTable;
@@ -68,8 +69,8 @@ public final class RecordSet {
     }
 
     public List<RawRecord> toList() {
-        return json.cellSet().stream()
-                .map(cell -> new RawRecord(cell.getRowKey(), cell.getColumnKey(), cell.getValue()))
-                .toList();
+        List<RawRecord> records = new ArrayList<>();
+        json.rowMap().forEach((kind, row) -> row.forEach((key, value) -> records.add(new RawRecord(kind, key, value))));
+        return records;
     }
 }
