@@ -1,11 +1,11 @@
 package io.rollcall.server.store;
-import java.util.ArrayList;
 
 import com.google.common.collect.Table;
 import com.google.common.collect.TreeBasedTable;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.records.StoredRecords;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
