@@ -30,12 +30,6 @@ import picocli.CommandLine.Mixin;
         },
         footer = "  rollcall-gateway reset-admin-token")
 final class ResetAdminTokenCommand extends Subcommand {
-    private static final String REMAINING = """
-            The join tokens, nodes, operators, readers, API tokens and accounts that the previous token has created keep
-            working. If that token may have leaked, run the following command with the new file. It lists them all, and
-            asks before it revokes the join tokens, operators and readers:
-              rollcall api-token revoke %s
-            """;
 
     @Mixin
     private ConfigOptions config = new ConfigOptions();
@@ -50,11 +44,19 @@ final class ResetAdminTokenCommand extends Subcommand {
         Path written = Installation.resetAdminToken(file, settings, new SecureRandom());
         out().println("Wrote " + written + ". It takes effect within a few seconds if the gateway is running with "
                 + file + ", and is then valid for " + AdminToken.LIFETIME.toDays() + " days.");
-        settings.get(Setting.ADMIN_TOKEN_SHA256)
-                .ifPresent(old -> out().printf(Locale.ROOT, REMAINING, ConfiguredToken.nameOf(old)));
+        settings.get(Setting.ADMIN_TOKEN_SHA256).map(ConfiguredToken::nameOf).ifPresent(this::describeWhatRemains);
         if (settings.get(Setting.TLS_CA).isEmpty()) {
             err().println(
                             "tls-ca is not set. Unless the gateway's CA is public, add its PEM text to the file as \"ca\".");
         }
+    }
+
+    private void describeWhatRemains(String previousToken) {
+        out().printf(Locale.ROOT, """
+                The join tokens, nodes, operators, readers, API tokens and accounts that the previous token has created keep
+                working. If that token may have leaked, run the following command with the new file. It lists them all, and
+                asks before it revokes the join tokens, operators and readers:
+                  rollcall api-token revoke %s
+                """, previousToken);
     }
 }
