@@ -172,6 +172,35 @@ class TransportTests:
         self.assertEqual([b"2", b"2"], [self.link(node, 1, each)() for each in (port, lenient)])
         self.assertEqual(b"None", self.link(reader, 1, lenient)())
 
+    @mock.patch("rollcall._internal.enrollment.update_check._INTERVAL", (0.1, 0.1))
+    def test_p3_a_revoked_or_replaced_key_is_refused_and_its_successor_is_accepted(self):
+        first, second, third = (self.enroll(f"node/{each}") for each in (1, 2, 3))
+        tls, revoked, replaced = self.tls(first), self.tls(self.copy(second)), self.tls(self.copy(third))
+        port, stolen_port = self.serve(tls), self.serve(revoked)
+        to_thief = self.link(tls, 2, stolen_port)
+        self.assertEqual(
+            [b"2", b"3", b"1"], [self.link(revoked, 1, port)(), self.link(replaced, 1, port)(), to_thief()]
+        )
+
+        self.gateway.administer(f"/{self.name}/revoke-nodes", nodes=["2"], reason="stolen")
+        shutil.rmtree(third)
+        successor = self.tls(self.enroll("node/3"))
+        self.assert_refused(revoked, 3, self.serve(successor), identity="node/2 has presented a key")
+        expected = (third / "revoked.txt").read_text()
+        eventually(lambda: (first / "revoked.txt").exists() and (first / "revoked.txt").read_text() == expected, "list")
+
+        for each in port, self.serve(self.tls(self.copy(first))):  # The copy is a restart without a gateway.
+            self.assert_refused(revoked, 1, each, identity="node/2 has presented a key that was revoked or replaced")
+            self.assert_refused(replaced, 1, each, identity="node/3 has presented a key that was revoked or replaced")
+            self.assertEqual(b"3", self.link(successor, 1, each)())
+        self.assert_refused(tls, 2, stolen_port, handshake="revoked or replaced")
+        self.assertRaises((OSError, grpc.RpcError), to_thief)
+
+        self.gateway.administer(f"/{self.name}/remove-nodes", nodes=["2"], reason="replaced")
+        shutil.rmtree(second)
+        self.await_response(self.link(tls, 2, self.serve(self.tls(self.enroll("node/2")))), b"1")
+        self.assert_refused(revoked, 1, port, identity="revoked or replaced")
+
     def test_a_shared_ca_admits_no_other_namespace_or_trust_domain(self):
         first = self.issue(1)
         port = self.serve(self.tls(first))
@@ -304,6 +333,20 @@ class GrpcPeerTlsTest(TransportTests, GatewayCase):
             for kind in KINDS:
                 self.assertRaisesRegex(grpc.RpcError, expected, self.sender(channel, kind))
         self.assertEqual([], self.received)
+
+    @mock.patch("rollcall._internal.enrollment.update_check._INTERVAL", (86_400, 86_400))
+    def test_p3_a_heartbeat_brings_the_list_which_ends_the_calls_on_an_open_channel(self):
+        client = self.client_of(self.enroll("node/1"), self.gateway.target)
+        session = client.register("127.0.0.1", 5000)
+        send = self.link(self.tls(self.copy(self.enroll("node/2"))), 1, self.serve(client.peer_tls()))
+        self.assertEqual(b"2", send())
+
+        self.gateway.administer(f"/{self.name}/revoke-nodes", nodes=["2"], reason="stolen")
+        client._update_check._due_at = 0
+        listed = self.directory / self.name / "node/1/revoked.txt"
+        eventually(lambda: session._loop.heartbeat() and listed.exists(), "the list")
+
+        self.assertRaisesRegex(grpc.RpcError, "(?s)PERMISSION_DENIED.*revoked", send)
 
     def test_a_failed_channel_reconnects_without_waiting_for_the_backoff(self):
         tls = self.tls(self.node(1))

@@ -1,6 +1,7 @@
 """Tests when the client renews its credentials, and how it behaves if they have expired."""
 
 import contextlib
+import hashlib
 import json
 import math
 import os
@@ -211,7 +212,7 @@ class RenewalTest(FakeEnrollmentCase):
         self.enroll()
         (self.directory / "bundle.pem").unlink()
         with mock.patch("os.replace", replace), self.assertLogs("rollcall"), self.client() as client:
-            directory = client._renewal._directory
+            directory = client._renewal.directory
             with mock.patch.object(directory, "stamp", wraps=directory.stamp) as polls:
                 eventually(lambda: polls.call_count >= 5, "five polls")
         self.assertEqual(3, len(self.server.claims), "the enrollment, the constructor and the thread")
@@ -234,7 +235,8 @@ class RenewalTest(FakeEnrollmentCase):
         self.assertEqual(1, len(self.server.claims))
         self.gateway.renewal_addresses = [self.server.target]
         eventually(lambda: any(isinstance(each, pb.WatchNodesRequest) for each in moved.requests), "the moved watch")
-        eventually(lambda: pb.HealthCheckRequest(enrollment_version="2") in moved.requests, "the report")
+        report = pb.HealthCheckRequest(enrollment_version="2", revocations_sha256=hashlib.sha256().digest())
+        eventually(lambda: report in moved.requests, "the report")
         self.assertEqual("1", self.server.claims[1]["installed_version"])
 
     def session_without_checks(self):
@@ -265,7 +267,8 @@ class RenewalTest(FakeEnrollmentCase):
         self.assertNotIn(pb.HealthCheckRequest, map(type, self.gateway.requests))
         versions = [each.enrollment_version for each in self.gateway.requests if isinstance(each, pb.HeartbeatRequest)]
         self.assertEqual(["1"], list(filter(None, versions)))
-        self.assertTrue(client._update_check._apply_answer("1", [self.server.target]))
+        late = pb.HeartbeatResponse(renewal_addresses=[self.server.target])
+        self.assertTrue(client._update_check._apply_answer("1", late))
         self.assertEqual(2, len(self.server.claims), "a late answer causes no second renewal")
 
     @mock.patch("rollcall._internal.enrollment.update_check._INTERVAL", (86_400, 86_400))

@@ -12,7 +12,7 @@ import grpc
 from . import _arguments
 from ._internal.connection.hosts import canonical
 from ._internal.credentials.certificate import Certificate, parse
-from ._internal.credentials.credentials import SPIFFE_ID, node_dns_name
+from ._internal.credentials.credentials import SPIFFE_ID
 from ._internal.credentials.peer_files import PeerFiles
 from ._internal.credentials.peer_grpc import (
     PeerChannel,
@@ -32,7 +32,8 @@ class PeerTls:
     A server accepts only the nodes of this namespace and trust domain. A client accepts only the node whose id you
     pass. The servers, channels and contexts that this object creates reload the credential files after a renewal or a
     CA rotation, and never contact the gateway. If the new files are invalid or have another identity, the previous ones
-    stay in use.
+    stay in use. They refuse the revoked and replaced keys of a managed namespace, whose list the open client keeps in
+    the credentials directory.
     """
 
     def __init__(self, files: PeerFiles, allowed: FrozenSet[str] = frozenset()) -> None:
@@ -67,15 +68,15 @@ class PeerTls:
 
         The caller must close the channel. ``options`` are grpcio's channel options.
 
-        Calls fail with UNAVAILABLE if the server is not that node. After UNAVAILABLE, the next call connects without a
-        backoff. Give a timeout to every call that uses ``wait_for_ready``. A call keeps the credentials with which it
-        started, so it could otherwise keep trying after they have expired.
+        Calls fail with UNAVAILABLE if the server is not that node, or if that node is revoked. After UNAVAILABLE, the
+        next call connects without a backoff. Give a timeout to every call that uses ``wait_for_ready``. A call keeps
+        the credentials with which it started, so it could otherwise keep trying after they have expired.
 
         The channel reconnects if all of its calls have missed their deadlines for 5 s. During a call, it also sends a
         ping every 10 s, which the server must permit. If a ping is not answered within 20 s, the call fails with
         UNAVAILABLE.
         """
-        name = node_dns_name(self._files.identity.namespace, _arguments.node_id("node_id", node_id))
+        expected = _arguments.node_id("node_id", node_id)
         target = canonical(_arguments.text("address", address), default_port=0)
         settings = {
             "grpc.max_reconnect_backoff_ms": 1000,
@@ -84,9 +85,8 @@ class PeerTls:
             "grpc.enable_http_proxy": int("grpc.http_proxy" in dict(options)),
             **channel_options(options),
             "grpc.use_local_subchannel_pool": 1,  # A new channel must not inherit the backoff of a failed one.
-            "grpc.ssl_target_name_override": name,  # grpcio cannot check a server's SPIFFE ID.
         }
-        return PeerChannel(self._files, f"dns:///{quote(target, ':[]')}", settings)
+        return PeerChannel(self._files, expected, f"dns:///{quote(target, ':[]')}", settings)
 
     def server_context(self) -> ssl.SSLContext:
         """Returns a server-side TLS 1.3 context, for accepted sockets or for asyncio.
@@ -118,12 +118,16 @@ class PeerTls:
 
         ``peer`` is a ``grpc.ServicerContext``, ``ssl.SSLSocket`` or ``ssl.SSLObject``. It must come from a server or
         context that this object created, because this method does not verify the certificate chain again. Raises
-        ``ssl.SSLCertVerificationError`` if the peer is neither a node of this namespace nor an allowed identity.
+        ``ssl.SSLCertVerificationError`` if the peer is neither a node of this namespace nor an allowed identity, or if
+        its key was revoked or replaced.
         """
-        uris = _certificate_of(peer).uris
+        certificate = _certificate_of(peer)
+        uris = certificate.uris
         match = SPIFFE_ID.fullmatch(uris[0]) if len(uris) == 1 and uris[0].startswith(self._prefix) else None
         if match is None or not (match["node"] or uris[0] in self._allowed):
             raise _refusal(f"the peer is {' and '.join(uris) or 'unnamed'} (expected: {self._prefix}node/ID)")
+        if self._files.revocations.has_key_of(certificate):
+            raise _refusal(f"{uris[0]} has presented a key that was revoked or replaced")
         return int(match["node"]) if match["node"] else None
 
     def _require_node(self) -> None:

@@ -194,18 +194,21 @@ class GetStatsResponse(_message.Message):
     def __init__(self, total_nodes: _Optional[int] = ..., active_nodes: _Optional[int] = ..., leader_id: _Optional[int] = ..., registry_version: _Optional[int] = ..., bootstrap_initiated: bool = ..., uptime: _Optional[float] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., term: _Optional[int] = ..., suspected_nodes: _Optional[int] = ..., failed_nodes: _Optional[int] = ..., branch: _Optional[int] = ..., state_age_ms: _Optional[int] = ..., leader_node_id: _Optional[int] = ..., bootstrap_policy: _Optional[str] = ..., cluster: _Optional[_Union[ClusterSummary, _Mapping]] = ..., bootstrap_node_id: _Optional[int] = ...) -> None: ...
 
 class HealthCheckRequest(_message.Message):
-    __slots__ = ["enrollment_version"]
+    __slots__ = ["enrollment_version", "revocations_sha256"]
     ENROLLMENT_VERSION_FIELD_NUMBER: _ClassVar[int]
+    REVOCATIONS_SHA256_FIELD_NUMBER: _ClassVar[int]
     enrollment_version: str
-    def __init__(self, enrollment_version: _Optional[str] = ...) -> None: ...
+    revocations_sha256: bytes
+    def __init__(self, enrollment_version: _Optional[str] = ..., revocations_sha256: _Optional[bytes] = ...) -> None: ...
 
 class HealthCheckResponse(_message.Message):
-    __slots__ = ["branch", "epoch", "registry_id", "renewal_addresses", "revision", "state_age_ms", "status", "timestamp", "version"]
+    __slots__ = ["branch", "epoch", "registry_id", "renewal_addresses", "revision", "revocations", "state_age_ms", "status", "timestamp", "version"]
     BRANCH_FIELD_NUMBER: _ClassVar[int]
     EPOCH_FIELD_NUMBER: _ClassVar[int]
     REGISTRY_ID_FIELD_NUMBER: _ClassVar[int]
     RENEWAL_ADDRESSES_FIELD_NUMBER: _ClassVar[int]
     REVISION_FIELD_NUMBER: _ClassVar[int]
+    REVOCATIONS_FIELD_NUMBER: _ClassVar[int]
     STATE_AGE_MS_FIELD_NUMBER: _ClassVar[int]
     STATUS_FIELD_NUMBER: _ClassVar[int]
     TIMESTAMP_FIELD_NUMBER: _ClassVar[int]
@@ -215,24 +218,27 @@ class HealthCheckResponse(_message.Message):
     registry_id: str
     renewal_addresses: _containers.RepeatedScalarFieldContainer[str]
     revision: int
+    revocations: str
     state_age_ms: int
     status: str
     timestamp: float
     version: str
-    def __init__(self, status: _Optional[str] = ..., timestamp: _Optional[float] = ..., version: _Optional[str] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ..., state_age_ms: _Optional[int] = ..., renewal_addresses: _Optional[_Iterable[str]] = ...) -> None: ...
+    def __init__(self, status: _Optional[str] = ..., timestamp: _Optional[float] = ..., version: _Optional[str] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ..., state_age_ms: _Optional[int] = ..., renewal_addresses: _Optional[_Iterable[str]] = ..., revocations: _Optional[str] = ...) -> None: ...
 
 class HeartbeatRequest(_message.Message):
-    __slots__ = ["enrollment_version", "incarnation", "node_id"]
+    __slots__ = ["enrollment_version", "incarnation", "node_id", "revocations_sha256"]
     ENROLLMENT_VERSION_FIELD_NUMBER: _ClassVar[int]
     INCARNATION_FIELD_NUMBER: _ClassVar[int]
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    REVOCATIONS_SHA256_FIELD_NUMBER: _ClassVar[int]
     enrollment_version: str
     incarnation: int
     node_id: int
-    def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., enrollment_version: _Optional[str] = ...) -> None: ...
+    revocations_sha256: bytes
+    def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., enrollment_version: _Optional[str] = ..., revocations_sha256: _Optional[bytes] = ...) -> None: ...
 
 class HeartbeatResponse(_message.Message):
-    __slots__ = ["branch", "ended", "epoch", "heartbeat_interval_ms", "node_timeout_ms", "registry_id", "registry_version", "renewal_addresses", "revision", "state_age_ms", "status"]
+    __slots__ = ["branch", "ended", "epoch", "heartbeat_interval_ms", "node_timeout_ms", "registry_id", "registry_version", "renewal_addresses", "revision", "revocations", "state_age_ms", "status"]
     BRANCH_FIELD_NUMBER: _ClassVar[int]
     ENDED_FIELD_NUMBER: _ClassVar[int]
     EPOCH_FIELD_NUMBER: _ClassVar[int]
@@ -242,6 +248,7 @@ class HeartbeatResponse(_message.Message):
     REGISTRY_VERSION_FIELD_NUMBER: _ClassVar[int]
     RENEWAL_ADDRESSES_FIELD_NUMBER: _ClassVar[int]
     REVISION_FIELD_NUMBER: _ClassVar[int]
+    REVOCATIONS_FIELD_NUMBER: _ClassVar[int]
     STATE_AGE_MS_FIELD_NUMBER: _ClassVar[int]
     STATUS_FIELD_NUMBER: _ClassVar[int]
     branch: int
@@ -253,9 +260,10 @@ class HeartbeatResponse(_message.Message):
     registry_version: int
     renewal_addresses: _containers.RepeatedScalarFieldContainer[str]
     revision: int
+    revocations: str
     state_age_ms: int
     status: str
-    def __init__(self, status: _Optional[str] = ..., registry_version: _Optional[int] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., ended: _Optional[_Union[SessionEnd, str]] = ..., branch: _Optional[int] = ..., heartbeat_interval_ms: _Optional[int] = ..., node_timeout_ms: _Optional[int] = ..., state_age_ms: _Optional[int] = ..., renewal_addresses: _Optional[_Iterable[str]] = ...) -> None: ...
+    def __init__(self, status: _Optional[str] = ..., registry_version: _Optional[int] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., ended: _Optional[_Union[SessionEnd, str]] = ..., branch: _Optional[int] = ..., heartbeat_interval_ms: _Optional[int] = ..., node_timeout_ms: _Optional[int] = ..., state_age_ms: _Optional[int] = ..., renewal_addresses: _Optional[_Iterable[str]] = ..., revocations: _Optional[str] = ...) -> None: ...
 
 class IssueSummary(_message.Message):
     __slots__ = ["cause", "consequence", "last_resort", "message", "nodes", "remedy", "severity", "since", "summary"]

@@ -5,7 +5,7 @@ import logging
 import queue
 import threading
 import time
-from typing import Any, Callable, Iterator, List, NamedTuple, Optional, Sequence, Set, Tuple
+from typing import Any, Callable, Iterator, List, NamedTuple, Optional, Set, Tuple
 
 import grpc
 
@@ -68,14 +68,15 @@ ReplyObserver = Callable[[Revision, Any], None]
 
 
 class DueCheck(NamedTuple):
-    """A check for changed gateway addresses and CAs that a heartbeat can carry, so that it needs no call of its own.
+    """A check for changed addresses, CAs and revocations that a heartbeat can carry, so that it needs no extra call.
 
-    ``version`` is the heartbeat's ``enrollment_version``. ``on_answer`` receives the acknowledgment's
-    ``renewal_addresses``, and does not block. If it is never called, the check remains due.
+    ``version`` is the heartbeat's ``enrollment_version``. ``on_answer`` receives the acknowledgment, and does not
+    block. If it is never called, the check remains due.
     """
 
     version: str
-    on_answer: Callable[[Sequence[str]], None]
+    revocations_sha256: bytes
+    on_answer: Callable[[pb.HeartbeatResponse], None]
 
 
 class Attempts:

@@ -1,5 +1,8 @@
 """Reads the fields of a certificate that the client checks: identity, validity period and public key."""
 
+import base64
+import functools
+import hashlib
 import re
 import ssl
 from dataclasses import dataclass
@@ -31,6 +34,11 @@ class Certificate:
     Pass this text to a TLS library, not the original input. The library's parser could read a malformed input
     differently, and then use another certificate than the one that this client has checked (E3).
     """
+
+    @functools.cached_property
+    def key_fingerprint(self) -> str:
+        """The SHA-256 hash of ``public_key_info`` in base64url, by which the gateway identifies a key."""
+        return base64.urlsafe_b64encode(hashlib.sha256(self.public_key_info).digest()).decode().rstrip("=")
 
 
 def pem_blocks(text: str) -> List[str]:

@@ -9,6 +9,7 @@ from typing import Any, Dict, NamedTuple, Tuple, cast
 from rollcall._errors import CredentialsError
 
 from .credentials import Identity, NodeCredentials, TlsMaterial
+from .revocation_file import RevocationFile
 
 _log = logging.getLogger("rollcall")
 
@@ -43,6 +44,7 @@ class PeerFiles:
             raise CredentialsError(
                 f"{bundle} is missing; TLS between nodes needs the namespace's CA certificates there"
             )
+        self.revocations = RevocationFile(bundle.parent)
         self._lock = threading.Lock()
         self._stamp = self._reported_stamp = self._credentials._stamp()
         self._snapshot = self._read(may_be_expired=True)  # A renewal may be in progress.

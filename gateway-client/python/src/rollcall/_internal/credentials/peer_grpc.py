@@ -12,7 +12,7 @@ import grpc
 
 from rollcall._internal.connection.keepalive import keepalive_options
 
-from .credentials import TlsMaterial
+from .credentials import TlsMaterial, node_dns_name
 from .peer_files import PeerFiles
 
 # All times are in seconds. The ping timeout is long for two reasons. A ping can be queued behind a large message. Also,
@@ -120,8 +120,9 @@ class PeerChannel(grpc.Channel):
     ``close`` waits for the thread that runs that callback.
     """
 
-    def __init__(self, files: PeerFiles, target: str, options: Dict[str, object]) -> None:
-        self._files, self._target, self._options = files, target, list(options.items())
+    def __init__(self, files: PeerFiles, node_id: int, target: str, options: Dict[str, object]) -> None:
+        self._files, self._node_id, self._target, self._options = files, node_id, target, options
+        self._is_revoked = False
         self._lock = threading.RLock()  # The finalizer of a channel_ready_future may unsubscribe at any time.
         self._channel: Any = None
         self._material: Optional[TlsMaterial] = None
@@ -135,15 +136,23 @@ class PeerChannel(grpc.Channel):
             if self._is_closed:
                 raise ValueError("the channel is closed")
             new, previous = self._files.current().material, self._channel
-            if new is not self._material:
-                credentials = grpc.ssl_channel_credentials(new.ca_certificates, new.key, new.certificate)
-                self._channel, self._material = grpc.secure_channel(self._target, credentials, self._options), new
+            is_revoked = self._files.revocations.has_node(self._node_id)
+            if new is not self._material or is_revoked != self._is_revoked:
+                self._channel, self._material, self._is_revoked = self._connect(new, is_revoked), new, is_revoked
                 self._detector = FailureDetector()
                 self._open.add(self._channel)
                 for callback, try_to_connect in self._subscribers.items():
                     previous.unsubscribe(callback)
                     self._channel.subscribe(callback, try_to_connect)
             return self._channel
+
+    def _connect(self, material: TlsMaterial, is_revoked: bool) -> grpc.Channel:
+        # grpcio can check neither a server's SPIFFE ID nor its key, but only a DNS name. For a revoked node, require a
+        # name that no certificate has, so that every kind of call fails as it does for any other refused server.
+        name = node_dns_name(self._files.identity.namespace, self._node_id)
+        options = {**self._options, "grpc.ssl_target_name_override": f"revoked-{name}" if is_revoked else name}
+        credentials = grpc.ssl_channel_credentials(material.ca_certificates, material.key, material.certificate)
+        return grpc.secure_channel(self._target, credentials, list(options.items()))
 
     def _on_completion(self, channel: grpc.Channel, started_at: float, code: grpc.StatusCode) -> None:
         with self._lock:

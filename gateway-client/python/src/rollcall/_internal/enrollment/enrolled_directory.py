@@ -21,6 +21,7 @@ from rollcall._errors import CredentialsError, EnrollmentError
 from rollcall._internal.credentials import owner_guard, root_guard
 from rollcall._internal.credentials.credentials import jwt_claims, parse_jwt, read_ca_certificates, read_certificates
 from rollcall._internal.credentials.files import file_stamp, read_file, sync_directory
+from rollcall._internal.credentials.revocation_file import REVOCATIONS, revocations_sha256
 
 from .enrollment_state import (
     ENROLLMENT_STATE,
@@ -160,7 +161,7 @@ class EnrolledDirectory:
             self._require_own()
 
     def _require_own(self) -> None:
-        entries = [self.path / name for name in ("key.pem", "current", *_LINKED_FILES)]
+        entries = [self.path / name for name in ("key.pem", "current", REVOCATIONS, *_LINKED_FILES)]
         copies = [source / name for source in sources(self.path) for name in (ENROLLMENT_STATE, "ca.pem")]
         owner_guard.check(self.path, entries + copies)
 
@@ -214,8 +215,23 @@ class EnrolledDirectory:
                 temporary.unlink(missing_ok=True)
             sync_directory(self.path)
 
-    def install(self, files: Mapping[str, str], state: EnrollmentState) -> None:
+    def store_revocations(self, text: str) -> None:
+        """Replaces the list of revoked keys atomically and durably, unless it is unchanged."""
+        if hashlib.sha256(text.encode()).digest() == revocations_sha256(self.path):
+            return
+        temporary = self.path / f".{REVOCATIONS}-{secrets.token_hex(8)}"
+        with self._writing():
+            try:
+                _write(temporary, text.encode(), 0o644)
+                os.replace(temporary, self.path / REVOCATIONS)
+            finally:
+                temporary.unlink(missing_ok=True)
+            sync_directory(self.path)
+
+    def install(self, files: Mapping[str, str], state: EnrollmentState, revocations: Optional[str] = None) -> None:
         """Makes new credentials current in one atomic step, and then restores any missing links."""
+        if revocations is not None:  # The list comes first, so that a new node never has credentials without it.
+            self.store_revocations(revocations)
         previous = current_target(self.path)
         issued = self.path / f"issued-{time.time_ns() // 1_000_000}-{secrets.token_hex(8)}"
         with self._writing():

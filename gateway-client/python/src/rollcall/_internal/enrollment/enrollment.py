@@ -203,7 +203,7 @@ def _needs_token(
         _log.info("Enrolling %s again, because its renewal was refused (%s)", directory.path, e.reason)
         return True
     if directory.is_writable() and (directory.damage() or renewed.supersedes(directory.require_current())):
-        directory.install(renewed.files, renewed.state)
+        directory.install(renewed.files, renewed.state, renewed.revocations)
     return False
 
 
@@ -295,14 +295,14 @@ def _use_token(
         if not identity and (current := directory.current()):
             if EnrollmentState.read(current).join_token_id == token.id:
                 return  # Another process has enrolled the directory in the meantime.
-    directory.install(issued.files, issued.state)
+    directory.install(issued.files, issued.state, issued.revocations)
     _log.info("Enrolled as %s in namespace %s", issued.state.identity, token.namespace)
 
 
 def renew(directory: EnrolledDirectory, state: EnrollmentState, timeout: float, canceled: threading.Event) -> None:
     """Renews the credentials, with ``timeout`` seconds for each address. Raises CredentialsError."""
     issued = _request(directory, state, None, timeout, canceled)
-    directory.install(issued.files, issued.state)
+    directory.install(issued.files, issued.state, issued.revocations)
 
 
 def with_renewal_addresses(state: EnrollmentState, given: Sequence[str], targets: Sequence[str]) -> EnrollmentState:

@@ -4,7 +4,7 @@ import json
 import time
 from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import Any, Mapping
+from typing import Any, Mapping, Optional
 
 from rollcall._errors import CredentialsError, EnrollmentError, clock_error
 from rollcall._internal.connection.hosts import address_list
@@ -26,6 +26,8 @@ class Issued:
 
     files: Mapping[str, str] = field(repr=False)
     state: EnrollmentState
+    revocations: Optional[str] = field(repr=False)
+    """The text of the namespace's revocation list, or None if the gateway has not sent it."""
 
     @classmethod
     def parse(cls, content: bytes, target: str, public_key_info: bytes, previous: EnrollmentState) -> "Issued":
@@ -51,6 +53,9 @@ class Issued:
             }
             if not all(text.isascii() for text in files.values()):
                 raise ValueError("a certificate is not in PEM format")
+            revocations = reply.get("revocations")
+            if revocations is not None and not revocations.isascii():
+                raise ValueError("the revocation list is malformed")
             latest = _MAX_SHARE_BEFORE_RENEWAL * (leaf.not_after.timestamp() - now)
             # Store the address that has just worked in addition to the enrollment addresses in the reply. If an
             # administrator has mistyped those, the node can still reach the gateway and fetch corrected ones.
@@ -73,7 +78,7 @@ class Issued:
                 "invalid_reply",
             )
         _require_valid(leaf, target, now)
-        return cls(files, state)
+        return cls(files, state, revocations)
 
     def supersedes(self, issued: Path) -> bool:
         """Returns whether these new credentials should replace the ones in the directory ``issued``.

@@ -29,7 +29,7 @@ class Renewal:
 
     def __init__(self, directory: EnrolledDirectory, connections: Connections, has_explicit_targets: bool) -> None:
         self._has_explicit_targets = has_explicit_targets
-        self._directory = directory
+        self.directory = directory
         self._connections = connections
         self._schedule = RenewalSchedule(time.time, time.monotonic)
         self._scheduled_for: object = None
@@ -58,7 +58,7 @@ class Renewal:
             if self._is_valid_or_closed():
                 return
             failure = self._failure or _timed_out()
-        message = f"the credentials in {self._directory.path} have expired and are not renewed yet: {failure}"
+        message = f"the credentials in {self.directory.path} have expired and are not renewed yet: {failure}"
         if not isinstance(failure, EnrollmentError):
             raise CredentialsError(message)
         raise GatewayError(
@@ -126,11 +126,11 @@ class Renewal:
 
     def _follow_directory(self) -> None:
         """Applies the latest credentials, which another process may have written, and schedules their renewal."""
-        stamp = self._directory.stamp()
+        stamp = self.directory.stamp()
         if stamp == self._scheduled_for:
             return
-        state = EnrollmentState.read(self._directory.require_current())
-        needs_repair = self.is_possible() and self._directory.damage() is not None
+        state = EnrollmentState.read(self.directory.require_current())
+        needs_repair = self.is_possible() and self.directory.damage() is not None
         if not self._has_explicit_targets and self._is_own(state):
             self._connections.follow(state.targets)
         self._connections.reload()
@@ -143,7 +143,7 @@ class Renewal:
 
     def _renew(self) -> None:
         validity = self._connections.certificate_validity
-        if not self._directory.is_writable():
+        if not self.directory.is_writable():
             if not validity.has_expired():
                 return
             raise EnrollmentError(
@@ -155,7 +155,7 @@ class Renewal:
         self._follow_directory()
 
     def is_possible(self) -> bool:
-        return self._directory.is_writable()
+        return self.directory.is_writable()
 
     def _is_own(self, state: EnrollmentState) -> bool:
         return self._connections.identity.uri.endswith(f"/ns/{state.namespace}/{state.identity}")
@@ -166,7 +166,7 @@ class Renewal:
         Raises CredentialsError if the state cannot be read, or if the directory has been enrolled with another identity
         since this client started.
         """
-        state = EnrollmentState.read(self._directory.require_current())
+        state = EnrollmentState.read(self.directory.require_current())
         if not self._is_own(state):
             raise CredentialsError(
                 f"the directory is now enrolled as {state.identity} in namespace {state.namespace}, but a running"
@@ -186,16 +186,16 @@ class Renewal:
         # hangs, there is then still time to try the others before the certificate expires.
         share = (validity.expires_at.timestamp() - time.time()) / 4
         timeout = MAX_REQUEST_TIMEOUT if share <= 0 else min(MAX_REQUEST_TIMEOUT, max(_MIN_REQUEST_TIMEOUT, share))
-        renew(self._directory, with_renewal_addresses(state, addresses, targets), timeout, self.closed)
+        renew(self.directory, with_renewal_addresses(state, addresses, targets), timeout, self.closed)
         with self._changed:
             self._wake()
-        _log.debug("Renewed the credentials in %s", self._directory.path)
+        _log.debug("Renewed the credentials in %s", self.directory.path)
 
     def _on_failure(self, error: Exception) -> None:
         is_expected = isinstance(error, CredentialsError)
         if cause_of(error) != cause_of(self._failure) and not self.closed.is_set():
             message = "Cannot renew the credentials in %s; retrying: %s"
-            _log.warning(message, self._directory.path, error, exc_info=not is_expected)
+            _log.warning(message, self.directory.path, error, exc_info=not is_expected)
         with self._changed:
             self._failure = error if isinstance(error, CredentialsError) else CredentialsError(error)
             self._attempts += 1

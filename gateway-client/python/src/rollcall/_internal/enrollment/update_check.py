@@ -1,17 +1,18 @@
-"""Renews an enrolled directory early when the gateways' addresses or CAs have changed."""
+"""Updates an enrolled directory when the gateways' addresses, the CAs or the revocations have changed."""
 
 import logging
 import math
 import queue
 import threading
 import time
-from typing import Callable, Optional, Sequence
+from typing import Callable, Optional, Union
 
 from rollcall._errors import GatewayError
 from rollcall._internal.concurrent.backoff import jitter
 from rollcall._internal.connection.calls import HEALTH_CHECK, Calls, DueCheck
 from rollcall._internal.connection.diagnosis import accepts_connections
 from rollcall._internal.connection.hosts import address_list
+from rollcall._internal.credentials.revocation_file import revocations_sha256
 from rollcall.v1 import gateway_pb2 as pb
 
 from .renewal import Renewal
@@ -32,12 +33,15 @@ _RENEWAL_INTERVAL = 8
 # most once in five minutes. Such a gateway is most likely overloaded, and renewals would add to its load.
 _TIMEOUTS_PER_RENEWAL = 11
 
+_Answer = Union[pb.HeartbeatResponse, pb.HealthCheckResponse]
+
 
 class UpdateCheck:
     """Regularly asks a gateway whether an enrolled directory has the current gateway addresses and CAs.
 
     Each check sends the version of the addresses and CAs that the directory holds. If that version is outdated, the
-    check renews the directory's credentials, which also fetches the current addresses and CAs.
+    check renews the directory's credentials, which also fetches the current addresses and CAs. The check also sends
+    the hash of the directory's list of revoked keys, and stores the list that the gateway returns if that is outdated.
 
     If the client has a session, the last heartbeat before a check falls due carries that check. If no such heartbeat is
     acknowledged in time, the check makes a call of its own.
@@ -70,11 +74,12 @@ class UpdateCheck:
             # The heartbeat must not fail. The check's own call meets the same error, and warns about it.
             _log.debug("Cannot read the version of the gateways' addresses and CAs for a heartbeat: %s", e)
             return None
-        return DueCheck(version, lambda addresses: self._on_heartbeat_answer(version, addresses))
+        sha256 = revocations_sha256(self._renewal.directory.path)
+        return DueCheck(version, sha256, lambda answer: self._on_heartbeat_answer(version, answer))
 
-    def _on_heartbeat_answer(self, version: str, addresses: Sequence[str]) -> None:
+    def _on_heartbeat_answer(self, version: str, answer: _Answer) -> None:
         self._due_at = math.inf
-        self._tasks.put(lambda: self._apply_answer(version, addresses))
+        self._tasks.put(lambda: self._apply_answer(version, answer))
 
     def _run(self) -> None:
         has_changed = False
@@ -89,7 +94,7 @@ class UpdateCheck:
                 # Do not warn about an unreachable gateway, because sessions and watches report an outage themselves.
                 is_expected = self._missed_checks or self._timeouts or self._renewal.closed.is_set()
                 level = logging.DEBUG if is_expected else logging.WARNING
-                _log.log(level, "Cannot fetch the gateways' current addresses and CAs; will retry: %s", e)
+                _log.log(level, "Cannot fetch the gateways' current addresses, CAs and revocations; will retry: %s", e)
 
     def _next_task(self, has_changed: bool) -> Callable[[], bool]:
         """Waits until a heartbeat has brought an answer, or until the check must make a call of its own."""
@@ -110,8 +115,10 @@ class UpdateCheck:
         the gateway that they are installed.
         """
         version = self._renewal.state().version
+        sha256 = revocations_sha256(self._renewal.directory.path)
+        request = pb.HealthCheckRequest(enrollment_version=version, revocations_sha256=sha256)
         try:
-            reply = self._calls.call(HEALTH_CHECK, pb.HealthCheckRequest(enrollment_version=version))
+            reply = self._calls.call(HEALTH_CHECK, request)
         except GatewayError as e:
             # After several failed checks, try a renewal, which goes to the enrollment port and also fetches the current
             # addresses. The checks may be failing because the node port has moved, or because the directory holds a
@@ -121,14 +128,16 @@ class UpdateCheck:
             self._renewal.renew_now()
             self._next_renewal = self._missed_checks + _RENEWAL_INTERVAL
             return False
-        return self._apply_answer(version, reply.renewal_addresses)
+        return self._apply_answer(version, reply)
 
-    def _apply_answer(self, reported_version: str, addresses: Sequence[str]) -> bool:
+    def _apply_answer(self, reported_version: str, answer: _Answer) -> bool:
         self._timeouts, self._missed_checks, self._next_renewal = 0, 0, _FIRST_RENEWAL
+        if answer.HasField("revocations"):
+            self._renewal.directory.store_revocations(answer.revocations)
         # A heartbeat's answer may arrive after another check has renewed. A second renewal would then report the new
         # version to the gateway before the _REPORT_DELAY has passed.
-        if addresses and self._renewal.state().version == reported_version:
-            self._renewal.renew_now(address_list(list(addresses)))
+        if answer.renewal_addresses and self._renewal.state().version == reported_version:
+            self._renewal.renew_now(address_list(list(answer.renewal_addresses)))
         return self._renewal.state().version != reported_version
 
     def _count_failure(self, failure: GatewayError) -> bool:

@@ -13,7 +13,7 @@ from rollcall._description import NodeDescription
 from rollcall._errors import LOCKED_OUT, REVOKED, CredentialsError, GatewayError
 from rollcall._internal.concurrent.backoff import INITIAL_BACKOFF, Failure, jitter, needs_intervention, retry_delay
 from rollcall._internal.concurrent.worker import Worker
-from rollcall._internal.connection.calls import HEARTBEAT, REGISTER_NODE, REMOVE_NODE, Calls
+from rollcall._internal.connection.calls import HEARTBEAT, REGISTER_NODE, REMOVE_NODE, Calls, DueCheck
 from rollcall._internal.connection.route import ADDRESS_LOST, AdvertisedAddress
 from rollcall._model import Registration, Revision
 from rollcall.v1 import gateway_pb2 as pb
@@ -439,7 +439,7 @@ class SessionLoop:
         accepted_at = self._details.accepted_at
         # Let this heartbeat carry the update check if the next one could be too late for it.
         check = self._calls.check_due_within(grid.max_delay(self.heartbeat_interval))
-        reply = self._heartbeats.send(self._heartbeat_request(check.version if check else ""), self._call_timeout())
+        reply = self._heartbeats.send(self._heartbeat_request(check), self._call_timeout())
         self._on_response()
         if reply.status != "acknowledged":
             if not self._end_if_final(reply.ended):
@@ -456,7 +456,7 @@ class SessionLoop:
         else:
             self._awaits_first_heartbeat = False
             if check:
-                check.on_answer(reply.renewal_addresses)
+                check.on_answer(reply)
             if self._details.on_heartbeat(Revision._of(reply), accepted_at):
                 # The reply suggests that the gateway has lost an update of the node's details, so send them again, at a
                 # limited rate. If gateways with different histories answer in turn, every reply could suggest a lost
@@ -573,8 +573,11 @@ class SessionLoop:
         self._renew_incarnation()
         return self._send_registration(timeout, self.incarnation)
 
-    def _heartbeat_request(self, version: str = "") -> pb.HeartbeatRequest:
-        return pb.HeartbeatRequest(node_id=self.node_id, incarnation=self.incarnation, enrollment_version=version)
+    def _heartbeat_request(self, check: Optional[DueCheck] = None) -> pb.HeartbeatRequest:
+        request = pb.HeartbeatRequest(node_id=self.node_id, incarnation=self.incarnation)
+        if check:
+            request.enrollment_version, request.revocations_sha256 = check.version, check.revocations_sha256
+        return request
 
     def _on_registered(self, registration: Registration) -> None:
         self._connected_since = time.monotonic()

@@ -19,6 +19,7 @@ import io.rollcall.client.internal.enrollment.EnrollmentDirectory;
 import io.rollcall.client.internal.enrollment.EnrollmentOptions;
 import io.rollcall.client.internal.enrollment.EnrollmentState;
 import io.rollcall.client.internal.enrollment.Renewer;
+import io.rollcall.client.internal.enrollment.RevocationFile;
 import io.rollcall.client.internal.enrollment.UpdateCheck;
 import io.rollcall.protocol.JoinToken;
 import io.rollcall.text.PastedSecrets;
@@ -376,7 +377,8 @@ public final class GatewayClientBuilder {
         Supplier<PeerTls> peerTls =
                 () -> PeerTls.read(files.certificate(), () -> dialers.get().tls());
         GatewayClient client = new GatewayClient(identity, pool, limits, renewer::close, peerTls);
-        UpdateCheck updates = renewer.checkForUpdates(state -> UpdateCheck.report(client, state));
+        UpdateCheck updates = renewer.checkForUpdates(
+                new RevocationFile(directory.path()), (state, sha256) -> UpdateCheck.report(client, state, sha256));
         GatewayChannel.contextOf(client.channel()).setUpdateChecks(updates);
         return client;
     }

@@ -6,10 +6,14 @@ import io.rollcall.client.internal.credentials.PeerTrustManager;
 import io.rollcall.client.internal.credentials.ReloadingSupplier;
 import io.rollcall.client.internal.credentials.SpiffeId;
 import io.rollcall.client.internal.enrollment.EnrollmentDirectory;
+import io.rollcall.client.internal.enrollment.RevocationFile;
+import io.rollcall.protocol.RevocationList;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -35,9 +39,9 @@ import org.jspecify.annotations.Nullable;
  * var toNode3 = tls.onlyNode(3).sslContext().getSocketFactory().createSocket("10.0.0.3", 5000);
  * }</pre>
  *
- * <p>Each handshake uses the latest usable credential files, even after the client is closed. A handshake never
- * contacts the gateway, so a revoked certificate is accepted until it expires. A connection is not checked again after
- * its handshake.
+ * <p>Each handshake uses the latest usable credential files, even after the client is closed. It refuses
+ * the revoked and replaced keys of a managed namespace, whose list an open client keeps in the credentials directory. A
+ * handshake never contacts the gateway, and a connection is not checked again after its handshake.
  *
  * <p>This class is immutable. It and the objects that it returns are thread-safe.
  */
@@ -45,13 +49,19 @@ public final class PeerTls {
     private final SpiffeId own;
     private final PeerKeyManager keys;
     private final Supplier<X509TrustManager> authorities;
+    private final Supplier<RevocationList> revocations;
     private final Predicate<SpiffeId> isAllowed;
 
     private PeerTls(
-            SpiffeId own, PeerKeyManager keys, Supplier<X509TrustManager> authorities, Predicate<SpiffeId> isAllowed) {
+            SpiffeId own,
+            PeerKeyManager keys,
+            Supplier<X509TrustManager> authorities,
+            Supplier<RevocationList> revocations,
+            Predicate<SpiffeId> isAllowed) {
         this.own = own;
         this.keys = keys;
         this.authorities = authorities;
+        this.revocations = revocations;
         this.isAllowed = isAllowed;
     }
 
@@ -67,10 +77,13 @@ public final class PeerTls {
             PeerKeyManager.requireServerPurpose((X509Certificate) current.key().getCertificate(), certificate);
         }
         Path bundle = certificate.resolveSibling(EnrollmentDirectory.BUNDLE);
+        RevocationFile revoked = new RevocationFile(
+                Objects.requireNonNull(bundle.toAbsolutePath().getParent()));
         return new PeerTls(
                 current.identity(),
                 new PeerKeyManager(() -> credentials.get().key()),
                 new ReloadingSupplier<>(List.of(bundle), () -> PeerTrustManager.readAuthorities(bundle)),
+                new ReloadingSupplier<>(List.of(revoked.path()), revoked::read),
                 peer -> peer.nodeId().isPresent());
     }
 
@@ -82,7 +95,7 @@ public final class PeerTls {
      */
     public PeerTls allowing(String... identities) {
         List<String> uris = Stream.of(identities).map(own::uriOf).toList();
-        return new PeerTls(own, keys, authorities, isAllowed.or(peer -> uris.contains(peer.uri())));
+        return new PeerTls(own, keys, authorities, revocations, isAllowed.or(peer -> uris.contains(peer.uri())));
     }
 
     /**
@@ -90,7 +103,8 @@ public final class PeerTls {
      * fails if a different node has taken over the address.
      */
     public PeerTls onlyNode(int nodeId) {
-        return new PeerTls(own, keys, authorities, peer -> peer.nodeId().equals(OptionalInt.of(nodeId)));
+        return new PeerTls(
+                own, keys, authorities, revocations, peer -> peer.nodeId().equals(OptionalInt.of(nodeId)));
     }
 
     /**
@@ -103,7 +117,11 @@ public final class PeerTls {
 
     /** Returns a trust manager that verifies peers, for both TLS clients and servers. It accepts only TLS 1.3. */
     public X509ExtendedTrustManager trustManager() {
-        return new PeerTrustManager(authorities, isAllowed.and(own::sharesNamespaceWith));
+        return verifier();
+    }
+
+    private PeerTrustManager verifier() {
+        return new PeerTrustManager(authorities, revocations, isAllowed.and(own::sharesNamespaceWith));
     }
 
     /**
@@ -143,13 +161,18 @@ public final class PeerTls {
      * @param chain the peer's certificates, such as the request attribute
      *     {@code jakarta.servlet.request.X509Certificate}
      * @throws SSLPeerUnverifiedException if the chain is null or empty, as on a connection without TLS, or if the
-     *     peer's identity is not allowed
+     *     peer's identity is not allowed, or its key is revoked
      * @throws CredentialsException if the first certificate has no valid SPIFFE ID
      */
     public OptionalInt nodeId(X509Certificate @Nullable [] chain) throws SSLPeerUnverifiedException {
-        SpiffeId peer = chain == null || chain.length == 0 ? null : PeerTrustManager.identityOf(chain[0]);
-        if (peer == null || !own.sharesNamespaceWith(peer) || !isAllowed.test(peer)) {
-            throw new SSLPeerUnverifiedException("the peer has not presented the certificate of an allowed identity");
+        if (chain == null || chain.length == 0) {
+            throw new SSLPeerUnverifiedException("the peer has not presented a certificate");
+        }
+        SpiffeId peer = PeerTrustManager.identityOf(chain[0]);
+        try {
+            verifier().checkIdentity(chain[0]);
+        } catch (CertificateException e) {
+            throw new SSLPeerUnverifiedException(e.getMessage());
         }
         return peer.nodeId();
     }

@@ -4,6 +4,7 @@ import static io.rollcall.client.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.rollcall.client.internal.connection.ClientContext;
 import io.rollcall.client.internal.connection.DueCheck;
@@ -138,10 +139,10 @@ class NodeSessionTest {
     @Test
     void updateCheck_isAnsweredOnlyByAnAcknowledgedHeartbeat() {
         List<Duration> lookaheads = new ArrayList<>();
-        List<List<String>> answers = new ArrayList<>();
+        List<DueCheck.Answer> answers = new ArrayList<>();
         GatewayChannel.contextOf(client.channel()).setUpdateChecks(time -> {
             lookaheads.add(time);
-            return Optional.of(new DueCheck("1", answers::add));
+            return Optional.of(new DueCheck("1", ByteString.EMPTY, answers::add));
         });
         register();
         gateway.fail();

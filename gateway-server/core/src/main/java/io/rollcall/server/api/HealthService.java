@@ -15,7 +15,6 @@ import io.rollcall.server.tenant.enroll.Rollout;
 import io.rollcall.v1.HealthCheckRequest;
 import io.rollcall.v1.HealthCheckResponse;
 import java.time.Clock;
-import java.util.List;
 import java.util.Optional;
 
 /** Implements the HealthCheck method, which requires a client certificate but no token. Thread-safe. */
@@ -39,16 +38,16 @@ public record HealthService(
             throw NamespaceRegistry.notOwner();
         }
         NamespaceState state = namespace.barrier().readNow();
-        List<String> renewalAddresses = installed.isEmpty() || rollout.isEmpty()
-                ? List.of()
-                : rollout.get().check(CurrentCall.caller(), installed);
-        Replies.send(
-                reply,
-                envelope.stamp(HealthCheckResponse.newBuilder(), state)
-                        .setStatus("healthy")
-                        .setTimestamp(clock.millis() / MILLIS_PER_SECOND)
-                        .setVersion(Version.current())
-                        .addAllRenewalAddresses(renewalAddresses)
-                        .build());
+        HealthCheckResponse.Builder response = envelope.stamp(HealthCheckResponse.newBuilder(), state)
+                .setStatus("healthy")
+                .setTimestamp(clock.millis() / MILLIS_PER_SECOND)
+                .setVersion(Version.current());
+        if (!installed.isEmpty() && rollout.isPresent()) {
+            response.addAllRenewalAddresses(rollout.get().check(CurrentCall.caller(), installed));
+            rollout.get()
+                    .changedRevocations(CurrentCall.caller(), request.getRevocationsSha256())
+                    .ifPresent(response::setRevocations);
+        }
+        Replies.send(reply, response.build());
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -26,8 +27,11 @@ import io.rollcall.client.internal.connection.DueCheck;
 import io.rollcall.client.internal.connection.GatewayChannel;
 import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.client.internal.enrollment.EnrollmentState;
+import io.rollcall.client.internal.enrollment.UpdateCheck;
 import io.rollcall.net.HostPort;
 import io.rollcall.protocol.JoinToken;
+import io.rollcall.protocol.KeyFingerprint;
+import io.rollcall.protocol.RevocationList;
 import io.rollcall.server.base.config.NodeIdRange;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.tenant.jointoken.JoinTokenOptions;
@@ -225,9 +229,40 @@ class RolloutIT {
     }
 
     private static List<String> reportInHeartbeat(GatewayClient client, String version) throws Exception {
-        CompletableFuture<List<String>> answer = new CompletableFuture<>();
+        return checkInHeartbeat(client, version, ByteString.EMPTY).renewalAddresses();
+    }
+
+    @Test
+    void p3_aCheck_returnsTheRevocationList_onlyToAClientThatHasAnother() throws Exception {
+        EnrollmentState state = enrollDirectory().state().orElseThrow();
+        String stolen = KeyFingerprint.of(enroll(namespace).certificate().getPublicKey());
+        admin.revoke(namespace, IdentityName.node(2));
+        String list = "key " + stolen + "\nnode 2\n";
+        Map<ByteString, Optional<String>> answers = Map.of(
+                RevocationList.EMPTY.sha256(),
+                Optional.of(list),
+                RevocationList.parse(list).sha256(),
+                Optional.empty(),
+                ByteString.EMPTY,
+                Optional.empty());
+
+        try (GatewayClient client = builder().build()) {
+            for (ByteString sha256 : answers.keySet()) {
+                DueCheck.Answer expected = new DueCheck.Answer(List.of(), answers.get(sha256));
+                assertThat(UpdateCheck.report(client, state, sha256)).isEqualTo(expected);
+                assertThat(checkInHeartbeat(client, state.version(), sha256)).isEqualTo(expected);
+            }
+        }
+        assertThat(enroll(namespace).field("revocations")).isEqualTo(list);
+        assertThat(enroll(admin.newNamespace()).field("revocations")).isEmpty();
+        assertThat(outdated()).isEmpty();
+    }
+
+    private static DueCheck.Answer checkInHeartbeat(GatewayClient client, String version, ByteString revocations)
+            throws Exception {
+        CompletableFuture<DueCheck.Answer> answer = new CompletableFuture<>();
         GatewayChannel.contextOf(client.channel())
-                .setUpdateChecks(time -> Optional.of(new DueCheck(version, answer::complete)));
+                .setUpdateChecks(time -> Optional.of(new DueCheck(version, revocations, answer::complete)));
         try (NodeSession session = client.register(NodeDescription.of("127.0.0.1", 7000))) {
             assertThat(session.state()).isEqualTo(SessionState.REGISTERED);
             return answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);

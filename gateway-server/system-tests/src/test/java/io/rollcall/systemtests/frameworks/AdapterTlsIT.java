@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import com.hazelcast.config.SSLConfig;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Node;
+import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.PeerTls;
 import io.rollcall.client.internal.enrollment.Enrollment;
@@ -16,6 +17,7 @@ import io.rollcall.issuer.PemText;
 import io.rollcall.ratis.RatisMember;
 import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.JvmSetup;
@@ -49,6 +51,9 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.retry.RetryPolicies;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.jgroups.Version;
 import org.jgroups.stack.IpAddress;
@@ -299,21 +304,92 @@ class AdapterTlsIT {
     @Tag("long")
     void ratis_servesAnExternalClient_thatFollowsTheGuide() throws Exception {
         var member = (RatisFramework.Running) start(Adapter.RATIS, settings(1, "true"));
-        try (GatewayClient gateway =
-                GatewayClient.builder().settings(settings(2, "true")::get).build()) {
-            PeerTls tls = gateway.peerTls();
-            Parameters parameters = new Parameters();
-            GrpcConfigKeys.TLS.setConf(parameters, new GrpcTlsConfig(tls.keyManager(), tls.trustManager(), true));
-            try (RaftClient client = RaftClient.newBuilder()
-                    .setProperties(new RaftProperties())
-                    .setParameters(parameters)
-                    .setRaftGroup(RatisMember.findGroup(gateway).orElseThrow())
-                    .build()) {
-                client.io().send(Message.valueOf("external"));
-            }
+        try (GatewayClient gateway = GatewayClient.builder()
+                        .settings(settings(2, "true")::get)
+                        .build();
+                RaftClient client = raftClient(
+                                gateway.peerTls(),
+                                RatisMember.findGroup(gateway).orElseThrow())
+                        .build()) {
+            client.io().send(Message.valueOf("external"));
         }
 
         assertThat(member.values()).containsExactly("external");
+    }
+
+    private static RaftClient.Builder raftClient(PeerTls tls, RaftGroup group) {
+        Parameters parameters = new Parameters();
+        GrpcConfigKeys.TLS.setConf(parameters, new GrpcTlsConfig(tls.keyManager(), tls.trustManager(), true));
+        return RaftClient.newBuilder()
+                .setProperties(new RaftProperties())
+                .setParameters(parameters)
+                .setRaftGroup(group);
+    }
+
+    @Test
+    @Tag("long")
+    void p3_aStolenRatisMember_losesItsAccessToTheGroup_whichKeepsWorking() throws Exception {
+        String namespace = admin.newNamespace();
+        var first = (RatisFramework.Running) start(Adapter.RATIS, enrolling(namespace, 1));
+        start(Adapter.RATIS, enrolling(namespace, 2));
+        Framework.Member stolen = start(Adapter.RATIS, enrolling(namespace, 3));
+        PeerTls thief = peerTlsOf(3);
+        RaftGroup group = first.ratis().division().getGroup();
+        assertThat(answering(thief, group)).hasSize(3);
+
+        admin.revoke(namespace, IdentityName.node(3));
+        stolen.close();
+        await().atMost(Duration.ofMinutes(2))
+                .until(() -> answering(thief, group).isEmpty());
+        first.write("after the revocation");
+
+        members.get(1).close();
+        members.set(1, Adapter.RATIS.framework().start(2, enrolling(namespace, 2), dir.resolve("storage-2")));
+        admin.close();
+        assertThat(answering(peerTlsOf(1), group)).hasSize(2);
+        assertThat(answering(thief, group)).isEmpty();
+        first.write("without a gateway");
+    }
+
+    /** Returns the members that describe their log to a new connection. */
+    private static List<RaftPeer> answering(PeerTls tls, RaftGroup group) throws IOException {
+        try (RaftClient client =
+                raftClient(tls, group).setRetryPolicy(RetryPolicies.noRetry()).build()) {
+            return group.getPeers().stream()
+                    .filter(peer -> catchThrowable(() ->
+                                    client.getGroupManagementApi(peer.getId()).info(group.getGroupId()))
+                            == null)
+                    .toList();
+        }
+    }
+
+    private PeerTls peerTlsOf(int id) {
+        try (GatewayClient client = GatewayClient.builder()
+                .credentials(NodeCredentials.fromDirectory(dir.resolve("node-" + id)))
+                .build()) {
+            return client.peerTls();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JGROUPS", "PEKKO"})
+    @Tag("long")
+    void p3_aMember_refusesARevokedNode_withinTwoMinutes(Adapter adapter) throws Exception {
+        String namespace = admin.newNamespace();
+        start(adapter, enrolling(namespace, 1));
+        int port = ports(enrolling(namespace, 1)).get(0);
+        for (int id : List.of(2, 3)) {
+            Enrollment.in(dir.resolve("node-" + id), JvmSetup.TIMEOUT)
+                    .enroll(admin.token(namespace, 1).format());
+        }
+        SocketFactory thief = peerTlsOf(2).sslContext().getSocketFactory();
+        assertAccepts(adapter, port, thief);
+
+        admin.revoke(namespace, IdentityName.node(2));
+        await().atMost(Duration.ofMinutes(2)).until(() -> Files.exists(dir.resolve("node-1/revoked.txt")));
+
+        assertThat(staysOpen(adapter, port, thief, Duration.ofSeconds(30))).isFalse();
+        assertAccepts(adapter, port, peerTlsOf(3).sslContext().getSocketFactory());
     }
 
     private Map<String, String> enrolling(String namespace, int id) throws Exception {

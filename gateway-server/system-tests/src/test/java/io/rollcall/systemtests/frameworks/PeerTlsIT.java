@@ -15,6 +15,7 @@ import io.rollcall.client.PeerTls;
 import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
+import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -310,6 +311,41 @@ class PeerTlsIT {
         }
 
         assertThat(dir.resolve("1/bundle.pem")).content().doesNotContain(oldCa);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"revoked", "revoked and removed", "replaced"})
+    void p3_aKeyThatHasLostItsAccess_isRefusedInBothDirections_alsoAfterARestart(String loss) throws Exception {
+        String namespace = admin.newNamespace();
+        PeerTls member = enroll(namespace, "node/1", "member");
+        PeerTls thief = enroll(namespace, "node/2", "thief");
+        connect(thief.sslContext(), member.sslContext());
+
+        if (loss.startsWith("revoked")) {
+            admin.revoke(namespace, IdentityName.node(2));
+        }
+        if (loss.endsWith("removed")) {
+            admin.forget(namespace, IdentityName.node(2));
+        }
+        PeerTls newcomer = enroll(namespace, loss.equals("revoked") ? "node/3" : "node/2", "newcomer");
+        Enrollment.in(dir.resolve("member"), JvmSetup.TIMEOUT).renewAt(List.of());
+
+        for (PeerTls peer : List.of(member, read(dir.resolve("member")), newcomer)) {
+            assertThatThrownBy(() -> connect(thief.sslContext(), peer.sslContext()))
+                    .hasMessageContaining("node/2 has presented a key that was revoked or replaced");
+            assertThatThrownBy(() -> connect(peer.sslContext(), thief.sslContext()))
+                    .hasStackTraceContaining("revoked or replaced");
+            assertThatThrownBy(() -> peer.nodeId(thief.keyManager().getCertificateChain("")))
+                    .isInstanceOf(SSLPeerUnverifiedException.class);
+        }
+        connect(newcomer.sslContext(), member.sslContext());
+        connect(member.sslContext(), newcomer.sslContext());
+    }
+
+    private PeerTls enroll(String namespace, String identity, String directory) throws Exception {
+        Enrollment.in(dir.resolve(directory), JvmSetup.TIMEOUT)
+                .enroll(admin.token(namespace, identity).format());
+        return read(dir.resolve(directory));
     }
 
     @Test

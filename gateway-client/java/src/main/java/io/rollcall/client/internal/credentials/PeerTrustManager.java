@@ -1,6 +1,7 @@
 package io.rollcall.client.internal.credentials;
 
 import io.rollcall.client.CredentialsException;
+import io.rollcall.protocol.RevocationList;
 import io.rollcall.tls.ServerTrust;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -15,15 +16,23 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/** Validates a peer's chain with the JDK's trust manager, and then checks its SPIFFE ID in place of a host name. */
+/**
+ * Validates a peer's chain with the JDK's trust manager, and then checks its SPIFFE ID in place of a host name, and its
+ * key against the revocation list.
+ */
 public final class PeerTrustManager extends X509ExtendedTrustManager {
     public static final String PROTOCOL = "TLSv1.3";
 
     private final Supplier<X509TrustManager> authorities;
+    private final Supplier<RevocationList> revocations;
     private final Predicate<SpiffeId> isAllowed;
 
-    public PeerTrustManager(Supplier<X509TrustManager> authorities, Predicate<SpiffeId> isAllowed) {
+    public PeerTrustManager(
+            Supplier<X509TrustManager> authorities,
+            Supplier<RevocationList> revocations,
+            Predicate<SpiffeId> isAllowed) {
         this.authorities = authorities;
+        this.revocations = revocations;
         this.isAllowed = isAllowed;
     }
 
@@ -79,11 +88,15 @@ public final class PeerTrustManager extends X509ExtendedTrustManager {
         preventResumption(engine);
     }
 
-    private void checkIdentity(X509Certificate certificate) throws CertificateException {
+    /** Checks that the identity is allowed and its key is not revoked, but does not verify the certificate. */
+    public void checkIdentity(X509Certificate certificate) throws CertificateException {
         try {
             SpiffeId peer = identityOf(certificate);
             if (!isAllowed.test(peer)) {
                 throw new CertificateException(peer.uri() + " is not allowed as a peer");
+            }
+            if (revocations.get().contains(certificate.getPublicKey())) {
+                throw new CertificateException(peer.uri() + " has presented a key that was revoked or replaced");
             }
         } catch (CredentialsException e) {
             throw new CertificateException(e.getMessage(), e);

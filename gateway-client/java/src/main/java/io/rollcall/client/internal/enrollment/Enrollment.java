@@ -254,7 +254,7 @@ public final class Enrollment {
                     remaining -> requestRenewal(state, podToken, addresses, fallbacks, !isWritable(), remaining));
             if (isWritable()
                     && (reply.supersedes(state, clock.instant()) || !podToken.equals(state.kubernetesToken()))) {
-                writer.publish(reply.files(state.joinTokenId(), podToken));
+                install(reply, state.joinTokenId(), podToken);
             }
             return new EnrollmentResult(directory.state(), false, Optional.empty());
         } catch (EnrollmentException e) {
@@ -282,8 +282,14 @@ public final class Enrollment {
         if (!acceptsAnyId) {
             identity.ifPresent(reply::requireIdentity);
         }
-        writer.publish(reply.files(tokenId(token), options.kubernetesToken()));
+        install(reply, tokenId(token), options.kubernetesToken());
         return new EnrollmentResult(directory.state(), true, Optional.empty());
+    }
+
+    private void install(EnrollmentReply reply, Optional<String> joinTokenId, Optional<Path> podToken) {
+        // Store the list first, so that a new node never has credentials without it.
+        reply.revocations().ifPresent(new RevocationFile(directory.path())::store);
+        writer.publish(reply.files(joinTokenId, podToken));
     }
 
     private Optional<Boolean> mustBeEphemeral(EnrollmentOptions options) {
@@ -408,8 +414,9 @@ public final class Enrollment {
             EnrollmentState state, List<HostPort> addresses, boolean isProvisional, Duration limit) {
         writer.requireWritable();
         state.damage().ifPresent(damage -> log.warn("Repairing {}: {}", directory.path(), damage));
-        writer.publish(requestRenewal(state, state.kubernetesToken(), addresses, List.of(), isProvisional, limit)
-                .files(state.joinTokenId(), state.kubernetesToken()));
+        EnrollmentReply reply =
+                requestRenewal(state, state.kubernetesToken(), addresses, List.of(), isProvisional, limit);
+        install(reply, state.joinTokenId(), state.kubernetesToken());
         return directory.state();
     }
 
@@ -465,14 +472,14 @@ public final class Enrollment {
     /**
      * Renews the credentials in the background whenever they are due, until the returned {@link Renewal} is closed. A
      * failed renewal is retried at least once a minute. The background task also regularly asks the gateway, at its
-     * node port, whether the gateways' addresses or CAs have changed, and renews early if they have.
+     * node port, whether the gateways' addresses or CAs have changed, and renews early if they have. It also keeps the list of revoked keys up to date.
      */
     public Renewal keepRenewed(RenewalListener listener) {
         writer.requireWritable();
         Renewer renewer = renewer(this::requireState, List.of());
         renewer.start(listener, true);
         SidecarConnection connection = new SidecarConnection(timeout);
-        renewer.checkForUpdates(connection::report);
+        renewer.checkForUpdates(new RevocationFile(directory.path()), connection::report);
         return () -> {
             renewer.close();
             connection.close();

@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
  *   key.pem                          never changes
  *   current  → issued-…/             replaced by each renewal, in one rename
  *   cert.pem → current/cert.pem      likewise token.jwt, ca.pem, bundle.pem and enrollment.json
+ *   revoked.txt                      optional; see {@link RevocationFile}
  * </pre>
  *
  * <p>After a crash or an incomplete copy, any part of this layout can be missing. A renewal restores the layout.
@@ -104,8 +105,8 @@ public record EnrollmentDirectory(Path path) {
 
     /** @throws OtherUserException if the directory, or one of its files or links, belongs to another user */
     void requireOwn() {
-        Stream<Path> entries =
-                Stream.concat(Stream.of(KEY, CURRENT), LINKS.stream()).map(path::resolve);
+        Stream<Path> entries = Stream.concat(Stream.of(KEY, CURRENT, RevocationFile.NAME), LINKS.stream())
+                .map(path::resolve);
         Stream<Path> copies = sources(path, target(CURRENT))
                 .flatMap(source -> Stream.of(source.resolve(STATE), source.resolve(GATEWAY_CA)));
         OwnerGuard.check(path, Stream.concat(entries, copies).toList());

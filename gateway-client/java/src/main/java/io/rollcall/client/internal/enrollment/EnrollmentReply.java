@@ -33,11 +33,13 @@ final class EnrollmentReply {
     private final Map<String, Object> state = new LinkedHashMap<>();
     private final String identity;
     private final X509Certificate certificate;
+    private final Optional<String> revocations;
 
     private EnrollmentReply(
             JsonFields reply, HostPort gateway, String namespace, X509Certificate certificate, Instant now) {
         this.certificate = certificate;
         identity = reply.text("identity");
+        revocations = reply.optionalText("revocations");
         files.put(EnrollmentDirectory.CERTIFICATE, reply.text("certificate"));
         files.put(EnrollmentDirectory.TOKEN, reply.text("token") + "\n");
         files.put(EnrollmentDirectory.GATEWAY_CA, reply.text("gateway_ca"));
@@ -144,6 +146,11 @@ final class EnrollmentReply {
                 || !now.isBefore(installed.renewAt())
                 || !installed.version().equals(state.get("version"))
                 || !new String(bundle, StandardCharsets.UTF_8).equals(files.get(EnrollmentDirectory.BUNDLE));
+    }
+
+    /** Returns the text of the namespace's revocation list, or empty if the gateway has not sent it. */
+    Optional<String> revocations() {
+        return revocations;
     }
 
     /** Returns the content of each file in the {@code issued-…} directory, by name. */

@@ -158,6 +158,23 @@ record EnrollmentWriter(Path path) {
         }
     }
 
+    /** Atomically replaces a file that is not secret, and that does not belong to a renewal. */
+    void replaceFile(String name, String content) {
+        requireWritable();
+        try {
+            Path temporary = Files.createTempFile(path, "." + name + "-", null);
+            try {
+                write(temporary, content, "rw-r--r--");
+                Files.move(temporary, path.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+            } finally {
+                Files.deleteIfExists(temporary);
+            }
+            DurableFiles.forceDirectory(path);
+        } catch (IOException | UnsupportedOperationException e) {
+            throw unwritable(e);
+        }
+    }
+
     private void stage(Path issued, Map<String, String> files) throws IOException {
         for (Map.Entry<String, String> file : files.entrySet()) {
             write(Files.createFile(issued.resolve(file.getKey())), file.getValue(), "rw-r--r--");

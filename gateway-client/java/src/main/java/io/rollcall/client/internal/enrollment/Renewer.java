@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -149,15 +148,10 @@ public final class Renewer implements Renewal {
         }
     }
 
-    /**
-     * Starts to check regularly whether the gateways' addresses or CAs have changed. See {@link UpdateCheck}.
-     *
-     * @param gateway a function that asks the gateway whether the given state is outdated, as
-     *     {@link UpdateCheck#report} does. It returns the addresses at which to renew now, or an empty list if no
-     *     renewal is needed.
-     */
-    public UpdateCheck checkForUpdates(Function<EnrollmentState, List<String>> gateway) {
-        UpdateCheck check = new UpdateCheck(directory, isWritable, gateway, this::renewEarly, checks, random);
+    /** Starts to check regularly whether the gateways' addresses, the CAs or the revocations have changed. */
+    public UpdateCheck checkForUpdates(RevocationFile revocations, UpdateCheck.Gateway gateway) {
+        UpdateCheck check =
+                new UpdateCheck(directory, revocations, isWritable, gateway, this::renewEarly, checks, random);
         check.start();
         return check;
     }

@@ -1,13 +1,14 @@
 package io.rollcall.client.internal.enrollment;
 
+import com.google.protobuf.ByteString;
 import io.rollcall.client.GatewayClient;
+import io.rollcall.client.internal.connection.DueCheck;
 import java.time.Duration;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The connection through which {@code rollcall enroll --keep}, which has no client of its own, checks whether the
- * gateways' addresses or CAs have changed ({@link UpdateCheck}). It stays open until the next renewal, because a TLS
+ * gateways' addresses, the CAs or the revocations have changed ({@link UpdateCheck}). It stays open until the next renewal, because a TLS
  * handshake costs the gateway far more than a check. Thread-safe.
  */
 final class SidecarConnection {
@@ -19,7 +20,7 @@ final class SidecarConnection {
         this.timeout = timeout;
     }
 
-    synchronized List<String> report(EnrollmentState state) {
+    synchronized DueCheck.Answer report(EnrollmentState state, ByteString revocationsSha256) {
         if (client == null || !state.equals(openedWith)) {
             close();
             // A client that is given an enrolled directory renews it automatically, but this process already has a
@@ -32,7 +33,7 @@ final class SidecarConnection {
                     .build();
             openedWith = state;
         }
-        return UpdateCheck.report(client, state);
+        return UpdateCheck.report(client, state, revocationsSha256);
     }
 
     synchronized void close() {

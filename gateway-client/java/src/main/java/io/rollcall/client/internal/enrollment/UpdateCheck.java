@@ -1,16 +1,19 @@
 package io.rollcall.client.internal.enrollment;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.internal.concurrent.SessionScheduler;
 import io.rollcall.client.internal.connection.ConnectionFault;
 import io.rollcall.client.internal.connection.DueCheck;
+import io.rollcall.client.internal.connection.DueCheck.Answer;
 import io.rollcall.client.internal.connection.Failures;
 import io.rollcall.client.internal.connection.GatewayChannel;
 import io.rollcall.client.internal.connection.RetryingCalls;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HealthCheckRequest;
+import io.rollcall.v1.HealthCheckResponse;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +21,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -29,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * that identifies them, and a periodic check sends that version to a gateway. If the version is outdated, the check
  * renews the credentials early, because a renewal also fetches the current addresses and CAs. Each check renews at most
  * once. The {@link Renewer} then finds the new files as if another process had written them.
+ *
+ * <p>The check also sends the hash of the {@link RevocationFile}, and stores the list that the gateway returns if that
+ * hash is outdated.
  *
  * <p>If the client has a session, the last heartbeat before a check falls due carries that check. If no such heartbeat
  * is acknowledged in time, the check makes a call of its own.
@@ -72,7 +77,8 @@ public final class UpdateCheck implements DueCheck.Source {
 
     private final Supplier<EnrollmentState> directory;
     private final BooleanSupplier isWritable;
-    private final Function<EnrollmentState, List<String>> gateway;
+    private final RevocationFile revocations;
+    private final Gateway gateway;
     private final Consumer<List<String>> renewal;
     private final SessionScheduler scheduler;
     private final RandomGenerator random;
@@ -90,43 +96,48 @@ public final class UpdateCheck implements DueCheck.Source {
     private int missedChecks;
     private int nextRenewal = FIRST_RENEWAL;
 
+    /** Asks a gateway whether a directory is outdated, as {@link #report} does. */
+    @FunctionalInterface
+    public interface Gateway {
+        Answer ask(EnrollmentState state, ByteString revocationsSha256);
+    }
+
     /**
      * Creates the check, which does not run until {@link #start} is called.
      *
      * @param isWritable returns whether this process may write to the credentials directory. Calling it costs many
      *     system calls.
-     * @param gateway asks the gateway whether the given state is outdated, as {@link #report} does. It returns the
-     *     addresses at which to renew the credentials now, or an empty list if no renewal is needed.
      * @param renewal renews the credentials at the given addresses, or at the known ones if the list is empty
      */
     UpdateCheck(
             Supplier<EnrollmentState> directory,
+            RevocationFile revocations,
             BooleanSupplier isWritable,
-            Function<EnrollmentState, List<String>> gateway,
+            Gateway gateway,
             Consumer<List<String>> renewal,
             SessionScheduler scheduler,
             RandomGenerator random) {
         this.directory = directory;
         this.isWritable = isWritable;
+        this.revocations = revocations;
         this.gateway = gateway;
         this.renewal = renewal;
         this.scheduler = scheduler;
         this.random = random;
     }
 
-    /**
-     * Tells the gateway which version of the gateway addresses and CAs the credentials directory holds. If the gateway
-     * asks the client to renew its credentials to get a newer version, returns the addresses of the enrollment port.
-     * Otherwise returns an empty list.
-     */
-    public static List<String> report(GatewayClient client, EnrollmentState state) {
+    /** Tells the gateway which addresses, CAs and revocations the credentials directory holds. */
+    public static Answer report(GatewayClient client, EnrollmentState state, ByteString revocationsSha256) {
         HealthCheckRequest request = HealthCheckRequest.newBuilder()
                 .setEnrollmentVersion(state.version())
+                .setRevocationsSha256(revocationsSha256)
                 .build();
         RetryingCalls calls = GatewayChannel.callsOf(client.channel());
         try {
-            return calls.call(GatewayServiceGrpc.getHealthCheckMethod(), request)
-                    .getRenewalAddressesList();
+            HealthCheckResponse reply = calls.call(GatewayServiceGrpc.getHealthCheckMethod(), request);
+            return new Answer(
+                    reply.getRenewalAddressesList(),
+                    reply.hasRevocations() ? Optional.of(reply.getRevocations()) : Optional.empty());
         } catch (GatewayException e) {
             // The caller needs to know whether the gateway is overloaded or may have moved, and the error alone does
             // not show that. A call to an address that the gateway has left can time out too, and a gateway that is
@@ -156,7 +167,8 @@ public final class UpdateCheck implements DueCheck.Source {
         }
         try {
             String version = directory.get().version();
-            return Optional.of(new DueCheck(version, addresses -> onHeartbeatAnswer(version, addresses)));
+            return Optional.of(
+                    new DueCheck(version, revocations.sha256(), answer -> onHeartbeatAnswer(version, answer)));
         } catch (RuntimeException e) {
             // The heartbeat must not fail. The check's own call meets the same error, and warns about it.
             log.debug("Cannot read the version of the gateways' addresses and CAs for a heartbeat", e);
@@ -164,9 +176,9 @@ public final class UpdateCheck implements DueCheck.Source {
         }
     }
 
-    private void onHeartbeatAnswer(String version, List<String> addresses) {
+    private void onHeartbeatAnswer(String version, Answer answer) {
         dueAt = OptionalLong.empty();
-        scheduler.schedule(Duration.ZERO, () -> run(() -> applyAnswer(version, addresses)));
+        scheduler.schedule(Duration.ZERO, () -> run(() -> applyAnswer(version, answer)));
     }
 
     private OptionalLong scheduleNext() {
@@ -194,7 +206,9 @@ public final class UpdateCheck implements DueCheck.Source {
             if (missedChecks > 0 || timeouts > 0 || Thread.currentThread().isInterrupted()) {
                 log.debug("Cannot reach a gateway to fetch its addresses and CAs", e);
             } else {
-                log.warn("Cannot fetch the gateways' current addresses and CAs; will retry: {}", e.getMessage());
+                log.warn(
+                        "Cannot fetch the gateways' current addresses, CAs and revocations; will retry: {}",
+                        e.getMessage());
             }
         }
         dueAt = next;
@@ -220,9 +234,9 @@ public final class UpdateCheck implements DueCheck.Source {
             return false;
         }
         EnrollmentState state = directory.get();
-        List<String> addresses;
+        Answer answer;
         try {
-            addresses = gateway.apply(state);
+            answer = gateway.ask(state, revocations.sha256());
         } catch (GatewayException e) {
             // The check could not get an answer from the gateway's node port. After several such failures, try a
             // renewal, which uses the enrollment port and also fetches the current addresses. That helps if only the
@@ -234,13 +248,15 @@ public final class UpdateCheck implements DueCheck.Source {
             nextRenewal = missedChecks + RENEWAL_INTERVAL;
             return false;
         }
-        return applyAnswer(state.version(), addresses);
+        return applyAnswer(state.version(), answer);
     }
 
-    private boolean applyAnswer(String reportedVersion, List<String> addresses) {
+    private boolean applyAnswer(String reportedVersion, Answer answer) {
         timeouts = 0;
         missedChecks = 0;
         nextRenewal = FIRST_RENEWAL;
+        answer.revocations().ifPresent(revocations::store);
+        List<String> addresses = answer.renewalAddresses();
         // A heartbeat's answer may arrive after another check has renewed. A second renewal would then report the new
         // version to the gateway before the REPORT_DELAY has passed.
         if (!addresses.isEmpty() && directory.get().version().equals(reportedVersion) && checkWritable()) {

@@ -329,10 +329,9 @@ public final class SessionLoop {
         isHeartbeatDue = false;
         // Let this heartbeat carry the update check if the next one could be too late for it.
         Optional<DueCheck> check = client.updateChecks().within(HeartbeatGrid.maxDelay(interval()));
-        HeartbeatRequest request = heartbeatRequest()
-                .setEnrollmentVersion(check.map(DueCheck::version).orElse(""))
-                .build();
-        HeartbeatResponse reply = heartbeats.send(request, deadline());
+        HeartbeatRequest.Builder request = heartbeatRequest();
+        check.ifPresent(due -> due.addTo(request));
+        HeartbeatResponse reply = heartbeats.send(request.build(), deadline());
         recordResponse();
         Registration latest = Replies.withTiming(current(), reply);
         registration = latest;
@@ -342,7 +341,7 @@ public final class SessionLoop {
             registerAgain();
         } else {
             awaitsFirstHeartbeat = false;
-            check.ifPresent(sent -> sent.onAnswer().accept(reply.getRenewalAddressesList()));
+            check.ifPresent(sent -> sent.answerWith(reply));
             updates.onHeartbeat(Replies.revision(reply), latest.revision());
             if (updates.dueIn().filter(Duration::isZero).isPresent()) {
                 sendUpdate();

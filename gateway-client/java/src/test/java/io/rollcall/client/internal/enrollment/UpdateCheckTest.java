@@ -3,6 +3,7 @@ package io.rollcall.client.internal.enrollment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -16,11 +17,14 @@ import io.rollcall.client.GatewayException;
 import io.rollcall.client.ManualScheduler;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.internal.connection.DueCheck;
+import io.rollcall.client.internal.connection.DueCheck.Answer;
 import io.rollcall.client.internal.connection.Failures;
+import io.rollcall.protocol.RevocationList;
 import io.rollcall.testing.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,6 +35,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -48,11 +53,22 @@ class UpdateCheckTest {
     private boolean isEnrollPortUp = true;
     private boolean isWritable = true;
     private boolean isReadable = true;
+    private String revocations = "";
     private UpdateCheck check;
+
+    @TempDir
+    private Path dir;
 
     @BeforeEach
     void start() {
-        check = new UpdateCheck(this::state, () -> isWritable, this::report, this::renew, scheduler, new Random(1));
+        check = new UpdateCheck(
+                this::state,
+                new RevocationFile(dir),
+                () -> isWritable,
+                this::report,
+                this::renew,
+                scheduler,
+                new Random(1));
         check.start();
     }
 
@@ -75,12 +91,19 @@ class UpdateCheckTest {
                 Optional.empty());
     }
 
-    private List<String> report(EnrollmentState state) {
+    private Answer report(EnrollmentState state, ByteString revocationsSha256) {
         if (!isNodePortUp) {
             throw Failures.from(failure);
         }
         reports.add(state.version());
-        return state.version().equals(current) ? List.of() : List.of("new:8091");
+        return answerTo(state.version(), revocationsSha256);
+    }
+
+    private Answer answerTo(String version, ByteString revocationsSha256) {
+        return new Answer(
+                version.equals(current) ? List.of() : List.of("new:8091"),
+                Optional.of(revocations)
+                        .filter(text -> !RevocationList.parse(text).sha256().equals(revocationsSha256)));
     }
 
     private void renew(List<String> addresses) {
@@ -111,9 +134,30 @@ class UpdateCheckTest {
         assertThat(renewals).containsExactly(List.of("new:8091"));
     }
 
+    @Test
+    void aRevocation_isStoredWithoutARenewal_andALostOrDamagedListIsFetchedAgain() throws IOException {
+        Path file = dir.resolve("revoked.txt");
+        run(1);
+        assertThat(dir).isEmptyDirectory();
+
+        revocations = "key stolen\n";
+        run(1);
+        assertThat(file).hasContent(revocations);
+        for (byte[] damage : List.of(new byte[0], new byte[] {-1}, new byte[2 << 20])) {
+            Files.write(file, damage);
+            run(1);
+            assertThat(file).hasContent(revocations);
+        }
+
+        isNodePortUp = false;
+        run(1);
+        assertThat(file).hasContent(revocations);
+        assertThat(renewals).isEmpty();
+    }
+
     /** Answers a check that a heartbeat carries, as the gateway would. */
     private void answer(DueCheck due) {
-        due.onAnswer().accept(due.version().equals(current) ? List.of() : List.of("new:8091"));
+        due.onAnswer().accept(answerTo(due.version(), due.revocationsSha256()));
         assertThat(check.within(ONE_DAY)).as("a second heartbeat").isEmpty();
         assertThat(scheduler.delay()).isZero();
         scheduler.runNext();
@@ -241,7 +285,7 @@ class UpdateCheckTest {
                         .plaintextForTests(1)
                         .intercept(timeout)
                         .build()) {
-            assertThatThrownBy(() -> UpdateCheck.report(client, state()))
+            assertThatThrownBy(() -> UpdateCheck.report(client, state(), ByteString.EMPTY))
                     .isInstanceOfSatisfying(
                             GatewayException.class, e -> assertThat(e.code()).isEqualTo(code));
         }

@@ -15,7 +15,9 @@ import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
 import io.rollcall.server.tenant.enroll.IssuedCredentials;
 import io.rollcall.server.tenant.enroll.PublicEndpoint;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +46,7 @@ record EnrollmentRoutes(Enroller enroller, PublicEndpoint endpoint) {
         String address = HostPort.text(
                 ctx.req().getRemoteAddr().replaceAll("[\\[\\]]", ""), ctx.req().getRemotePort());
         IssuedCredentials issued = enroller.handle(new String(ctx.bodyAsBytes(), StandardCharsets.UTF_8), address);
-        ctx.json(ImmutableMap.of(
+        Map<String, Object> reply = new LinkedHashMap<>(ImmutableMap.of(
                 "identity", issued.identity().toString(),
                 "certificate", issued.signed().certificate(),
                 "token", issued.signed().token(),
@@ -54,6 +56,8 @@ record EnrollmentRoutes(Enroller enroller, PublicEndpoint endpoint) {
                 "enroll_addresses", text(endpoint.enrollAddresses()),
                 "version", issued.version(),
                 "renew_after", issued.renewAfter().toSeconds()));
+        issued.revocations().ifPresent(list -> reply.put("revocations", list.text()));
+        ctx.json(reply);
     }
 
     private static List<String> text(List<HostPort> addresses) {

@@ -57,9 +57,10 @@ public record HeartbeatMessages(
         if (request.getEnrollmentVersion().isEmpty() || rollout.isEmpty()) {
             return reply;
         }
-        return reply.toBuilder()
-                .addAllRenewalAddresses(rollout.get().check(caller, request.getEnrollmentVersion()))
-                .build();
+        HeartbeatResponse.Builder answer =
+                reply.toBuilder().addAllRenewalAddresses(rollout.get().check(caller, request.getEnrollmentVersion()));
+        rollout.get().changedRevocations(caller, request.getRevocationsSha256()).ifPresent(answer::setRevocations);
+        return answer.build();
     }
 
     private HeartbeatResponse cachedAcknowledgment(NamespaceName namespace, LeaseTiming timing) {

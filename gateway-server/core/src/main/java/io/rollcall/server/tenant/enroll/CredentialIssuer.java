@@ -79,7 +79,8 @@ record CredentialIssuer(
                 signed,
                 namespace.trusted(now).stream().map(Authority::certificate).collect(Collectors.joining()),
                 version,
-                Duration.ofSeconds(renewAfter));
+                Duration.ofSeconds(renewAfter),
+                rollout.revocations(namespace));
     }
 
     private SigningKeys signer(ManagedNamespace namespace, Authority authority) throws EnrollmentRefusedException {

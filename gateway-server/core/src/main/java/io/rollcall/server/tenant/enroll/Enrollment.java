@@ -81,7 +81,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         revokedNodes = new RevokedNodes(state, collector, clock);
         issuing = authorities.map(keys -> {
             PublicEndpoint endpoint = new PublicEndpoint(() -> config, reports);
-            Rollout rollout = new Rollout(state, endpoint, limits, clock);
+            Rollout rollout = new Rollout(state, endpoint, limits, freshness, clock);
             Enroller enroller = new Enroller(
                     state,
                     new TokenEnrollment(

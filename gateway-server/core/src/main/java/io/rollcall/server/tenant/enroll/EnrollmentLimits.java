@@ -11,6 +11,7 @@ import io.rollcall.server.access.https.limits.Requester;
 import io.rollcall.server.access.https.limits.Requester.Payer;
 import io.rollcall.server.access.limits.Quotas;
 import io.rollcall.server.base.error.TokenBuckets;
+import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.Tenant;
@@ -55,6 +56,12 @@ final class EnrollmentLimits {
      * other namespaces flood the enrollment port. See {@link #startWrite}.
      */
     private static final Rate GUARANTEED_WRITES = new Rate(10, 1);
+
+    /**
+     * The rate at which a namespace's clients may receive its revocation list, which can be large. It suffices for
+     * 1,000 nodes that each check every 30 seconds.
+     */
+    private static final Rate REVOCATION_LISTS = new Rate(100, 50);
 
     private static final int BURST_SECONDS = 5;
 
@@ -114,6 +121,12 @@ final class EnrollmentLimits {
         long rate = Math.max(1, quotasOf(namespace).writeRate() / 2);
         return tryConsume(namespace.key("outdated/" + identity.name()), PER_IDENTITY)
                 && tryConsume(namespace.key("outdated"), new Rate(rate * BURST_SECONDS, rate));
+    }
+
+    /** Returns whether the reply to a client's update check may carry the namespace's revocation list now. */
+    boolean maySendRevocations(Ref namespace, Caller caller) {
+        return tryConsume(namespace.key("revocations/" + caller), PER_IDENTITY)
+                && tryConsume(namespace.key("revocations"), REVOCATION_LISTS);
     }
 
     /**

@@ -150,7 +150,7 @@ record PodEnrollment(
         }
         limits.countPodKey(namespace.ref(), name);
         EnrolledIdentity identity = attempt.newIdentity(name, null, pod, false, clock.instant());
-        audit.enroll(attempt, () -> identities.put(previous, identity));
+        audit.enroll(attempt, () -> identities.enrollPod(previous, identity));
         return identity;
     }
 

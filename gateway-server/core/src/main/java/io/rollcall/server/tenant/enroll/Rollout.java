@@ -1,9 +1,12 @@
 package io.rollcall.server.tenant.enroll;
 
+import com.google.protobuf.ByteString;
 import io.rollcall.net.HostPort;
+import io.rollcall.protocol.RevocationList;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.identity.Caller;
+import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.identity.EnrolledIdentity;
 import io.rollcall.server.tenant.identity.EnrollmentState;
@@ -28,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * these replies is limited. If the version is current, the gateway stores it once in the record of the client's
  * identity. A CA rotation uses these records to take its next step as soon as all identities have the new CAs.
  *
+ * <p>The same check delivers the namespace's {@link RevocationList}. The reply carries the list itself, so that a
+ * revocation does not make every node renew its credentials.
+ *
  * <p>A version is computed from the addresses and CAs themselves, so all gateways agree on it without coordination.
  * Thread-safe.
  */
@@ -38,6 +44,7 @@ public final class Rollout {
     private final EnrollmentState state;
     private final PublicEndpoint endpoint;
     private final EnrollmentLimits limits;
+    private final Freshness freshness;
     private final Clock clock;
 
     /**
@@ -46,7 +53,8 @@ public final class Rollout {
      */
     private final Map<String, EnrolledIdentity> unwritten = new ConcurrentHashMap<>();
 
-    Rollout(EnrollmentState state, PublicEndpoint endpoint, EnrollmentLimits limits, Clock clock) {
+    Rollout(EnrollmentState state, PublicEndpoint endpoint, EnrollmentLimits limits, Freshness freshness, Clock clock) {
+        this.freshness = freshness;
         this.state = state;
         this.endpoint = endpoint;
         this.limits = limits;
@@ -96,6 +104,30 @@ public final class Rollout {
             return List.of();
         }
         return endpoint.enrollAddresses().stream().map(HostPort::toString).toList();
+    }
+
+    /**
+     * Returns the text of the namespace's revocation list if the client should replace its own copy now. Never blocks.
+     *
+     * @param sha256 the hash of the client's copy, or no bytes if the client does not want the list
+     */
+    public Optional<String> changedRevocations(Caller caller, ByteString sha256) {
+        return state.namespaces()
+                .find(caller.namespace().value())
+                .flatMap(namespace -> revocations(namespace)
+                        .filter(list -> !sha256.isEmpty() && !sha256.equals(list.sha256()))
+                        .filter(list -> limits.maySendRevocations(namespace.ref(), caller)))
+                .map(RevocationList::text);
+    }
+
+    /**
+     * Returns the namespace's revocation list, or empty while this gateway's state is stale. The list could then lack a
+     * key that the client has received from another gateway.
+     */
+    Optional<RevocationList> revocations(ManagedNamespace namespace) {
+        return freshness.age().isZero()
+                ? Optional.of(state.identities().revocations().of(namespace))
+                : Optional.empty();
     }
 
     /**

@@ -92,8 +92,7 @@ public record EnrolledIdentity(
 
     /** Returns the time by which all credentials that this identity has received until {@code now} have expired. */
     Instant lastExpiryIn(ManagedNamespace managed, Instant now) {
-        Instant expiry = Comparators.max(
-                now.plus(lifetimeIn(managed)), managed.issuance().longerCredentialsUntil());
+        Instant expiry = managed.lastExpiry(now, lifetimeIn(managed));
         return ephemeral ? Comparators.min(expiry, now.plus(ManagedNamespace.SHORT_LIFETIME)) : expiry;
     }
 

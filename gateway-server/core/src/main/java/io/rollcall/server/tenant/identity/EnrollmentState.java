@@ -106,8 +106,7 @@ public record EnrollmentState(
     /**
      * Returns whether a CA rotation can take its next step. That is the case once every identity with an unexpired
      * certificate has confirmed that it has the credentials of the current step. Revoked identities never renew their
-     * credentials, so the rotation does not wait for them. Their certificates come from the old CA, so the other nodes
-     * refuse them once that CA is retired.
+     * credentials, so the rotation does not wait for them.
      */
     private boolean isStepComplete(ManagedNamespace namespace, Instant now) {
         String step = namespace.caVersion(now);
@@ -127,7 +126,7 @@ public record EnrollmentState(
             DeletedNamespaces deleted = new DeletedNamespaces(namespaces.records());
             namespaces.advanceRotations(this::isStepComplete);
             tokens.prune(deleted);
-            identities.prune(deleted);
+            identities.prune(deleted, namespaces);
         } catch (WriteConflictException e) {
             log.debug("Stopped pruning, because another gateway or request is changing the same records");
         } catch (IOException e) {

@@ -13,6 +13,7 @@ import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.records.StoredRecords;
+import io.rollcall.server.tenant.authority.ManagedNamespaces;
 import io.rollcall.server.tenant.change.Administrator;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
 import io.rollcall.server.tenant.change.Conflicts;
@@ -26,6 +27,7 @@ import io.rollcall.server.tenant.namespace.record.ManagedNamespace.Ref;
 import java.io.IOException;
 import java.security.PublicKey;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -47,6 +49,7 @@ public final class Identities {
 
     private final StoredRecords<EnrolledIdentity> records;
     private final StoredRecords<EnrolledKey> keys;
+    private final RevocationLists revocations;
     private final JoinTokens tokens;
     private final GatewayBudget budget;
     private final Clock clock;
@@ -73,7 +76,11 @@ public final class Identities {
         this.budget = budget;
         this.clock = clock;
         keys = new StoredRecords<>(store, Kind.ENROLLED_KEY, EnrolledKey.class);
-        keys.meter((key, count) -> budget.of(key.namespace().name()).addRecords(KEY_BYTES * count));
+        revocations = new RevocationLists(this::find, clock);
+        keys.meter((key, count) -> {
+            budget.of(key.namespace().name()).addRecords(KEY_BYTES * count);
+            revocations.count(key, count);
+        });
         records = new StoredRecords<>(
                 store, Kind.ENROLLED_IDENTITY, EnrolledIdentity.class, (identity, before, after) -> {
                     index(identity, after != null);
@@ -82,6 +89,7 @@ public final class Identities {
                     }
                     onChange.accept(identity.namespace().name());
                 });
+        records.meter(revocations::count);
         synchronized (records) { // Changes from other gateways wait until the index is built.
             records.all().forEach(identity -> index(identity, true));
         }
@@ -92,6 +100,10 @@ public final class Identities {
         if (exists ? names.put(namespace, identity.name()) : names.remove(namespace, identity.name())) {
             budget.of(namespace.name()).addIdentities(exists ? 1 : -1);
         }
+    }
+
+    public RevocationLists revocations() {
+        return revocations;
     }
 
     /** Returns whether the gateway's memory budget admits another identity. */
@@ -130,9 +142,8 @@ public final class Identities {
                     return Absence.REVOKED;
                 }
                 if (known == null) {
-                    // The presented key has no EnrolledKey record. A pod's key gets one only when its revoked
-                    // identity is removed. So if the identity belongs to a pod, assume
-                    // that the presented key is one that the pod has since replaced.
+                    // The presented key has no EnrolledKey record. A pod's former keys may lack one, so if the
+                    // identity belongs to a pod, assume that the presented key is one of them.
                     return holder != null && holder.pod() != null ? Absence.SUPERSEDED : Absence.UNKNOWN;
                 }
                 // If another key holds the identity, this key was replaced, even if its own record does not show that
@@ -157,8 +168,8 @@ public final class Identities {
     }
 
     /**
-     * Returns the record of the key with this fingerprint, or empty if there is none. A pod's key has a record only if
-     * it is blocked. Reads the store instead of the cache.
+     * Returns the record of the key with this fingerprint, or empty if there is none. A pod's current key needs no
+     * record. Reads the store instead of the cache.
      */
     public Optional<EnrolledKey> findKey(Ref namespace, String key) throws IOException {
         return keys.refresh(namespace.key(key));
@@ -271,24 +282,49 @@ public final class Identities {
             @Nullable EnrolledIdentity previous,
             EnrolledIdentity identity)
             throws IOException {
-        Ref namespace = identity.namespace();
-        EnrolledKey key = new EnrolledKey(namespace, identity.key(), identity.name(), token.id(), false, false);
-        List<Change> changes = new ArrayList<>(List.of(keys.change(namespace.key(key.key()), known, key)));
-        EnrolledKey replaced =
-                previous == null || previous.pod() != null || previous.key().equals(identity.key())
-                        ? null
-                        : findKey(namespace, previous.key()).orElse(null);
-        if (replaced != null) {
-            changes.add(keys.change(namespace.key(replaced.key()), replaced, replaced.asReplaced()));
-        }
+        String id = identity.namespace().key(identity.key());
+        List<Change> changes = new ArrayList<>(replacement(previous, identity));
+        changes.add(keys.change(id, known, EnrolledKey.of(identity)));
         withToken(token, token.usedBy(identity.name()), previous, identity, changes);
+        refreshKeys(changes);
+    }
+
+    /**
+     * Stores a pod's identity, and records in the same transaction that its previous key has ended.
+     *
+     * @param previous the existing identity of the same name, or null if there is none
+     */
+    public void enrollPod(@Nullable EnrolledIdentity previous, EnrolledIdentity identity) throws IOException {
+        List<Change> changes = replacement(previous, identity);
+        records.replace(key(identity), previous, identity, changes);
+        refreshKeys(changes);
+    }
+
+    /** Returns the change that marks the previous holder's key as replaced, or no change if the key stays. */
+    private List<Change> replacement(@Nullable EnrolledIdentity previous, EnrolledIdentity identity)
+            throws IOException {
+        if (previous == null || previous.key().equals(identity.key())) {
+            return List.of();
+        }
+        Ref namespace = identity.namespace();
+        EnrolledKey known = findKey(namespace, previous.key()).orElse(null);
+        // A Kubernetes cluster can replace its pods' keys without limit, so new records must fit into the budget (I4).
+        // A pod's key may also be enrolled as another identity with a join token, which then keeps it.
+        if (known == null ? !hasRoom(namespace) : previous.pod() != null && !known.isPod()) {
+            return List.of();
+        }
+        EnrolledKey key = known == null ? EnrolledKey.of(previous) : known;
+        return List.of(keys.change(namespace.key(key.key()), known, key.asReplaced(clock.instant())));
+    }
+
+    private void refreshKeys(List<Change> changes) throws IOException {
         for (Change change : changes) {
             keys.refresh(change.key());
         }
     }
 
     /**
-     * Stores an identity without using a join token.
+     * Stores an identity, and leaves the records of keys as they are.
      *
      * @param previous the record that the caller has seen, or null if the name is free
      */
@@ -368,8 +404,9 @@ public final class Identities {
                             latest.key().equals(seen.key()) && Objects.equals(latest.revocation(), seen.revocation()));
             if (identity.revocation() != null) {
                 EnrolledKey known = findKey(namespace, identity.key()).orElse(null);
-                EnrolledKey key = known == null ? EnrolledKey.withoutToken(identity) : known;
-                keys.replace(namespace.key(identity.key()), known, key.asRevoked(), by.conditions());
+                EnrolledKey key = known == null ? EnrolledKey.of(identity) : known;
+                EnrolledKey revoked = key.asRevoked(identity.revocation().at());
+                keys.replace(namespace.key(identity.key()), known, revoked, by.conditions());
             }
             records.replace(key(identity), identity, null, by.conditions());
             return identity;
@@ -408,19 +445,34 @@ public final class Identities {
     /**
      * Deletes the identities and key records of deleted namespaces. In other namespaces, deletes a key's record if the
      * key is no longer enrolled and the join token that enrolled it has been deleted. The records of revoked and
-     * replaced keys are kept, so that those keys stay blocked.
+     * replaced keys are kept, so that those keys stay blocked. A pod's former key is kept while peers must refuse it.
      */
-    void prune(DeletedNamespaces deleted) throws IOException {
+    void prune(DeletedNamespaces deleted, ManagedNamespaces namespaces) throws IOException {
         for (EnrolledIdentity identity : records.all()) {
             if (deleted.contains(identity.namespace())) {
                 records.replace(key(identity), identity, null, List.of());
             }
         }
         for (EnrolledKey key : keys.all()) {
-            if (key.isBlocked() ? deleted.contains(key.namespace()) : isUnused(key)) {
-                keys.replace(key.namespace().key(key.key()), key, null, List.of());
+            String id = key.namespace().key(key.key());
+            boolean isKept = key.isBlocked() || mayHaveCertificates(key, namespaces);
+            if (isKept ? deleted.contains(key.namespace()) : isUnused(key)) {
+                keys.replace(id, key, null, List.of());
+            } else if (key.isBlocked() && key.endedAt() == null) {
+                // An older format has not stored the time. Use the present, so that peers list the key only once more.
+                keys.replace(id, key, key.withEnd(clock.instant()), List.of());
             }
         }
+    }
+
+    private boolean mayHaveCertificates(EnrolledKey key, ManagedNamespaces namespaces) {
+        Instant endedAt = key.endedAt();
+        return endedAt != null
+                && namespaces
+                        .find(key.namespace().name())
+                        .map(namespace -> RevocationLists.listedUntil(namespace, key.isPod(), endedAt))
+                        .map(clock.instant()::isBefore)
+                        .orElse(true);
     }
 
     /**

@@ -10,7 +10,9 @@ import io.rollcall.server.base.config.TestQuotas;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.DamagedRecords;
+import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.store.records.StoredRecords;
 import io.rollcall.server.store.sqlite.SqliteLibrary;
 import io.rollcall.server.store.sqlite.SqliteRecordStore;
 import io.rollcall.server.tenant.authority.Authorities;
@@ -29,10 +31,12 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -177,6 +181,102 @@ class EnrollmentStateTest {
         state.namespaces().records().remove(alpha.name(), record(alpha), List.of());
         state.prune();
         assertThat(stored(Kind.ENROLLED_KEY)).isEmpty();
+    }
+
+    private String revocationsAfter(Duration time, ManagedNamespace namespace) {
+        clock.advance(time);
+        state.prune();
+        return state.identities().revocations().of(namespace).text();
+    }
+
+    @Test
+    void p3_aKey_isListedUntilItsCertificatesHaveExpired_andItsIdUntilAnotherKeyHasIt() throws Exception {
+        ManagedNamespace alpha = create("alpha");
+        enroll(alpha, "replaced");
+        assertThat(revocationsAfter(Duration.ZERO, alpha)).isEmpty();
+        EnrolledIdentity stolen = enroll(alpha, "stolen");
+        assertThat(revocationsAfter(Duration.ofHours(1), alpha)).isEqualTo("key replaced\n");
+
+        state.identities().revoke(ADMIN, stolen, "stolen");
+        assertThat(revocationsAfter(Duration.ofHours(1), alpha)).isEqualTo("key replaced\nkey stolen\nnode 1\n");
+        state.identities().forget(ADMIN, state.identity("alpha", stolen.name()).orElseThrow());
+        assertThat(revocationsAfter(Duration.ZERO, alpha)).isEqualTo("key replaced\nkey stolen\nnode 1\n");
+        enroll(alpha, "successor");
+        assertThat(revocationsAfter(Duration.ZERO, alpha)).isEqualTo("key replaced\nkey stolen\n");
+        assertThat(revocationsAfter(Duration.ZERO, create("beta"))).isEmpty();
+
+        store.close();
+        open();
+        assertThat(revocationsAfter(Duration.ofHours(22), alpha)).isEqualTo("key replaced\nkey stolen\n");
+        assertThat(revocationsAfter(Duration.ofMinutes(5), alpha)).isEqualTo("key stolen\n");
+        assertThat(revocationsAfter(Duration.ofHours(1), alpha)).isEmpty();
+    }
+
+    @Test
+    void p3_aShorterLifetime_doesNotEndAnEntryBeforeItsCertificate() throws Exception {
+        ManagedNamespace alpha = create("alpha");
+        state.identities().revoke(ADMIN, enroll(alpha, "stolen"), "stolen");
+        ManagedNamespace shorter = alpha.withSettings(
+                NamespaceSettings.NONE.with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofMinutes(1)), clock.instant());
+
+        assertThat(revocationsAfter(Duration.ofHours(24), shorter)).contains("stolen");
+    }
+
+    @Test
+    void p3_aKeyThatAnOlderFormatHasBlocked_isListedForOneMoreLifetime() throws Exception {
+        ManagedNamespace alpha = create("alpha");
+        EnrolledKey key = new EnrolledKey(alpha.ref(), "old", IdentityName.node(1), "token", false, true, null);
+        String released = StoredRecords.toJson(key).replace(",\"ended_at\":null", "");
+        store.commit(List.of(new Change(Kind.ENROLLED_KEY, alpha.ref().key("old"), null, released)));
+        store.close();
+        open();
+
+        assertThat(state.identities().revocations().of(alpha).text()).isEqualTo("key old\n");
+        assertThat(revocationsAfter(Duration.ZERO, alpha)).isEqualTo("key old\n");
+        assertThat(revocationsAfter(Duration.ofHours(24), alpha)).isEqualTo("key old\n");
+        assertThat(revocationsAfter(Duration.ofHours(1), alpha)).isEmpty();
+    }
+
+    private EnrolledIdentity pod(ManagedNamespace namespace, int id, String key) {
+        Instant now = clock.instant();
+        EnrolledIdentity.Pod pod = new EnrolledIdentity.Pod("web-0", key, now);
+        return new EnrolledIdentity(
+                namespace.ref(), IdentityName.node(id), key, null, null, pod, null, false, null, now, now, 1, "", null);
+    }
+
+    @Test
+    void p3_aPodsFormerKeys_areListedForAnHour_unlessThePodUsesOneAgain() throws Exception {
+        ManagedNamespace alpha = create("alpha");
+        for (String key : List.of("first", "second", "third", "first")) {
+            EnrolledIdentity previous =
+                    state.identities().find(alpha.ref(), IdentityName.node(7)).orElse(null);
+            state.identities().enrollPod(previous, pod(alpha, 7, key));
+        }
+
+        assertThat(revocationsAfter(Duration.ofHours(1), alpha)).isEqualTo("key second\nkey third\n");
+        assertThat(revocationsAfter(Duration.ofMinutes(5), alpha)).isEmpty();
+        assertThat(stored(Kind.ENROLLED_KEY)).containsOnly(alpha.ref().key("first"));
+    }
+
+    @Test
+    void p3_aFullList_keepsTheRevokedKeys_andFitsIntoAnEnrollmentsReply() throws Exception {
+        ManagedNamespace alpha = create("alpha");
+        RevocationLists lists = state.identities().revocations();
+        Set<String> revoked = new HashSet<>();
+        for (int i = 0; i < RevocationLists.MAX_KEYS; i++) {
+            EnrolledKey stolen = EnrolledKey.of(pod(alpha, Integer.MAX_VALUE - i, "%043d".formatted(i)));
+            revoked.add("key " + stolen.key());
+            lists.count(stolen.asRevoked(clock.instant()), 1);
+            lists.count(
+                    EnrolledKey.of(pod(alpha, 1, "former" + i))
+                            .asReplaced(clock.instant().plusSeconds(1)),
+                    1);
+        }
+
+        String text = lists.of(alpha).text();
+        assertThat(text.lines().filter(line -> line.startsWith("key")).collect(Collectors.toSet()))
+                .isEqualTo(revoked);
+        assertThat(StoredRecords.toJson(text).length()).isLessThan(200 << 10);
     }
 
     @Test

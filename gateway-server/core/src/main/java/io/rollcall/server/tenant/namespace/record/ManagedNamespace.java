@@ -111,7 +111,12 @@ public record ManagedNamespace(String name, String id, NamespaceSettings setting
 
     /** Returns the time by which all credentials that were issued until {@code now} have expired. */
     public Instant lastExpiry(Instant now) {
-        return Comparators.max(now.plus(credentialLifetime()), issuance.longerCredentialsUntil());
+        return lastExpiry(now, credentialLifetime());
+    }
+
+    /** Like {@link #lastExpiry(Instant)}, for the credentials of identities that get the given lifetime today. */
+    public Instant lastExpiry(Instant now, Duration lifetime) {
+        return Comparators.max(now.plus(lifetime), issuance.longerCredentialsUntil());
     }
 
     /** Returns a copy with other settings. If they shorten a lifetime, it remembers when the longer credentials end. */
