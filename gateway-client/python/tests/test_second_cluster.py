@@ -61,7 +61,7 @@ class SecondClusterTest(GatewayCase):
 
     @long_form
     def test_b11_a_legacy_node_is_taken_back(self):
-        gateway = self.start(*LEASES)
+        gateway = self.start(*LEASES, *self.files.enrollment_options())
         gateway.run("backup", str(self.directory / "backup.zip"))
         legacy = GRPCGatewayClient("localhost", gateway.port, credentials=str(self.node(1)))
         self.addCleanup(legacy.shutdown)
@@ -73,6 +73,9 @@ class SecondClusterTest(GatewayCase):
         observer = self.client(3, gateway.target)
         eventually(lambda: getattr(observer.leader().leader, "id", None) == 1, "the legacy leader")
         self.assertFalse(legacy.register_node(1, "10.0.0.1", 5000, [])["is_bootstrap"], "its cluster exists")
+
+        gateway.administer(f"/{self.namespace}/reset", reason="test", epoch=1, force=True)
+        eventually(lambda: [node.id for node in observer.nodes().nodes] == [1], "the node in the next epoch")
 
     @long_form
     def test_b11_a_member_that_enrolled_after_the_backup_makes_a_new_node_wait(self):

@@ -133,8 +133,8 @@ class EligibleSession(NodeSession):
         That gateway may not know the node's cluster, and would otherwise let another node create a second one (B11).
         """
         latest = self._loop.registration
-        if not self._loop.member_of_epoch and revision.registry_id != latest.revision.registry_id:
-            self._loop.member_of_epoch = latest.epoch
+        if revision.registry_id != latest.revision.registry_id:
+            self._loop.presented_epoch = latest.epoch
 
     def report_unready(self, timeout: float) -> None:
         """Marks the member as unready (B9). Also works after ``_abandon()``. Raises GatewayError."""

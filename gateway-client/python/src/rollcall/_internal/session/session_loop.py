@@ -75,6 +75,9 @@ class SessionLoop:
         self.notifier = SessionNotifier(node_id, listener, self._thread, on_event)
         self.incarnation = _fresh_incarnation()
         self.member_of_epoch = 0
+        # An epoch that the node presents until it has registered again. Unlike a member, it still follows its namespace
+        # into a new epoch.
+        self.presented_epoch = 0
         self.is_unready = False
         self.is_address_lost = False
         self.on_address_change: Callable[[], None] = lambda: None
@@ -452,6 +455,7 @@ class SessionLoop:
             self._on_updated(self._update_replies.popleft())
         self._follow_timing(reply)
         if reply.epoch > self.registration.revision.epoch:
+            self.presented_epoch = 0
             self._register_again(has_lost_lease=False)
         else:
             self._awaits_first_heartbeat = False
@@ -488,6 +492,8 @@ class SessionLoop:
             # to refuse it: the gateway can cancel a bootstrap grant without changing the epoch, and would then accept
             # the registration.
             self._end(SessionState.EPOCH_ENDED)
+        elif cause == pb.SESSION_END_RESET:
+            self.presented_epoch = 0
         return self._state.is_terminal
 
     def _end(self, state: SessionState) -> None:
@@ -548,7 +554,7 @@ class SessionLoop:
                 metadata=description.metadata,
                 incarnation=incarnation,
                 has_disk=self.has_disk,
-                member_of_epoch=self.member_of_epoch,
+                member_of_epoch=self.member_of_epoch or self.presented_epoch,
                 joining=is_joining,
                 unready=self.is_unready and not is_joining,
                 leader_ineligible=not description.leader_eligible,
@@ -582,6 +588,7 @@ class SessionLoop:
     def _on_registered(self, registration: Registration) -> None:
         self._connected_since = time.monotonic()
         self.latest = registration
+        self.presented_epoch = 0
         self.latest_revision = registration.revision
         if not self._transition_to(SessionState.REGISTERED):
             return

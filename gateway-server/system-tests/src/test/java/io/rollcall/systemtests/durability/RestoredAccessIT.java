@@ -10,7 +10,10 @@ import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestCrls;
+import io.rollcall.server.base.config.KubernetesRule;
+import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.base.config.NodeIdRange;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.ConsoleHttp;
@@ -22,6 +25,7 @@ import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.systemtests.harness.StatsCalls;
 import io.rollcall.systemtests.harness.TenantFiles;
+import io.rollcall.testing.TestPorts;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -43,6 +47,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Takes access away in every way after a backup, restores that backup, and tries each credential. */
 class RestoredAccessIT {
+    private static final String ISSUER = "https://localhost:" + TestPorts.reserve();
+
     @TempDir
     private Path dir;
 
@@ -162,12 +168,37 @@ class RestoredAccessIT {
         ways.add(new Way("shop/node/4 stays removed", enrolled("shop", 4), () -> admin().forget("shop", node(4))));
         controls.put("a node", enrolled("shop", 5));
 
+        KubernetesRule rule = podsOf("db");
+        NamespaceSettings pods = NamespaceSettings.NONE.with(NamespaceKey.KUBERNETES, rule);
+        for (String name : List.of("pods", "no-pods", "other-pods")) {
+            admin().createNamespace(name, pods);
+        }
+        controls.put("a Kubernetes rule", admitsPods("pods", rule));
+        ways.add(new Way(
+                "no-pods: its Kubernetes rule was changed or removed",
+                admitsPods("no-pods", rule),
+                () -> admin().configure("no-pods", NamespaceSettings.NONE, NamespaceKey.KUBERNETES)));
+        KubernetesRule other = podsOf("other");
+        ways.add(new Way(
+                "other-pods: its Kubernetes rule was changed or removed",
+                admitsPods("other-pods", rule),
+                () -> admin().configure("other-pods", pods.with(NamespaceKey.KUBERNETES, other))));
+
         admin().createNamespace("rotated", NamespaceSettings.NONE);
         EnrollmentClient.Reply old = new EnrollmentClient("rotated").enroll(gateway, admin().token("rotated", 1));
         ways.add(new Way("rotated: its CA stays rotated", () -> isServed(old.connect(gateway)), () -> {
             cli().ok("namespace rotate-ca rotated --immediately --yes");
             cli().ok("namespace rotate-ca rotated --force --yes");
         }));
+    }
+
+    private static KubernetesRule podsOf(String serviceAccount) {
+        return new KubernetesRule("db", serviceAccount, "db", NodeIdRange.parse("1-5"), ISSUER, ISSUER + "/keys", "");
+    }
+
+    private Callable<Boolean> admitsPods(String namespace, KubernetesRule rule) {
+        return () ->
+                rule.equals(admin().admin().managed(namespace).orElseThrow().kubernetes());
     }
 
     private Callable<Boolean> enrolled(String namespace, int id) throws Exception {

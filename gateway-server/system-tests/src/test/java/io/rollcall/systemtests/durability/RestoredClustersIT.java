@@ -36,6 +36,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores a backup from before a running cluster was formed, and then starts a new node (B11). */
 class RestoredClustersIT {
@@ -173,6 +175,30 @@ class RestoredClustersIT {
             await("the legacy leader")
                     .until(() -> observer.leader().leader().map(Node::id).equals(Optional.of(1)));
         }
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLegacyNodeThatHasLivedThroughARestore_stillFollowsAReset(boolean isInBackup) throws Exception {
+        start("sqlite", "once", "--heartbeat-interval=1s", "--node-timeout=300s");
+        if (!isInBackup) {
+            backUp();
+        }
+        new DiscoveryNode(client(1)).joinCluster(NODE);
+        if (isInBackup) {
+            backUp();
+        }
+        restore();
+        GatewayClient observer = client(4);
+        Instant restored = Instant.now();
+        await().until(() -> observer.nodes().nodes().stream()
+                .anyMatch(node -> node.lastSeen().isAfter(restored.plusSeconds(2))));
+
+        AdminCli.at(gateway).ok("cluster reset alpha --yes --reason test --force");
+
+        await().untilAsserted(() ->
+                assertThat(observer.nodes().nodes()).extracting(Node::id).containsExactly(1));
     }
 
     @Tag("e2e")

@@ -52,6 +52,7 @@ import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs gateways from the files that {@code rollcall-gateway init} writes. */
@@ -175,6 +176,7 @@ class InitIT {
     }
 
     @Test
+    @Timeout(60) // A gateway that accepts the store keeps running.
     void aDevelopmentGateway_refusesTheStore_andChangesNothing() throws Exception {
         copy("a").start().close();
         Path data = dir.resolve("a/data");

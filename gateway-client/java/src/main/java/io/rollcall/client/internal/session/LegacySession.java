@@ -35,15 +35,14 @@ public final class LegacySession extends RegisteredSession implements DiscoveryS
     }
 
     /**
-     * Makes the node present its epoch once a heartbeat shows that the gateway was restored or has lost its data. That gateway may not
-     * know the node's cluster, and would otherwise let another node create a second one (B7, B11).
+     * Makes the node present its epoch once a heartbeat shows that the gateway was restored or has lost its data. That
+     * gateway may not know the node's cluster, and would otherwise let another node create a second one (B7, B11).
      */
     private void onReply(Revision revision, Message reply) {
         Registration latest = loop.current();
         if (reply instanceof HeartbeatResponse
-                && !loop.isMember()
                 && !revision.registryId().equals(latest.revision().registryId())) {
-            loop.setMemberOfEpoch(latest.epoch());
+            loop.presentEpoch(latest.epoch());
         }
     }
 

@@ -86,6 +86,7 @@ public final class SessionLoop {
     private volatile @Nullable Registration registration;
     private volatile long incarnation;
     private volatile long memberOfEpoch;
+    private volatile long presentedEpoch;
     private volatile boolean isJoining;
     private volatile boolean isUnready;
     private volatile boolean isLockedOut;
@@ -338,6 +339,7 @@ public final class SessionLoop {
         if (!reply.getStatus().equals("acknowledged")) {
             handleNotFound(reply);
         } else if (reply.getEpoch() > latest.epoch()) {
+            presentedEpoch = 0;
             registerAgain();
         } else {
             awaitsFirstHeartbeat = false;
@@ -443,6 +445,7 @@ public final class SessionLoop {
                 if (memberOfEpoch != 0) {
                     end(SessionState.EPOCH_ENDED);
                 } else {
+                    presentedEpoch = 0;
                     registerAgain();
                 }
             }
@@ -561,7 +564,7 @@ public final class SessionLoop {
                 .addAllCapabilities(details.capabilities())
                 .putAllMetadata(details.metadata())
                 .setIncarnation(incarnation)
-                .setMemberOfEpoch(memberOfEpoch)
+                .setMemberOfEpoch(isMember() ? memberOfEpoch : presentedEpoch)
                 .setJoining(joining)
                 .setUnready(isUnready && !joining)
                 .setLeaderIneligible(!isLeaderEligible)
@@ -580,6 +583,7 @@ public final class SessionLoop {
     private void onRegistered(Registration newRegistration) {
         connectedSince = scheduler.nanoTime();
         registration = newRegistration;
+        presentedEpoch = 0;
         if (!transitionTo(SessionState.REGISTERED)) {
             return;
         }
@@ -715,6 +719,14 @@ public final class SessionLoop {
 
     public void setMemberOfEpoch(long epoch) {
         memberOfEpoch = epoch;
+    }
+
+    /**
+     * Makes the node present an epoch until it has registered again. Unlike a member, it still follows its namespace
+     * into a new epoch.
+     */
+    void presentEpoch(long epoch) {
+        presentedEpoch = epoch;
     }
 
     boolean isMember() {
