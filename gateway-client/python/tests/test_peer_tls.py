@@ -201,6 +201,12 @@ class TransportTests:
         self.await_response(self.link(tls, 2, self.serve(self.tls(self.enroll("node/2")))), b"1")
         self.assert_refused(revoked, 1, port, identity="revoked or replaced")
 
+    def test_p3_a_program_that_starts_after_a_revocation_refuses_the_key_at_once(self):
+        first, second = self.enroll("node/1"), self.enroll("node/2")
+        stolen_port = self.serve(self.tls(self.copy(second)))
+        self.gateway.administer(f"/{self.name}/revoke-nodes", nodes=["2"], reason="stolen")
+        self.assert_refused(self.tls(first), 2, stolen_port, handshake="revoked or replaced")
+
     def test_a_shared_ca_admits_no_other_namespace_or_trust_domain(self):
         first = self.issue(1)
         port = self.serve(self.tls(first))

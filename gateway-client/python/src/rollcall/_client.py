@@ -156,10 +156,13 @@ class GatewayClient:
         """Returns an object that secures connections between nodes with mutual TLS.
 
         The object uses this client's certificate, and trusts the namespace's CAs in ``bundle.pem`` beside that
-        certificate. This method does not contact the gateway. Raises CredentialsError if ``bundle.pem`` is missing or
-        invalid. Keep the client open while you use the object, because the client renews enrolled credentials.
+        certificate. In an enrolled client, the first call waits up to two seconds for the gateway's current list of
+        revoked keys. Raises CredentialsError if ``bundle.pem`` is missing or invalid. Keep the client open while you
+        use the object, because the client renews enrolled credentials.
         """
         self._connections.require_own_process()
+        if self._update_check is not None:
+            self._update_check.fetch_revocations_once()
         return PeerTls(PeerFiles(self._connections.credentials, self._connections.identity))
 
     def register(

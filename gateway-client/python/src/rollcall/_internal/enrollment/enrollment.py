@@ -204,6 +204,8 @@ def _needs_token(
         return True
     if directory.is_writable() and (directory.damage() or renewed.supersedes(directory.require_current())):
         directory.install(renewed.files, renewed.state, renewed.revocations)
+    elif directory.is_writable() and renewed.revocations is not None:
+        directory.store_revocations(renewed.revocations)
     return False
 
 

@@ -7,7 +7,7 @@ import threading
 import time
 from typing import Callable, Optional, Union
 
-from rollcall._errors import GatewayError
+from rollcall._errors import CredentialsError, GatewayError
 from rollcall._internal.concurrent.backoff import jitter
 from rollcall._internal.connection.calls import HEALTH_CHECK, Calls, DueCheck
 from rollcall._internal.connection.diagnosis import accepts_connections
@@ -19,6 +19,7 @@ from .renewal import Renewal
 
 _log = logging.getLogger("rollcall")
 _INTERVAL = (30.0, 45.0)
+_FETCH_TIMEOUT = 2.0
 # How many seconds earlier than planned a heartbeat may carry a check. Without this limit, a node with a long heartbeat
 # interval would check in each of its extra heartbeats, such as those that follow its updates.
 _MAX_LEAD = 20.0
@@ -53,6 +54,7 @@ class UpdateCheck:
     def __init__(self, renewal: Renewal, calls: Calls) -> None:
         self._renewal = renewal
         self._calls = calls
+        self._needs_fetch = True
         self._timeouts = 0
         self._missed_checks = 0
         self._next_renewal = _FIRST_RENEWAL
@@ -76,6 +78,23 @@ class UpdateCheck:
             return None
         sha256 = revocations_sha256(self._renewal.directory.path)
         return DueCheck(version, sha256, lambda answer: self._on_heartbeat_answer(version, answer))
+
+    def fetch_revocations_once(self) -> None:
+        """Brings the list of revoked keys up to date, for a program that may end before its first check.
+
+        Blocks for at most two seconds, and keeps the stored list if no gateway answers, or if another process maintains
+        the directory.
+        """
+        needs_fetch, self._needs_fetch = self._needs_fetch, False
+        if not needs_fetch or self._renewal.closed.is_set() or not self._renewal.is_possible():
+            return
+        request = pb.HealthCheckRequest(revocations_sha256=revocations_sha256(self._renewal.directory.path))
+        try:
+            reply = self._calls.call(HEALTH_CHECK, request, min(_FETCH_TIMEOUT, self._calls.timeout))
+            if reply.HasField("revocations"):
+                self._renewal.directory.store_revocations(reply.revocations)
+        except (GatewayError, CredentialsError) as e:
+            _log.info("Using the stored list of revoked keys until the next check: %s", e)
 
     def _on_heartbeat_answer(self, version: str, answer: _Answer) -> None:
         self._due_at = math.inf

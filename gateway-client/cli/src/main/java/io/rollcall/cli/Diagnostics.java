@@ -13,6 +13,7 @@ import io.rollcall.client.NodeSession;
 import io.rollcall.client.Stats;
 import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.client.internal.enrollment.EnrollmentState;
+import io.rollcall.client.internal.enrollment.RevocationFile;
 import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import io.rollcall.net.LocalMachine;
@@ -126,6 +127,11 @@ final class Diagnostics implements AutoCloseable {
                     .orElse(chain.get(0));
         } catch (IOException | PemException e) {
             return Finding.failure("certificate", "cannot read " + file + ": " + e.getMessage());
+        }
+        try {
+            new RevocationFile(file.toAbsolutePath().resolveSibling("")).read();
+        } catch (CredentialsException e) {
+            return Finding.failure("certificate", "TLS between nodes cannot start: " + e.getMessage());
         }
         Instant notBefore = certificate.getNotBefore().toInstant();
         Instant expiresAt = certificate.getNotAfter().toInstant();

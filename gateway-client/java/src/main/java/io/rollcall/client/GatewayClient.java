@@ -34,7 +34,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -71,18 +71,22 @@ public final class GatewayClient implements AutoCloseable {
     private final ClientContext context;
     private final Reads reads;
     private final Runnable stopRenewals;
-    private final Supplier<PeerTls> peerTls;
+    private final Function<GatewayClient, PeerTls> peerTls;
     private final CopyOnWriteArrayList<ClusterMember> members = new CopyOnWriteArrayList<>();
     private final CopyOnWriteArrayList<WatchLoop> watches = new CopyOnWriteArrayList<>();
 
     GatewayClient(SpiffeId identity, ChannelPool pool, CallLimits limits) {
-        this(identity, pool, limits, () -> {}, () -> {
+        this(identity, pool, limits, () -> {}, owner -> {
             throw new IllegalStateException("peer TLS needs credentials, but this client connects in plain text");
         });
     }
 
     GatewayClient(
-            SpiffeId identity, ChannelPool pool, CallLimits limits, Runnable stopRenewals, Supplier<PeerTls> peerTls) {
+            SpiffeId identity,
+            ChannelPool pool,
+            CallLimits limits,
+            Runnable stopRenewals,
+            Function<GatewayClient, PeerTls> peerTls) {
         this.peerTls = peerTls;
         this.stopRenewals = stopRenewals;
         this.identity = identity;
@@ -109,13 +113,14 @@ public final class GatewayClient implements AutoCloseable {
 
     /**
      * Returns the mutual TLS configuration for direct connections between this process and the nodes of its namespace.
-     * The namespace's CAs are read from {@code bundle.pem}, in the same directory as the client's certificate.
+     * The namespace's CAs are read from {@code bundle.pem}, in the same directory as the client's certificate. In an
+     * enrolled client, the first call waits up to two seconds for the gateway's current list of revoked keys.
      *
      * @throws CredentialsException if {@code bundle.pem} cannot be used, or if this client is a node whose certificate
      *     does not permit use by a TLS server
      */
     public PeerTls peerTls() {
-        return peerTls.get();
+        return peerTls.apply(this);
     }
 
     /**

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -326,7 +327,7 @@ public final class GatewayClientBuilder {
         Supplier<TlsDialer> latest = reloading(files, () -> reader.apply(files).requireIdentity(identity));
         AtomicReference<TlsDialer> active = new AtomicReference<>(first);
         Supplier<TlsDialer> dialers = () -> active.updateAndGet(current -> preferValid(latest.get(), current));
-        Supplier<PeerTls> peerTls = () -> PeerTls.read(files.certificate(), dialers);
+        Function<GatewayClient, PeerTls> peerTls = owner -> PeerTls.read(files.certificate(), dialers);
         return new GatewayClient(identity, pool(targets, identity, files, dialers::get), limits, () -> {}, peerTls);
     }
 
@@ -374,11 +375,17 @@ public final class GatewayClientBuilder {
         // Reconnect after each renewal. A client notices new files only when it makes a call, and a client with just an
         // idle watch makes none.
         renewer.start(state -> pool.reconnectIfCredentialsChanged(), false);
-        Supplier<PeerTls> peerTls =
-                () -> PeerTls.read(files.certificate(), () -> dialers.get().tls());
+        RevocationFile revocations = new RevocationFile(directory.path());
+        AtomicBoolean needsFetch = new AtomicBoolean(true);
+        Function<GatewayClient, PeerTls> peerTls = owner -> {
+            if (needsFetch.getAndSet(false)) {
+                revocations.fetch(owner);
+            }
+            return PeerTls.read(files.certificate(), () -> dialers.get().tls());
+        };
         GatewayClient client = new GatewayClient(identity, pool, limits, renewer::close, peerTls);
-        UpdateCheck updates = renewer.checkForUpdates(
-                new RevocationFile(directory.path()), (state, sha256) -> UpdateCheck.report(client, state, sha256));
+        UpdateCheck updates =
+                renewer.checkForUpdates(revocations, (state, sha256) -> UpdateCheck.report(client, state, sha256));
         GatewayChannel.contextOf(client.channel()).setUpdateChecks(updates);
         return client;
     }

@@ -32,7 +32,7 @@ public record HealthService(
         }
         NamespaceRegistry namespace = registry.of(CurrentCall.caller().namespace());
         String installed = request.getEnrollmentVersion();
-        if (installed.isEmpty() && !readiness.acceptsWrites(namespace)) {
+        if (installed.isEmpty() && request.getRevocationsSha256().isEmpty() && !readiness.acceptsWrites(namespace)) {
             // This gateway can neither apply nor forward the namespace's writes. Fail the health check so that clients
             // do not pick this gateway, where their registration would fail.
             throw NamespaceRegistry.notOwner();
@@ -44,10 +44,9 @@ public record HealthService(
                 .setVersion(Version.current());
         if (!installed.isEmpty() && rollout.isPresent()) {
             response.addAllRenewalAddresses(rollout.get().check(CurrentCall.caller(), installed));
-            rollout.get()
-                    .changedRevocations(CurrentCall.caller(), request.getRevocationsSha256())
-                    .ifPresent(response::setRevocations);
         }
+        rollout.flatMap(it -> it.changedRevocations(CurrentCall.caller(), request.getRevocationsSha256()))
+                .ifPresent(response::setRevocations);
         Replies.send(reply, response.build());
     }
 }

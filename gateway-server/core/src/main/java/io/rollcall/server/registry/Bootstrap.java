@@ -126,9 +126,12 @@ public record Bootstrap(
         return bootstrapNode != null && bootstrapNode.node().equals(node);
     }
 
-    /** Returns the open state of the following epoch. */
+    /**
+     * Returns the open state of the following epoch. It keeps the listed members until a new cluster starts, because
+     * the same machines usually form that cluster, so their IDs must stay reserved (E1).
+     */
     Bootstrap next() {
-        return open(Math.addExact(epoch, 1));
+        return new Bootstrap(Math.addExact(epoch, 1), null, false, false, null, listedMembers, null);
     }
 
     /** Returns the state of a cluster that an unknown node has bootstrapped without this registry. */

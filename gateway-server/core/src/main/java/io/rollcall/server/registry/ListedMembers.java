@@ -41,7 +41,8 @@ final class ListedMembers {
 
     /** Returns whether the cluster has a list, and that list lacks the node. */
     static boolean omit(Bootstrap bootstrap, NodeId node) {
-        return bootstrap.listedMembers() != null
+        return bootstrap.isInitiated()
+                && bootstrap.listedMembers() != null
                 && !parse(bootstrap.listedMembers()).contains(node.value());
     }
 

@@ -32,6 +32,8 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -100,6 +102,7 @@ class RestoredAccessIT {
             for (Way way : ways) {
                 way.takeAway().execute();
             }
+            cli().ok("namespace configure shop --set credential-lifetime=3d");
             cli().ok("namespace delete gone --force --yes");
             cli().ok("team delete ml --yes");
         }
@@ -131,6 +134,10 @@ class RestoredAccessIT {
                     .singleElement()
                     .asString()
                     .contains("CA kept");
+            Instant now = gateway.clock().instant();
+            assertThat(admin().admin().managed("shop").orElseThrow().lastExpiry(now))
+                    .as("the time until which peers refuse a revoked key")
+                    .isAfter(now.plus(Duration.ofDays(2)));
             assertThatTheRevokedNodeLeavesTheList();
         }
     }

@@ -6,6 +6,7 @@ import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.base.config.NodeIdRange;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.tenant.jointoken.JoinTokenOptions;
+import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -24,7 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 class MemberIdsIT {
     @Test
     void e1_aTokenWithoutARange_givesANewKeyNoListedId(@TempDir Path dir) throws Exception {
-        try (EnrollingGateway admin = EnrollingGateway.start(GatewayBuilder.in(dir))) {
+        try (EnrollingGateway admin =
+                EnrollingGateway.start(GatewayBuilder.in(dir).options(AdminCli.TOKEN_OPTION))) {
             InProcessGateway gateway = admin.gateway();
             String namespace = admin.newNamespace();
             JoinToken plain = admin.token(namespace, 100);
@@ -54,6 +56,11 @@ class MemberIdsIT {
                             .identity())
                     .as("a requested ID that is not listed")
                     .isEqualTo("node/9");
+
+            AdminCli.at(gateway).ok("cluster reset " + namespace + " --force --yes --reason test");
+            assertThat(new EnrollmentClient(namespace).enroll(gateway, plain).identity())
+                    .as("the next free ID after a reset")
+                    .isEqualTo("node/6");
 
             admin.forget(namespace, IdentityName.node(1));
             assertThat(first.enroll(gateway, plain).identity())

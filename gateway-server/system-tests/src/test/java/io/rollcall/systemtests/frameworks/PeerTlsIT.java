@@ -328,9 +328,9 @@ class PeerTlsIT {
             admin.forget(namespace, IdentityName.node(2));
         }
         PeerTls newcomer = enroll(namespace, loss.equals("revoked") ? "node/3" : "node/2", "newcomer");
-        Enrollment.in(dir.resolve("member"), JvmSetup.TIMEOUT).renewAt(List.of());
+        PeerTls restarted = read(dir.resolve("member"));
 
-        for (PeerTls peer : List.of(member, read(dir.resolve("member")), newcomer)) {
+        for (PeerTls peer : List.of(member, restarted, newcomer)) {
             assertThatThrownBy(() -> connect(thief.sslContext(), peer.sslContext()))
                     .hasMessageContaining("node/2 has presented a key that was revoked or replaced");
             assertThatThrownBy(() -> connect(peer.sslContext(), thief.sslContext()))

@@ -255,6 +255,8 @@ public final class Enrollment {
             if (isWritable()
                     && (reply.supersedes(state, clock.instant()) || !podToken.equals(state.kubernetesToken()))) {
                 install(reply, state.joinTokenId(), podToken);
+            } else if (isWritable()) {
+                reply.revocations().ifPresent(new RevocationFile(directory.path())::store);
             }
             return new EnrollmentResult(directory.state(), false, Optional.empty());
         } catch (EnrollmentException e) {

@@ -125,9 +125,7 @@ public final class Rollout {
      * key that the client has received from another gateway.
      */
     Optional<RevocationList> revocations(ManagedNamespace namespace) {
-        return freshness.age().isZero()
-                ? Optional.of(state.identities().revocations().of(namespace))
-                : Optional.empty();
+        return freshness.age().isZero() ? Optional.of(state.revocations(namespace)) : Optional.empty();
     }
 
     /**

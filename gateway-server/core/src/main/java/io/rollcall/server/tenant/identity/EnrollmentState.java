@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.identity;
 
+import io.rollcall.protocol.RevocationList;
 import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.trust.TrustPolicies;
 import io.rollcall.server.base.BasePart;
@@ -86,6 +87,11 @@ public record EnrollmentState(
                 .find(namespace)
                 .flatMap(managed -> identities.find(managed.ref(), name))
                 .map(renewals::withLastRenewal);
+    }
+
+    /** Returns the keys that the namespace's nodes must refuse among themselves. Never blocks. */
+    public RevocationList revocations(ManagedNamespace namespace) {
+        return identities.revocations().of(namespace, renewals.restoredAt());
     }
 
     /** Describes the machine that has a node's ID. Never blocks. */

@@ -102,7 +102,7 @@ public final class Identities {
         }
     }
 
-    public RevocationLists revocations() {
+    RevocationLists revocations() {
         return revocations;
     }
 

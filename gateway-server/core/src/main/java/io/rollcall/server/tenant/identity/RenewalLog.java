@@ -38,6 +38,10 @@ public final class RenewalLog {
         this.identities = identities;
     }
 
+    Instant restoredAt() {
+        return restoredAt;
+    }
+
     /** Records that a CA has just signed credentials for the stored identity. Never blocks. */
     public void renewed(EnrolledIdentity stored, Instant now, int authority) {
         EnrolledIdentity renewed = stored.renewed(now, authority);

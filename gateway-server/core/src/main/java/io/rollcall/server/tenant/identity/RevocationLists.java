@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * replaced key is listed until its certificates have expired. A list depends only on the stored records and on the
  * current minute, so all gateways agree on it. Thread-safe, and reads only memory.
  */
-public final class RevocationLists {
+final class RevocationLists {
     /** The limit keeps an enrollment's reply, which contains the list, below the 256 KiB that clients accept. */
     static final int MAX_KEYS = 3_000;
 
@@ -93,7 +93,8 @@ public final class RevocationLists {
         }
     }
 
-    public RevocationList of(ManagedNamespace namespace) {
+    /** @param restoredAt when the store was last restored from a backup */
+    RevocationList of(ManagedNamespace namespace, Instant restoredAt) {
         if (!entries.containsKey(namespace.ref())) {
             return RevocationList.EMPTY;
         }
@@ -102,11 +103,11 @@ public final class RevocationLists {
                         namespace.ref(),
                         (ref, cached) -> cached != null && cached.minute().equals(minute)
                                 ? cached
-                                : new Cached(minute, build(namespace, minute)))
+                                : new Cached(minute, build(namespace, minute, restoredAt)))
                 .list();
     }
 
-    private RevocationList build(ManagedNamespace namespace, Instant now) {
+    private RevocationList build(ManagedNamespace namespace, Instant now, Instant restoredAt) {
         Ref ref = namespace.ref();
         // If there are too many keys, those that pods have left behind must not displace a stolen one.
         Comparator<Entry> importance = Comparator.comparing(Entry::isRevoked)
@@ -121,11 +122,18 @@ public final class RevocationLists {
                 .limit(MAX_KEYS)
                 .toList();
         List<Integer> nodeIds = listed.stream()
-                .filter(entry ->
-                        entry.isRevoked() && acceptedKey(ref, entry.identity()).isEmpty())
+                .filter(entry -> entry.isRevoked() && isWithoutSuccessor(ref, entry, restoredAt))
                 .flatMap(entry -> entry.identity().nodeId().stream().boxed())
                 .toList();
         return RevocationList.of(listed.stream().map(Entry::key).toList(), nodeIds);
+    }
+
+    /** A restore may have lost the record of a machine that has received the ID, and that is still running. */
+    private boolean isWithoutSuccessor(Ref namespace, Entry entry, Instant restoredAt) {
+        return identities
+                .apply(namespace, entry.identity())
+                .map(holder -> holder.revocation() != null)
+                .orElse(entry.endedAt() == null || entry.endedAt().isAfter(restoredAt));
     }
 
     private Optional<String> acceptedKey(Ref namespace, IdentityName name) {

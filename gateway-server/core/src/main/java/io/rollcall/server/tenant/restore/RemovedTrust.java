@@ -55,7 +55,8 @@ record RemovedTrust(CarryOver carryOver) {
     }
 
     private ManagedNamespace ofManaged(ManagedNamespace backedUp, ManagedNamespace later) {
-        ManagedNamespace result = backedUp;
+        // Peers must refuse a revoked key for as long as its certificate lasts, which the backup may not know (P3).
+        ManagedNamespace result = backedUp.withCredentialsOf(later, carryOver.now());
         if (!carryOver.isLater()) {
             return result;
         }

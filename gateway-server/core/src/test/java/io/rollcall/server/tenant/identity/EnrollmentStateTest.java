@@ -186,7 +186,7 @@ class EnrollmentStateTest {
     private String revocationsAfter(Duration time, ManagedNamespace namespace) {
         clock.advance(time);
         state.prune();
-        return state.identities().revocations().of(namespace).text();
+        return state.revocations(namespace).text();
     }
 
     @Test
@@ -223,6 +223,24 @@ class EnrollmentStateTest {
     }
 
     @Test
+    void p3_aRestoredLifetime_doesNotEndAnEntryBeforeItsCertificate_andALostSuccessorKeepsItsId() throws Exception {
+        ManagedNamespace backedUp = create("alpha");
+        ManagedNamespace later = backedUp.withSettings(
+                NamespaceSettings.NONE.with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofDays(3)), clock.instant());
+        EnrolledIdentity stolen = enroll(later, "stolen");
+        state.identities().revoke(ADMIN, stolen, "stolen");
+        state.identities().forget(ADMIN, state.identity("alpha", stolen.name()).orElseThrow());
+        Instant restoredAt = clock.instant();
+        clock.advance(Duration.ofDays(3));
+
+        assertThat(state.identities()
+                        .revocations()
+                        .of(backedUp.withCredentialsOf(later, restoredAt), restoredAt)
+                        .text())
+                .isEqualTo("key stolen\n");
+    }
+
+    @Test
     void p3_aKeyThatAnOlderFormatHasBlocked_isListedForOneMoreLifetime() throws Exception {
         ManagedNamespace alpha = create("alpha");
         EnrolledKey key = new EnrolledKey(alpha.ref(), "old", IdentityName.node(1), "token", false, true, null);
@@ -231,7 +249,7 @@ class EnrollmentStateTest {
         store.close();
         open();
 
-        assertThat(state.identities().revocations().of(alpha).text()).isEqualTo("key old\n");
+        assertThat(state.revocations(alpha).text()).isEqualTo("key old\n");
         assertThat(revocationsAfter(Duration.ZERO, alpha)).isEqualTo("key old\n");
         assertThat(revocationsAfter(Duration.ofHours(24), alpha)).isEqualTo("key old\n");
         assertThat(revocationsAfter(Duration.ofHours(1), alpha)).isEmpty();
@@ -273,7 +291,7 @@ class EnrollmentStateTest {
                     1);
         }
 
-        String text = lists.of(alpha).text();
+        String text = state.revocations(alpha).text();
         assertThat(text.lines().filter(line -> line.startsWith("key")).collect(Collectors.toSet()))
                 .isEqualTo(revoked);
         assertThat(StoredRecords.toJson(text).length()).isLessThan(200 << 10);

@@ -127,6 +127,14 @@ public record ManagedNamespace(String name, String id, NamespaceSettings setting
         return isShorter ? next.with(authorities(), lastExpiry(now), issuance.closingSince()) : next;
     }
 
+    /** Returns a copy that also remembers when the credentials end that a later version of it has issued. */
+    public ManagedNamespace withCredentialsOf(ManagedNamespace later, Instant now) {
+        Instant until = Comparators.max(
+                issuance.longerCredentialsUntil(),
+                later.withSettings(settings, now).issuance.longerCredentialsUntil());
+        return with(authorities(), until, issuance.closingSince());
+    }
+
     public ManagedNamespace withAuthorities(List<Authority> changed) {
         return with(changed, issuance.longerCredentialsUntil(), issuance.closingSince());
     }
