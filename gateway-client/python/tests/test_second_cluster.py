@@ -75,7 +75,7 @@ class SecondClusterTest(GatewayCase):
         self.assertFalse(legacy.register_node(1, "10.0.0.1", 5000, [])["is_bootstrap"], "its cluster exists")
 
         gateway.administer(f"/{self.namespace}/reset", reason="test", epoch=1, force=True)
-        eventually(lambda: [node.id for node in observer.nodes()] == [1], "the node in the next epoch")
+        eventually(lambda: (1, 2) in [(node.id, node.epoch) for node in observer.nodes()], "the node in the next epoch")
 
     @long_form
     def test_b11_a_member_that_enrolled_after_the_backup_makes_a_new_node_wait(self):

@@ -198,7 +198,7 @@ class RestoredClustersIT {
         AdminCli.at(gateway).ok("cluster reset alpha --yes --reason test --force");
 
         await().untilAsserted(() ->
-                assertThat(observer.nodes().nodes()).extracting(Node::id).containsExactly(1));
+                assertThat(observer.nodes().nodes()).extracting(Node::epoch).containsExactly(2L));
     }
 
     @Tag("e2e")
