@@ -156,6 +156,16 @@
       </dependency>
       <dependency>
         <groupId>io.rollcall</groupId>
+        <artifactId>rollcall-yaml</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.yaml</groupId>
+        <artifactId>snakeyaml</artifactId>
+        <version>2.5</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rollcall</groupId>
         <artifactId>rollcall-admin-ui</artifactId>
         <version>${project.version}</version>
       </dependency>

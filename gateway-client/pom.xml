@@ -15,6 +15,7 @@
   <modules>
     <module>bom</module>
     <module>common</module>
+    <module>yaml</module>
     <module>java</module>
     <module>shaded</module>
     <module>testing</module>

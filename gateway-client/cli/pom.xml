@@ -107,6 +107,10 @@
       <groupId>com.fasterxml.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.rollcall</groupId>
+      <artifactId>rollcall-yaml</artifactId>
+    </dependency>
     <!-- Discard the client library's log, because the command-line client prints its own messages. -->
     <dependency>
       <groupId>org.slf4j</groupId>

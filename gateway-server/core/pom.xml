@@ -125,8 +125,8 @@
       <artifactId>jackson-datatype-jsr310</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.dataformat</groupId>
-      <artifactId>jackson-dataformat-yaml</artifactId>
+      <groupId>io.rollcall</groupId>
+      <artifactId>rollcall-yaml</artifactId>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>

@@ -93,6 +93,32 @@ def interruptible(*command: str) -> List[str]:
     return [sys.executable, "-c", program, *command]
 
 
+def unchecked_text(test):
+    """Makes the client send any text in a test, so that the gateway refuses it, as one of another version could."""
+    return mock.patch("rollcall._description.UNPRINTABLE", re.compile("(?!)"))(test)
+
+
+def cases(section):
+    """Runs the decorated test once for each row of a section of client-cases.txt.
+
+    The row's cells are the arguments, and "-" becomes None.
+    """
+    text = (ROOT / "gateway-client" / "client-cases.txt").read_text()
+    lines = text.split(f"\n[{section}]\n")[1].split("\n\n")[0].splitlines()
+    rows = [[cell.strip() for cell in line.split("|")] for line in lines if not line.startswith("#")]
+
+    def decorate(test):
+        @functools.wraps(test)
+        def run(self):
+            for row in rows:
+                with self.subTest(row), contextlib.ExitStack() as self.resources:
+                    test(self, *(None if cell == "-" else cell for cell in row))
+
+        return run
+
+    return decorate
+
+
 def eventually(condition: Callable[[], object], description: str, seconds: float = TIMEOUT) -> None:
     """Waits until the condition is true, and fails the test if that takes longer than the given time."""
     deadline = time.monotonic() + seconds

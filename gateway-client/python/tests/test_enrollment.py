@@ -21,6 +21,7 @@ from harness import (
     Gateway,
     GatewayCase,
     await_heartbeats,
+    cases,
     e2e,
     eventually,
     long_form,
@@ -30,7 +31,6 @@ from rollcall import EnrollmentError, EpochFile, GatewayClient, GatewayError, Se
 from rollcall._internal.enrollment.node_key import generate_key
 from test_renewal import edit_state, make_due, renew_now
 from test_sessions import RecordingListener
-from test_shared_cases import cases
 
 
 def contents(directory):

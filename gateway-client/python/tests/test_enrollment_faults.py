@@ -277,7 +277,7 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
 
     def test_foreign_files_are_never_overwritten(self):
         self.directory.mkdir()
-        for name, message in (("cert.pem", "already contains cert.pem"), ("key.pem", "expected: a P-256 key")):
+        for name, message in (("cert.pem", "already contains cert.pem"), ("key.pem", "contains no private key")):
             (self.directory / name).write_text("foreign")
             self.assert_fails(message, error=CredentialsError)
             self.assertEqual({name: "foreign"}, {path.name: path.read_text() for path in self.directory.iterdir()})

@@ -9,11 +9,10 @@ import sys
 from unittest import mock
 
 from fake_enrollment import with_addresses
-from harness import TIMEOUT, GatewayCase, e2e, eventually, untrusted_files
+from harness import TIMEOUT, GatewayCase, cases, e2e, eventually, untrusted_files
 from rollcall import CredentialsError, EnrollmentError, GatewayClient, GatewayError, aio, enroll
 from rollcall._internal.enrollment import environment
 from rollcall.legacy import GRPCGatewayClient, GRPCGatewayDiscoveryMixin
-from test_shared_cases import cases
 
 
 @e2e

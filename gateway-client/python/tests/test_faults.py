@@ -13,7 +13,7 @@ import subprocess
 import threading
 from unittest import mock
 
-from harness import TIMEOUT, GatewayCase, await_heartbeats, eventually, needs, untrusted_files
+from harness import TIMEOUT, GatewayCase, await_heartbeats, eventually, needs, unchecked_text, untrusted_files
 from rollcall import GatewayClient, GatewayError, SessionState
 from test_sessions import RecordingListener
 
@@ -129,9 +129,10 @@ class FaultTest(GatewayCase):
             self.client(1, self.shared().target).evict(2)
         self.assertTrue(raised.exception._needs_intervention)
 
+    @unchecked_text
     def test_invalid_argument_error_names_the_field(self):
         with self.assertRaisesRegex(GatewayError, "INVALID_ARGUMENT.*metadata values") as raised:
-            self.client(1, self.shared().target).register("10.0.0.1", 5000, metadata={"unassigned": "\uffff"})
+            self.client(1, self.shared().target).register("10.0.0.1", 5000, metadata={"override": "\u202e"})
         self.assertTrue(raised.exception._needs_intervention)
 
     @mock.patch(

@@ -15,7 +15,7 @@ from dataclasses import replace
 from pathlib import Path
 from unittest import mock
 
-from harness import ROOT, SHORT_LEASES, TIMEOUT, GatewayCase, eventually, long_form, needs
+from harness import ROOT, SHORT_LEASES, TIMEOUT, GatewayCase, eventually, long_form, needs, unchecked_text
 from rollcall import EpochEndedError, EpochFile, GatewayError, LeaderConflict, SessionState, aio
 from rollcall._internal.connection.calls import GET_STATS, REPORT_READY, UPDATE_LEADER
 from rollcall._internal.session.session_loop import SessionLoop
@@ -418,8 +418,9 @@ class MemberTest(GatewayCase):
         self.assertEqual(([], [1]), (refusals, [node.id for node in view.ready_members]))
         self.assertFalse(member.has_ended(start))
 
+    @unchecked_text
     def test_waiting_call_fails_if_the_first_registration_is_refused_or_the_member_is_closed(self):
-        with self.client(1, self.gateway.target).join("10.0.0.1", 5000, metadata={"unassigned": "\uffff"}) as invalid:
+        with self.client(1, self.gateway.target).join("10.0.0.1", 5000, metadata={"override": "\u202e"}) as invalid:
             self.assertRaisesRegex(GatewayError, "INVALID_ARGUMENT.*metadata values", invalid.wait_for_start)
             self.assertRaisesRegex(ValueError, "term: 0", invalid.report_leader, 1, term=0)
             self.assertRaisesRegex(ValueError, "leader_id: -1", invalid.report_leader, -1)

@@ -88,7 +88,7 @@ class CredentialsTest(unittest.TestCase):
     def test_tls_receives_only_the_certificates_that_were_checked(self):
         credentials = NodeCredentials.from_directory(self.directory)
         before = credentials._read()
-        other = (self.files.certs / "beta" / "ca.pem").read_text().replace("CERTIFICATE", "X509 CERTIFICATE")
+        other = "".join(f"# {line}\n" for line in (self.files.certs / "beta" / "ca.pem").read_text().splitlines())
         for path in (credentials.certificate, credentials.ca_certificates):
             path.write_text(path.read_text() + other)
         self.assertEqual(before, credentials._read())
@@ -104,7 +104,7 @@ class CredentialsTest(unittest.TestCase):
         config.write_text("[req]\nstring_mask=pkix\n")  # This mask encodes the name as a BMPString.
         request = ("req", "-x509", "-config", config, "-utf8", "-subj", "/CN=Zürich", "-nodes", "-keyout", "-")
         for kind in (["rsa:2048"], ["ed25519"], ["ec", "-pkeyopt", "ec_paramgen_curve:P-384"]):
-            (certificate,) = certificates(openssl(*request, "-newkey", *kind))
+            (certificate,) = certificates(openssl(*request, "-newkey", *kind).encode())
             self.assertEqual("Zürich", certificate.issuer)
             key = openssl("x509", "-noout", "-pubkey", text=certificate.pem)
             self.assertEqual(base64.b64decode(key.split("-----")[2]), certificate.public_key_info)
@@ -169,9 +169,9 @@ class CredentialsTest(unittest.TestCase):
 
     def test_error_names_a_file_with_invalid_content(self):
         for name, expected in (
-            ("cert.pem", "does not contain a certificate"),
-            ("ca.pem", "does not contain a certificate"),
-            ("key.pem", "does not match"),
+            ("cert.pem", "contains no certificate"),
+            ("ca.pem", "contains no certificate"),
+            ("key.pem", "contains no private key"),
             ("token.jwt", "does not contain a token"),
         ):
             with self.subTest(name):

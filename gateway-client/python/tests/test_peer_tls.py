@@ -268,7 +268,7 @@ class TransportTests:
         tls = self.tls(directory)
         port = self.serve(tls)
         for reason, change in (
-            ("does not contain a certificate", lambda: (directory / "bundle.pem").write_text("")),
+            ("contains no certificate", lambda: (directory / "bundle.pem").write_text("")),
             ("cannot change its identity", lambda: shutil.copytree(self.issue(2), directory, dirs_exist_ok=True)),
             ("does not match", lambda: shutil.copy(self.issue(1) / "cert.pem", directory)),
             ("expired", lambda: shutil.copytree(self.issue(1, lifetime=-60), directory, dirs_exist_ok=True)),

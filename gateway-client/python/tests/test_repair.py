@@ -15,12 +15,11 @@ from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.serialization import Encoding, load_pem_private_key
 
 from fake_enrollment import with_addresses
-from harness import LONG, TIMEOUT, GatewayCase, long_form
+from harness import LONG, TIMEOUT, GatewayCase, cases, long_form
 from rollcall import CredentialsError, GatewayClient, GatewayError, enroll
 from test_enrollment import crash_at
 from test_enrollment_faults import read_only
 from test_renewal import edit_state, renew_now
-from test_shared_cases import cases
 
 LINKS = ("cert.pem", "token.jwt", "ca.pem", "bundle.pem", "enrollment.json")
 NODE = 7

@@ -9,13 +9,12 @@ from pathlib import Path
 from unittest import mock
 
 from fake_gateway import FakeGateway
-from harness import TIMEOUT, e2e, untrusted_files
+from harness import TIMEOUT, cases, e2e, untrusted_files
 from rollcall import CredentialsError, EnrollmentError, EpochFile, GatewayClient, enroll
 from rollcall._internal.credentials.files import read_file
 from test_enrollment_faults import FakeEnrollmentCase, read_only
 from test_renewal import edit_state
 from test_repair import tree
-from test_shared_cases import cases
 
 REFUSAL = "belongs to user 65534"
 

@@ -14,7 +14,7 @@ from unittest import mock
 import grpc
 
 from fake_gateway import FakeGateway
-from harness import SHORT_LEASES, TIMEOUT, GatewayCase, await_heartbeats, eventually, long_form
+from harness import SHORT_LEASES, TIMEOUT, GatewayCase, await_heartbeats, eventually, long_form, unchecked_text
 from rollcall import EpochFile, GatewayError, SessionListener, SessionState
 from rollcall._internal.connection.calls import REGISTER_NODE
 
@@ -328,12 +328,13 @@ class SessionTest(GatewayCase):
         (node,) = client.nodes()
         self.assertEqual((5000, ("raft",), {"round": "6"}), (node.port, node.capabilities, node.metadata))
 
+    @unchecked_text
     def test_invalid_update_during_an_outage_does_not_prevent_the_next_registration(self):
         gateway = self.shared()
         relay = self.relay(gateway)
         session = self.client(1, relay.target).register("10.0.0.1", 5000)
         relay.cut()
-        session.update(address=("10.0.0.1", 5001), metadata={"unassigned": "\uffff"})  # Only the gateway refuses this.
+        session.update(address=("10.0.0.1", 5001), metadata={"override": "\u202e"})
         epoch = self.operator(gateway).reset_bootstrap("test", epoch=1, force=True).epoch
         relay.restore()
         eventually(lambda: session.registration.revision.epoch == epoch, "the node is registered again")

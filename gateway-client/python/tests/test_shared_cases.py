@@ -3,7 +3,6 @@
 import asyncio
 import contextlib
 import errno
-import functools
 import ipaddress
 import itertools
 import pickle
@@ -20,7 +19,7 @@ from unittest import mock
 import grpc
 
 from fake_gateway import FakeGateway
-from harness import ROOT, TIMEOUT, await_heartbeats, eventually, needs, untrusted_files
+from harness import TIMEOUT, await_heartbeats, cases, eventually, needs, untrusted_files
 from rollcall import (
     GatewayClient,
     GatewayError,
@@ -42,24 +41,6 @@ from rollcall.v1 import gateway_pb2 as pb
 from rollcall.v1 import refusal_pb2
 
 THROWN = {"exception": RuntimeError, "undeclared": asyncio.CancelledError, "fatal": SystemExit}
-
-
-def cases(section):
-    """Runs the decorated test once for each row of a section, with the row's cells as arguments. "-" becomes None."""
-    text = (ROOT / "gateway-client" / "client-cases.txt").read_text()
-    lines = text.split(f"\n[{section}]\n")[1].split("\n\n")[0].splitlines()
-    rows = [[cell.strip() for cell in line.split("|")] for line in lines if not line.startswith("#")]
-
-    def decorate(test):
-        @functools.wraps(test)
-        def run(self):
-            for row in rows:
-                with self.subTest(row), contextlib.ExitStack() as self.resources:
-                    test(self, *(None if cell == "-" else cell for cell in row))
-
-        return run
-
-    return decorate
 
 
 class SharedCasesTest(unittest.TestCase):

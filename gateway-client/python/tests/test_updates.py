@@ -5,7 +5,16 @@ import threading
 from unittest import mock
 
 from fake_gateway import FakeGateway
-from harness import LONG_LEASES, SHORT_LEASES, TIMEOUT, GatewayCase, await_heartbeats, eventually, long_form
+from harness import (
+    LONG_LEASES,
+    SHORT_LEASES,
+    TIMEOUT,
+    GatewayCase,
+    await_heartbeats,
+    eventually,
+    long_form,
+    unchecked_text,
+)
 from rollcall import GatewayError, SessionState
 from rollcall._description import NodeDescription
 from rollcall._internal.connection.calls import REGISTER_NODE
@@ -119,6 +128,7 @@ class UpdateTest(GatewayCase):
                 session.close()
 
     @mock.patch("rollcall._internal.concurrent.backoff._LONG_BACKOFF", 0.1)
+    @unchecked_text
     def test_a_refusal_does_not_discard_a_newer_value(self):
         def refuse(send):
             self.update("2")
@@ -126,7 +136,7 @@ class UpdateTest(GatewayCase):
 
         self.register()
         self.faults.append(refuse)
-        self.update("\uffff")  # Only the gateway refuses an unassigned code point.
+        self.update("\u202e")
         self.await_value("2")
         eventually(lambda: self.listener.events == ["registered", "refused: BAD_FIELD"], "the listener is notified")
 

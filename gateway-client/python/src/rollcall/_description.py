@@ -2,12 +2,12 @@
 
 import ipaddress
 import re
-import unicodedata
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Optional
 
 from . import _arguments
+from ._input_text import UNPRINTABLE
 
 # The gateway's fixed limits on a node's capabilities and metadata. The client checks them too, so that an invalid
 # update raises an exception at once. Updates are sent in the background, so the caller would not see the gateway's
@@ -17,9 +17,6 @@ _MAX_NAME_LENGTH = 128
 _MAX_VALUE_LENGTH = 1024
 _MAX_MESSAGE_LENGTH = 200
 _MAX_METADATA_BYTES = 16 << 10
-# The Unicode categories that the gateway refuses. It also refuses unassigned code points, but the client does not check
-# those, because the gateway's version of Unicode may be newer.
-_UNPRINTABLE_CATEGORIES = {"Cc", "Cf", "Co", "Zl", "Zp"}
 _HOST_NAME = re.compile(r"(?=[A-Za-z0-9].{0,252}\Z)[\w-]{1,63}(\.[\w-]{1,63})*\.?", re.ASCII)
 _NUMERIC_HOST = re.compile(r"(.*\.)?([0-9]+|0[xX][0-9A-Fa-f]+)\.?")  # Resolvers treat it as IPv4 (RFC 3696 §2).
 _RUN = re.compile(r"[A-Za-z0-9.,:=+_/@-]{1,128}")
@@ -88,8 +85,7 @@ def printable_message(text: str) -> str:
 
     The text is truncated as the gateway would truncate it, and unprintable characters are replaced with "?".
     """
-    refused = _UNPRINTABLE_CATEGORIES | {"Cs", "Cn"}
-    line = "".join("?" if unicodedata.category(c) in refused else c for c in text[:_MAX_MESSAGE_LENGTH])
+    line = UNPRINTABLE.sub("?", text[:_MAX_MESSAGE_LENGTH])
     return line + "…" if len(text) > _MAX_MESSAGE_LENGTH else line
 
 
@@ -102,8 +98,10 @@ def _check_text(name: str, text: str, minimum: int, maximum: int) -> None:
     length = len(text.encode("utf-16-le")) // 2  # The gateway counts UTF-16 code units.
     if not minimum <= length <= maximum:
         raise ValueError(f"{name}: {length} characters (expected: {minimum} to {maximum})")
-    if not text.isprintable() and not _UNPRINTABLE_CATEGORIES.isdisjoint(map(unicodedata.category, text)):
-        raise ValueError(f"{name} contains a non-printable character (expected: no control or formatting characters)")
+    if UNPRINTABLE.search(text):
+        raise ValueError(
+            f"{name} contains a non-printable character (expected: no control characters or bidirectional overrides)"
+        )
 
 
 def _is_connectable(host: str) -> bool:

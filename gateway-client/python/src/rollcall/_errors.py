@@ -6,6 +6,7 @@ from typing import Any, Dict, List, Optional, Tuple
 import grpc
 from google.protobuf.message import DecodeError
 
+from ._input_text import UNPRINTABLE
 from .v1 import refusal_pb2
 
 CLOCK_SKEW = "clock_skew"
@@ -120,7 +121,7 @@ class EpochEndedError(Exception):
 
 def _printable(message: str) -> str:
     """Escapes control characters, because a message can quote an untrusted server and may reach a terminal."""
-    return "".join(c if c.isprintable() else ascii(c)[1:-1] for c in message)
+    return UNPRINTABLE.sub(lambda match: ascii(match[0])[1:-1], message)
 
 
 def clock_error(message: str) -> EnrollmentError:

@@ -14,7 +14,7 @@ from typing import Iterator, Optional
 
 from rollcall._errors import REVOKED, CredentialsError
 from rollcall._internal.credentials.certificate import parse
-from rollcall._internal.credentials.credentials import NodeCredentials, read_ca_certificates
+from rollcall._internal.credentials.credentials import NodeCredentials
 
 from .hosts import Endpoint, address
 from .https import Deadline, connect
@@ -43,8 +43,9 @@ def diagnose(endpoint: Endpoint, credentials: NodeCredentials, server_name: Opti
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.set_alpn_protocols(["h2"])
     try:
-        context.load_verify_locations(cadata=read_ca_certificates(credentials.ca_certificates))
-        credentials._load_into(context)
+        material = credentials._read(may_be_expired=True)
+        context.load_verify_locations(cadata=material.ca_certificates.decode())
+        material.load_into(context)
     except (CredentialsError, OSError, ValueError) as e:
         return Fault(f"gateway {target} is unreachable, and the credential files have become unusable: {e}", True)
     # Until the handshake has verified the server, a TLS alert could come from an impostor instead of the gateway.

@@ -3,8 +3,6 @@
 import base64
 import functools
 import hashlib
-import re
-import ssl
 from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import List, Tuple
@@ -12,8 +10,7 @@ from typing import List, Tuple
 from cryptography import x509
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
-_BEGIN = "-----BEGIN CERTIFICATE-----"
-_BLOCK = re.compile(rf"{_BEGIN}[A-Za-z0-9+/=\s]*-----END CERTIFICATE-----", re.ASCII)
+from . import pem
 
 
 @dataclass(frozen=True)
@@ -41,17 +38,9 @@ class Certificate:
         return base64.urlsafe_b64encode(hashlib.sha256(self.public_key_info).digest()).decode().rstrip("=")
 
 
-def pem_blocks(text: str) -> List[str]:
-    """Returns the text's CERTIFICATE blocks, in order and unparsed. Raises ValueError if a block is incomplete."""
-    blocks = _BLOCK.findall(text)
-    if len(blocks) != text.count(_BEGIN):
-        raise ValueError("a PEM block is incomplete")
-    return [ssl.DER_cert_to_PEM_cert(ssl.PEM_cert_to_DER_cert(block)) for block in blocks]
-
-
-def certificates(pem: str) -> List[Certificate]:
-    """Parses PEM text and returns its certificates, in order. Raises ValueError if any certificate is malformed."""
-    return [parse(ssl.PEM_cert_to_DER_cert(block)) for block in pem_blocks(pem)]
+def certificates(content: bytes) -> List[Certificate]:
+    """Parses a file's certificates, of which there is at least one. Raises ValueError as the module ``pem`` does."""
+    return [parse(der) for der in pem.certificates(content)]
 
 
 def parse(der: bytes) -> Certificate:
@@ -71,7 +60,7 @@ def parse(der: bytes) -> Certificate:
             parsed.public_bytes(Encoding.PEM).decode(),
         )
     except Exception as e:  # The exceptions of cryptography have no common base class, and differ between versions.
-        raise ValueError("the data is not an X.509 certificate") from e
+        raise ValueError("is damaged: cannot parse a certificate") from e
 
 
 def _time(certificate: x509.Certificate, name: str) -> datetime:

@@ -10,15 +10,18 @@ import threading
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
-from typing import Any, Callable, Dict, List, Optional, Tuple, TypeVar, Union
+from typing import Any, Dict, List, Optional, Tuple, Union
+
+from cryptography.hazmat.primitives.asymmetric import ec, rsa
+from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat, PublicFormat
 
 from rollcall import _arguments
 from rollcall._errors import CredentialsError
 from rollcall._internal.enrollment.enrollment_state import current_issue, is_enrolled
 
-from . import root_guard
-from .certificate import Certificate, certificates, pem_blocks
-from .files import file_stamp, read_file
+from . import pem
+from .certificate import Certificate, certificates
+from .files import as_path, file_stamp, parse_file, read_token
 
 SPIFFE_ID = re.compile(
     r"spiffe://(?P<domain>[A-Za-z0-9._-]+)/ns/(?P<namespace>[a-z0-9-]+)"
@@ -29,8 +32,6 @@ _log = logging.getLogger("rollcall")
 # the gateway close the connection without an error message.
 _MAX_TOKEN_LENGTH = 4096
 _MAX_WARNING_PERIOD = timedelta(days=1)
-
-T = TypeVar("T")
 
 
 @dataclass(frozen=True)
@@ -70,13 +71,18 @@ class TlsMaterial:
     ca_certificates: bytes
     validity: Validity
 
+    def load_into(self, context: ssl.SSLContext) -> None:
+        """Makes the context present the certificate. Raises OSError."""
+        with as_path(self.key + self.certificate) as path:
+            context.load_cert_chain(path)
+
 
 @dataclass(frozen=True)
 class NodeCredentials:
     """The paths of a client's four credential files.
 
-    The client certificate, its private key and the gateway's CA certificates are in PEM format. The token is a JWT.
-    The certificate file starts with the node's own certificate, followed by any intermediate certificates.
+    The client certificate and the gateway's CA certificates are in PEM or DER format, and the private key in PEM
+    format. The certificate file may also hold intermediate certificates, in any order. The token is a JWT.
     """
 
     certificate: Path
@@ -129,29 +135,21 @@ class NodeCredentials:
 
     def _read(self, may_be_expired: bool = False) -> TlsMaterial:
         """Reads and validates the certificate, key and CA files. Raises CredentialsError if one cannot be used."""
-        chain, key = read_certificates(self.certificate), read_file(self.key)
-        leaf, certificate = chain[0], "".join(each.pem for each in chain).encode()
+        key = _read_key(self.key)
+        public_key = key.public_key().public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo)
+        chain = read_certificates(self.certificate)
+        leaf = next((each for each in chain if each.public_key_info == public_key), None)
+        if leaf is None:
+            raise CredentialsError(f"{self.key} does not match {self.certificate}")
         if not may_be_expired:
             _require_valid_now(self.certificate, leaf)
-        ca_certificates = read_ca_certificates(self.ca_certificates).encode()
-        try:
-            # Load the certificate and key into a throwaway SSLContext, which is the standard library's only way to
-            # check that the two match.
-            self._load_into(ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT))
-        except (ssl.SSLError, OSError, ValueError) as e:
-            raise CredentialsError(
-                f"{self.key} does not match {self.certificate} (expected: the certificate's key, as unencrypted PEM)"
-            ) from e
-        validity = Validity(self.certificate, leaf.not_before, leaf.not_after)
-        return TlsMaterial(identity_of(self.certificate, leaf), certificate, key, ca_certificates, validity)
-
-    def _load_into(self, context: ssl.SSLContext) -> None:
-        """Loads the certificate and the key into the context. Raises OSError or ValueError.
-
-        The files are read from disk again, because the module ``ssl`` accepts only paths.
-        """
-        with root_guard.pinned(self.certificate) as certificate, root_guard.pinned(self.key) as key:
-            context.load_cert_chain(certificate, key, _reject_encrypted_key)
+        return TlsMaterial(
+            identity_of(self.certificate, leaf),
+            "".join(dict.fromkeys(each.pem for each in (leaf, *chain))).encode(),
+            key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption()),
+            read_ca_certificates(self.ca_certificates).encode(),
+            Validity(self.certificate, leaf.not_before, leaf.not_after),
+        )
 
     def _stamp(self) -> Tuple[Tuple[int, int, int, int], ...]:
         """Returns a value that changes when the certificate, key or CA file is replaced or modified."""
@@ -198,7 +196,7 @@ class Token:
         try:
             # Trim and validate the token before using it. A newline in the header would make every call fail, and
             # grpcio would include the secret token in the error message.
-            text = parse_jwt(self._path, read_file(self._path))
+            text = parse_jwt(self._path, read_token(self._path))
         except CredentialsError as e:
             if not self._text:
                 raise
@@ -216,27 +214,28 @@ def read_ca_certificates(path: Path) -> str:
     The certificates are validated with OpenSSL instead of the package ``cryptography``. The file may be the system's CA
     bundle, which has old root certificates that ``cryptography`` objects to.
     """
-    pem = "".join(_read_pem(path, pem_blocks))
+    text = "".join(map(ssl.DER_cert_to_PEM_cert, parse_file(path, pem.certificates)))
     try:
-        ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(cadata=pem)
+        ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(cadata=text)
     except ssl.SSLError as e:
-        raise CredentialsError(f"{path} contains a malformed certificate") from e
-    return pem
+        raise CredentialsError(f"{path} is damaged: cannot parse a certificate") from e
+    return text
 
 
 def read_certificates(path: Path) -> List[Certificate]:
     """Returns at least one certificate. Raises CredentialsError."""
-    return _read_pem(path, certificates)
+    return parse_file(path, certificates)
 
 
-def _read_pem(path: Path, parse: Callable[[str], List[T]]) -> List[T]:
-    try:
-        parsed = parse(read_file(path).decode("ascii", "replace"))
-    except ValueError as e:
-        raise CredentialsError(f"{path} contains a malformed certificate: {e}") from e
-    if not parsed:
-        raise CredentialsError(f"{path} does not contain a certificate (expected: PEM format)")
-    return parsed
+def _read_key(path: Path) -> pem.PrivateKey:
+    """Reads a client's key, and refuses a type with which the gateway's TLS 1.3 handshake would fail."""
+    key = parse_file(path, pem.private_key)
+    kind = "RSA" if isinstance(key, rsa.RSAPrivateKey) else "Ed25519"
+    if isinstance(key, ec.EllipticCurvePrivateKey):
+        kind = f"P-{key.key_size}"
+    if kind not in ("P-256", "P-384", "RSA"):
+        raise CredentialsError(f"{path} has a key of the type {kind} (expected: P-256, P-384 or RSA)")
+    return key
 
 
 def _first_existing(*paths: Path) -> Path:
@@ -252,8 +251,7 @@ def _time(jwt: str, claim: str) -> Optional[datetime]:
         return None  # The claim is unreadable. Send the token anyway; the gateway's error will explain the problem.
 
 
-def parse_jwt(path: Path, content: bytes) -> str:
-    text = content.decode("ascii", "replace").strip()
+def parse_jwt(path: Path, text: str) -> str:
     if not re.fullmatch(r"[A-Za-z0-9_-]+\.[A-Za-z0-9_-]+\.[A-Za-z0-9_-]+", text):
         raise CredentialsError(f"{path} does not contain a token (expected: one line, a signed JWT)")
     if len(text) > _MAX_TOKEN_LENGTH:
@@ -300,7 +298,3 @@ def _require_valid_now(path: Path, certificate: Certificate) -> None:
         raise CredentialsError(
             f"{path} is not valid until {certificate.not_before:%Y-%m-%d %H:%M:%S} UTC; check this machine's clock"
         )
-
-
-def _reject_encrypted_key() -> str:
-    raise ValueError("encrypted private keys are not supported")

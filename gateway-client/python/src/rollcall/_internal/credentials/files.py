@@ -1,14 +1,19 @@
 """Reads credential files, and makes changes to the file system durable."""
 
+import contextlib
 import os
+import tempfile
 from pathlib import Path
-from typing import Tuple
+from typing import Callable, Iterator, Tuple, TypeVar
 
+from rollcall import _input_text
 from rollcall._errors import CredentialsError
 
 from . import root_guard
 
 _MAX_FILE_BYTES = 1 << 20
+
+T = TypeVar("T")
 
 
 def read_file(path: Path) -> bytes:
@@ -22,8 +27,36 @@ def read_file(path: Path) -> bytes:
     except OSError as e:
         raise CredentialsError(f"cannot read {path}: {e.strerror}") from e
     if len(content) > _MAX_FILE_BYTES:
-        raise CredentialsError(f"{path} is too large for a credential file (expected: at most {_MAX_FILE_BYTES} bytes)")
+        raise CredentialsError(f"cannot read {path}: larger than the limit of 1 MiB")
     return content
+
+
+def parse_file(path: Path, parse: Callable[[bytes], T]) -> T:
+    """Raises CredentialsError, with the message of a ValueError from ``parse`` after the file's name."""
+    try:
+        return parse(read_file(path))
+    except ValueError as e:
+        raise CredentialsError(f"{path} {e}") from e
+
+
+def read_token(path: Path) -> str:
+    return _input_text.unquote(parse_file(path, _input_text.decode))
+
+
+@contextlib.contextmanager
+def as_path(content: bytes) -> Iterator[str]:
+    """Yields the path of a private file with the content, because the module ``ssl`` reads keys only from paths.
+
+    On Linux, the file is only in memory, so it also works in a container without a writable directory.
+    """
+    if hasattr(os, "memfd_create"):
+        with open(os.memfd_create("rollcall"), "wb", buffering=0) as file:
+            file.write(content)
+            yield f"/proc/self/fd/{file.fileno()}"
+    else:
+        with tempfile.TemporaryDirectory() as directory:
+            Path(directory, "key.pem").write_bytes(content)
+            yield os.path.join(directory, "key.pem")
 
 
 def file_stamp(path: Path) -> Tuple[int, int, int, int]:

@@ -92,7 +92,7 @@ class PeerFiles:
             context.verify_flags |= _PARTIAL_CHAIN  # As at the gateway, a trusted CA need not be a root.
             context.load_verify_locations(cadata=material.ca_certificates.decode())
             try:
-                files._load_into(context)
+                material.load_into(context)
             except (OSError, ValueError) as e:
                 raise CredentialsError(f"cannot load {files.certificate} and {files.key}: {e}") from e
         return Snapshot(material, client, server)

@@ -7,6 +7,7 @@ import threading
 from pathlib import Path
 from typing import FrozenSet
 
+from rollcall import _input_text
 from rollcall._errors import CredentialsError
 
 from .certificate import Certificate
@@ -60,4 +61,4 @@ class RevocationFile:
             return self._lines
 
     def _load(self) -> FrozenSet[str]:
-        return frozenset(line.strip() for line in _read(self._path).decode(errors="replace").splitlines())
+        return frozenset(map(_input_text.trim, _read(self._path).decode(errors="replace").splitlines()))

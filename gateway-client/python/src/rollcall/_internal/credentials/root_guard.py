@@ -5,12 +5,11 @@ overwrites. A path therefore counts as another user's if that user owns the file
 it. Other users are restricted only by ``owner_guard``. The Java client's RootGuard has the same rules.
 """
 
-import contextlib
 import errno
 import os
 import stat
 from pathlib import Path
-from typing import BinaryIO, Iterator, Optional, Tuple
+from typing import BinaryIO, Optional, Tuple
 
 _MAX_LINKS = 40  # Linux has the same limit.
 
@@ -45,21 +44,6 @@ def open_file(path: Path) -> BinaryIO:
     """
     resolved = _resolve_if_exposed(path)
     return resolved.open() if resolved else open(path, "rb")
-
-
-@contextlib.contextmanager
-def pinned(path: Path) -> Iterator[Path]:
-    """Opens a file with the checks of :func:`open_file`, and yields a path instead of a file object.
-
-    Use this for a function that accepts only paths. If this process runs as root and another user could replace the
-    file, the yielded path is ``/dev/fd/N``, which always refers to the file that was checked.
-    """
-    resolved = _resolve_if_exposed(path)
-    if resolved is None:
-        yield path
-    else:
-        with resolved.open() as file:
-            yield Path(f"/dev/fd/{file.fileno()}")
 
 
 def _is_root() -> bool:

@@ -20,7 +20,7 @@ from typing import Callable, Iterator, Mapping, NamedTuple, Optional
 from rollcall._errors import CredentialsError, EnrollmentError
 from rollcall._internal.credentials import owner_guard, root_guard
 from rollcall._internal.credentials.credentials import jwt_claims, parse_jwt, read_ca_certificates, read_certificates
-from rollcall._internal.credentials.files import file_stamp, read_file, sync_directory
+from rollcall._internal.credentials.files import file_stamp, read_file, read_token, sync_directory
 from rollcall._internal.credentials.revocation_file import REVOCATIONS, revocations_sha256
 
 from .enrollment_state import (
@@ -133,7 +133,8 @@ class EnrolledDirectory:
         binding = {"x5t#S256": base64url(hashlib.sha256(ssl.PEM_cert_to_DER_cert(leaf.pem)).digest())}
         if (
             leaf.public_key_info != self.read_key().public_key_info
-            or jwt_claims(parse_jwt(issued / "token.jwt", token)).get("cnf", binding) != binding
+            or jwt_claims(parse_jwt(issued / "token.jwt", read_token(issued / "token.jwt"))).get("cnf", binding)
+            != binding
             or not token.endswith(b"\n")
         ):
             raise CredentialsError("the key, the certificate and the token are incomplete or do not match")

@@ -16,7 +16,7 @@ from rollcall._internal.concurrent.backoff import jitter, retry_delay
 from rollcall._internal.connection.hosts import address, is_loopback, join_address
 from rollcall._internal.connection.https import Deadline
 from rollcall._internal.credentials.credentials import NodeCredentials, read_ca_certificates, read_certificates
-from rollcall._internal.credentials.files import read_file
+from rollcall._internal.credentials.files import read_token
 
 from . import node_key
 from .enrolled_directory import EnrolledDirectory
@@ -439,7 +439,7 @@ def _proof(
     secret, because the request's signature with the enrolled key is the proof.
     """
     if state.kubernetes_token_file is not None:
-        pod_token = read_file(Path(state.kubernetes_token_file)).decode("ascii", "replace").strip()
+        pod_token = read_token(Path(state.kubernetes_token_file))
         return {"kubernetes_token": pod_token}, pod_token
     if token is not None:
         return {"join_token": {"id": token.id, "secret": token.secret, **claim}}, token.secret

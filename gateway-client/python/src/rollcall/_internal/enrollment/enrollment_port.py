@@ -45,7 +45,7 @@ class EnrollmentPort:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.check_hostname = False
         context.verify_mode = ssl.CERT_NONE  # This request carries no secret, and the pin verifies the response.
-        pem = self._request(context, "/v1/ca", None, "").decode("ascii", "replace")
+        pem = self._request(context, "/v1/ca", None, "")
         try:
             candidates = certificates(pem)
         except ValueError:

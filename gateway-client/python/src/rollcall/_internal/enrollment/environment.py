@@ -18,7 +18,7 @@ import tempfile
 from pathlib import Path
 from typing import Dict, Optional, Tuple
 
-from rollcall import _arguments
+from rollcall import _arguments, _input_text
 from rollcall._errors import CredentialsError
 from rollcall._internal.credentials.credentials import NodeCredentials
 
@@ -36,7 +36,7 @@ _temporary: Dict[Tuple[int, JoinToken], Path] = {}
 
 def join_token() -> Optional[JoinToken]:
     """Returns the token in ROLLCALL_JOIN_TOKEN, or None if it is not set. Raises CredentialsError."""
-    text = os.environ.get("ROLLCALL_JOIN_TOKEN", "").strip()
+    text = _input_text.variable("ROLLCALL_JOIN_TOKEN")
     token = JoinToken.parse(text) if text else None
     if token is not None and token.secret is None:
         raise CredentialsError(
@@ -47,7 +47,7 @@ def join_token() -> Optional[JoinToken]:
 
 
 def _named_directory() -> Optional[Path]:
-    value = os.environ.get("ROLLCALL_CREDENTIALS", "").strip()
+    value = _input_text.variable("ROLLCALL_CREDENTIALS")
     return _arguments.path("ROLLCALL_CREDENTIALS", value) if value else None
 
 

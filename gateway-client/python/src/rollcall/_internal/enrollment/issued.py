@@ -39,15 +39,15 @@ class Issued:
         now = time.time()
         try:
             reply: Any = json.loads(content)
-            leaf = certificates(reply["certificate"])[0]
+            leaf = certificates(reply["certificate"].encode())[0]
             path = f"/ns/{previous.namespace}/{reply['identity']}"
             if leaf.public_key_info != public_key_info or not identity_of(Path("cert.pem"), leaf).uri.endswith(path):
                 raise ValueError("the certificate is for another key or identity")
-            if not (certificates(reply["gateway_ca"]) and certificates(reply["bundle"])):
-                raise ValueError("a CA certificate is missing")
+            for name in "gateway_ca", "bundle":
+                certificates(reply[name].encode())
             files = {
                 "cert.pem": reply["certificate"],
-                "token.jwt": parse_jwt(Path("token.jwt"), reply["token"].encode()) + "\n",
+                "token.jwt": parse_jwt(Path("token.jwt"), reply["token"]) + "\n",
                 "ca.pem": reply["gateway_ca"],
                 "bundle.pem": reply["bundle"],
             }
@@ -92,7 +92,7 @@ class Issued:
             # Equal versions do not prove that the directory is up to date. The node may have enrolled again without
             # receiving the reply. It may then have become ephemeral, or belong to a recreated namespace with another
             # CA, so compare both of these too.
-            or leaf.is_ephemeral != certificates(self.files["cert.pem"])[0].is_ephemeral
+            or leaf.is_ephemeral != certificates(self.files["cert.pem"].encode())[0].is_ephemeral
             or read_file(issued / "bundle.pem") != self.files["bundle.pem"].encode()
         )
 

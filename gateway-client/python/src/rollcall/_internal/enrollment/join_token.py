@@ -5,6 +5,7 @@ import re
 from dataclasses import dataclass, field
 from typing import Optional, Tuple
 
+from rollcall import _input_text
 from rollcall._errors import CredentialsError
 from rollcall._internal.connection.hosts import address_list
 
@@ -30,12 +31,12 @@ class JoinToken:
 
     @classmethod
     def parse(cls, text: str) -> "JoinToken":
-        """Parses a join token, ignoring white space around it.
+        """Parses a join token, ignoring white space and quotation marks around it.
 
         Raises CredentialsError if the token is malformed. The message never quotes the token, which can contain a
         secret.
         """
-        text = text.strip()
+        text = _input_text.unquote(text)
         if not text.startswith(_PREFIX):
             raise CredentialsError(
                 "this is not a join token (expected: the output of 'rollcall join-token create', which starts with"

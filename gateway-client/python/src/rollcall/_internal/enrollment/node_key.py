@@ -5,11 +5,11 @@ import json
 from pathlib import Path
 from typing import Any, Mapping
 
-from cryptography.exceptions import UnsupportedAlgorithm
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, utils
 
 from rollcall._errors import CredentialsError
+from rollcall._internal.credentials import pem
 
 
 def generate_key() -> bytes:
@@ -22,11 +22,11 @@ def generate_key() -> bytes:
 class NodeKey:
     """A private key. ``path`` is the source of the PEM text, and is used only in the message of a CredentialsError."""
 
-    def __init__(self, path: Path, pem: bytes) -> None:
+    def __init__(self, path: Path, content: bytes) -> None:
         try:
-            key = serialization.load_pem_private_key(pem, None)
-        except (ValueError, TypeError, UnsupportedAlgorithm):
-            key = None
+            key = pem.private_key(content)
+        except ValueError as e:
+            raise CredentialsError(f"{path} {e}; enroll in an empty directory") from e
         if not isinstance(key, ec.EllipticCurvePrivateKey) or not isinstance(key.curve, ec.SECP256R1):
             raise CredentialsError(f"{path} cannot be used for enrollment (expected: a P-256 key, as unencrypted PEM)")
         self.private_key = key

@@ -65,7 +65,8 @@ public record FieldRules(Function<String, RuntimeException> refusal) {
         }
         if (!text.codePoints().allMatch(Printable::isPrintable)) {
             throw refusal.apply(
-                    field + ": contains a non-printable character (expected: no control or formatting characters)");
+                    field
+                            + ": contains a non-printable character (expected: no control characters or bidirectional overrides)");
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.rollcall.protocol;
 
 import io.rollcall.net.HostPort;
+import io.rollcall.text.InputText;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
@@ -52,12 +53,12 @@ public record JoinToken(List<HostPort> addresses, String namespace, String pin, 
     }
 
     /**
-     * Parses a join token, ignoring white space around it.
+     * Parses a join token, ignoring white space and quotation marks around it.
      *
      * @throws IllegalArgumentException if the text is not a join token; the message never quotes the text
      */
     public static JoinToken parse(String text) {
-        String token = text.strip();
+        String token = InputText.unquote(text);
         if (!token.startsWith(PREFIX)) {
             throw new IllegalArgumentException("this is not a join token (expected: the output of 'rollcall join-token"
                     + " create', which starts with '" + PREFIX + "')");

@@ -1,6 +1,7 @@
 package io.rollcall.protocol;
 
 import com.google.protobuf.ByteString;
+import io.rollcall.text.InputText;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -26,7 +27,7 @@ public final class RevocationList {
 
     private RevocationList(String text) {
         this.text = text;
-        lines = text.lines().map(String::strip).collect(Collectors.toUnmodifiableSet());
+        lines = text.lines().map(InputText::trim).collect(Collectors.toUnmodifiableSet());
         try {
             sha256 = ByteString.copyFrom(
                     MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));

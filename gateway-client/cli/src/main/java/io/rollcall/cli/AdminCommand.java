@@ -2,6 +2,7 @@ package io.rollcall.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.text.PastedSecrets;
+import io.rollcall.text.ShellWords;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
@@ -68,7 +69,9 @@ abstract class AdminCommand implements Callable<Integer> {
      * credentials. Returns an empty string if the option was not given, or equals {@code ROLLCALL_ADMIN}.
      */
     final String adminOption() {
-        return admin == null || admin.toString().equals(System.getenv("ROLLCALL_ADMIN")) ? "" : " --admin " + admin;
+        return admin == null || admin.toString().equals(System.getenv("ROLLCALL_ADMIN"))
+                ? ""
+                : " --admin " + ShellWords.quote(admin);
     }
 
     /** Prints a list as a table, or as one JSON object per line. */

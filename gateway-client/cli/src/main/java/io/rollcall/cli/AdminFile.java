@@ -3,9 +3,11 @@ package io.rollcall.cli;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.rollcall.file.InputLimit;
 import io.rollcall.file.RootGuard;
 import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
+import io.rollcall.text.InputText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -42,6 +44,7 @@ record AdminFile(
         String token) {
 
     private static final String NAME = "admin.json";
+    private static final InputLimit LIMIT = InputLimit.ofMib(1);
     private static final List<String> FIELDS = List.of("url", "ca", "token");
     private static final Pattern TOKEN = Pattern.compile("[!-~]+");
 
@@ -62,7 +65,7 @@ record AdminFile(
                 RootGuard.check(path);
             }
             try (InputStream in = RootGuard.open(path)) {
-                return parse(path, in.readAllBytes());
+                return parse(path, LIMIT.read(in));
             } catch (NoSuchFileException e) {
                 // Try the next path.
             } catch (AccessDeniedException e) {
@@ -70,7 +73,14 @@ record AdminFile(
                         path,
                         "permission denied; run the command as the file's owner, or pass another file with --admin");
             } catch (JsonProcessingException e) { // Jackson's message could quote the token.
-                throw invalid(path, "not valid JSON");
+                throw invalid(
+                        path,
+                        e.getOriginalMessage().startsWith("Invalid UTF-8")
+                                ? "the file " + InputText.NOT_UTF8
+                                : "not valid JSON, or a field is repeated"
+                                        + (e.getLocation() == null
+                                                ? ""
+                                                : " in line " + e.getLocation().getLineNr()));
             } catch (IOException e) {
                 throw invalid(path, String.valueOf(e.getMessage()));
             }
@@ -90,13 +100,13 @@ record AdminFile(
         if (!json.isObject() || !json.properties().stream().allMatch(field -> FIELDS.contains(field.getKey()))) {
             throw invalid(path, "expected a JSON object with only the fields url, ca and token");
         }
-        String token = json.path("token").asText("").strip();
+        String token = InputText.unquote(json.path("token").asText(""));
         if (!TOKEN.matcher(token).matches()) {
             throw invalid(path, "token: missing or malformed (expected: an API token)");
         }
         return new AdminFile(
                 path,
-                origin(path, json.path("url").asText("")),
+                origin(path, InputText.trim(json.path("url").asText(""))),
                 authorities(path, json),
                 json.path("ca").textValue(),
                 token);

@@ -71,6 +71,7 @@ final class ApiTokenCommand {
         @Option(
                 names = "--lifetime",
                 paramLabel = "DURATION",
+                converter = DurationConverter.ApiTokenLifetime.class,
                 description = "How long the token can be used, 1d to 366d. Default: 90d.")
         private Duration lifetime = Duration.ofDays(90);
 

@@ -55,6 +55,7 @@ final class ClusterCommand {
                 names = "--for",
                 required = true,
                 paramLabel = "DURATION",
+                converter = DurationConverter.MuteDuration.class,
                 description = "How long the mute lasts, up to 7d.")
         private Duration duration = Duration.ZERO;
 

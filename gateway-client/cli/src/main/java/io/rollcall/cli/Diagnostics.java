@@ -1,6 +1,5 @@
 package io.rollcall.cli;
 
-import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.client.CredentialsException;
 import io.rollcall.client.GatewayClient;
@@ -11,6 +10,7 @@ import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.NodeSession;
 import io.rollcall.client.Stats;
+import io.rollcall.client.internal.credentials.CredentialFile;
 import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.client.internal.enrollment.EnrollmentState;
 import io.rollcall.client.internal.enrollment.RevocationFile;
@@ -18,13 +18,9 @@ import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import io.rollcall.net.LocalMachine;
 import io.rollcall.net.Route;
-import io.rollcall.pem.Pem;
-import io.rollcall.pem.PemException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -120,13 +116,13 @@ final class Diagnostics implements AutoCloseable {
         try {
             // The file may list the certificate chain in any order. Find the client's own certificate, which is the
             // only one that is not a CA certificate.
-            List<X509Certificate> chain = Pem.certificates(Files.readAllBytes(file));
+            List<X509Certificate> chain = CredentialFile.certificates(file);
             certificate = chain.stream()
                     .filter(it -> it.getBasicConstraints() < 0)
                     .findFirst()
                     .orElse(chain.get(0));
-        } catch (IOException | PemException e) {
-            return Finding.failure("certificate", "cannot read " + file + ": " + e.getMessage());
+        } catch (CredentialsException e) {
+            return Finding.failure("certificate", String.valueOf(e.getMessage()));
         }
         try {
             new RevocationFile(file.toAbsolutePath().resolveSibling("")).read();
@@ -153,13 +149,12 @@ final class Diagnostics implements AutoCloseable {
         Path file = files.token();
         JsonNode claims;
         try {
-            String[] parts =
-                    Files.readString(file, StandardCharsets.US_ASCII).strip().split("\\.", -1);
+            String[] parts = CredentialFile.token(file).split("\\.", -1);
             claims = Json.parse(Base64.getUrlDecoder().decode(parts[1]));
-        } catch (JacksonException | IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
+        } catch (IOException | IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
             return Finding.failure("token", file + " does not contain a JWT (expected: three parts separated by dots)");
-        } catch (IOException e) {
-            return Finding.failure("token", "cannot read " + file + ": " + e.getMessage());
+        } catch (CredentialsException e) {
+            return Finding.failure("token", String.valueOf(e.getMessage()));
         }
         Instant expiresAt = Instant.ofEpochSecond(claims.path("exp").asLong());
         Duration remaining = Duration.between(Instant.now(), expiresAt);

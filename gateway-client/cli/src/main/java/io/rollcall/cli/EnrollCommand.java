@@ -8,9 +8,10 @@ import io.rollcall.client.internal.enrollment.EnrollmentResult;
 import io.rollcall.client.internal.enrollment.EnrollmentState;
 import io.rollcall.client.internal.enrollment.Renewal;
 import io.rollcall.client.internal.enrollment.RenewalListener;
+import io.rollcall.file.InputLimit;
 import io.rollcall.process.StopSignal;
+import io.rollcall.text.InputText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,7 +46,7 @@ import picocli.CommandLine.Parameters;
             "  rollcall enroll --credentials /var/lib/node/rollcall --keep"
         })
 final class EnrollCommand implements Callable<Integer>, RenewalListener {
-    private static final int MAX_TOKEN_BYTES = 8192;
+    private static final InputLimit TOKEN_LIMIT = InputLimit.ofKib(8);
     private static final Duration WAIT_PAUSE = Duration.ofSeconds(1);
 
     @Mixin
@@ -150,14 +151,19 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
         }
     }
 
-    private Optional<String> joinToken() throws IOException {
+    private Optional<String> joinToken() {
         if ("-".equals(joinToken)) {
-            return Optional.of(new String(System.in.readNBytes(MAX_TOKEN_BYTES), StandardCharsets.UTF_8));
+            try {
+                return Optional.of(InputText.decode(TOKEN_LIMIT.read(System.in)));
+            } catch (IOException e) {
+                throw new IllegalArgumentException(
+                        "cannot read a join token from standard input: " + e.getMessage(), e);
+            }
         }
         // Read ROLLCALL_JOIN_TOKEN here instead of making it the parameter's default value. picocli would print a
         // default value, and with it the secret, in help and error messages.
-        return Optional.ofNullable(joinToken).or(() -> Optional.ofNullable(System.getenv("ROLLCALL_JOIN_TOKEN"))
-                .filter(text -> !text.isBlank()));
+        return Optional.ofNullable(joinToken)
+                .or(() -> InputText.variable("ROLLCALL_JOIN_TOKEN", System.getenv("ROLLCALL_JOIN_TOKEN")));
     }
 
     private EnrollmentResult enroll(Enrollment enrollment, String token) throws InterruptedException {

@@ -10,6 +10,7 @@ import io.rollcall.client.internal.enrollment.EnrollmentOptions;
 import io.rollcall.client.internal.enrollment.EnrollmentState;
 import io.rollcall.file.RootGuard;
 import io.rollcall.protocol.JoinToken;
+import io.rollcall.text.InputText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -133,7 +134,8 @@ final class GatewayOptions {
      */
     Optional<JoinToken> useJoinToken(EnrollmentOptions options) {
         Optional<JoinToken> token = readJoinToken()
-                .filter(text -> !text.isBlank() && certificate == null)
+                .flatMap(text -> InputText.variable("ROLLCALL_JOIN_TOKEN", text))
+                .filter(text -> certificate == null)
                 .map(text -> Enrollment.parse(text, Optional.empty()));
         if (token.isPresent() && credentials == null) {
             credentials = DefaultDirectories.choose(token.get(), options, System::getenv);

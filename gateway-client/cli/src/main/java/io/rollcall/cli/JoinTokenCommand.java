@@ -39,6 +39,7 @@ final class JoinTokenCommand {
         @Option(
                 names = "--lifetime",
                 paramLabel = "DURATION",
+                converter = DurationConverter.JoinTokenLifetime.class,
                 description = "How long the token can be used, 1s to 366d. Default: 1h.")
         private @Nullable Duration lifetime;
 

@@ -2,6 +2,7 @@ package io.rollcall.cli;
 
 import io.rollcall.process.Terminal;
 import io.rollcall.process.Version;
+import io.rollcall.text.InputText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
 /** The entry point of {@code rollcall}, the command-line client for nodes, operators and readers. */
 @Command(
@@ -117,6 +119,11 @@ public final class Main {
         ErrorHandler errors = new ErrorHandler(args);
         line.setParameterExceptionHandler(errors).setExecutionExceptionHandler(errors);
         try {
+            InputText.requireDecoded(args);
+        } catch (IllegalArgumentException e) {
+            return errors.fail(line, String.valueOf(e.getMessage()), ExitCode.USAGE);
+        }
+        try {
             int exitCode = line.execute(args);
             // If a write to standard output has failed, exit with WRITE_FAILED. "rollcall run" is exempt and keeps its
             // own exit code: its output is only a log, and the service manager uses the exit code to decide whether to
@@ -173,18 +180,27 @@ public final class Main {
                 .setOverwrittenOptionsAllowed(first.equals("run"))
                 .setUsageHelpAutoWidth(true)
                 .setColorScheme(Help.defaultColorScheme(Ansi.OFF))
-                .setDefaultValueProvider(Main::ignoreEmptyVariable)
+                .setDefaultValueProvider(Main::readVariable)
                 .registerConverter(Path.class, new PathConverter())
                 .registerConverter(Duration.class, new DurationConverter());
     }
 
     /**
-     * Treats an empty environment variable as not set, as the clients do. An empty path would otherwise name the
-     * working directory. Returning null keeps the option's declared default.
+     * Reads a default that comes from an environment variable as the clients do. In particular, an empty variable counts
+     * as not set, because an empty path would name the working directory. Returning null keeps the declared default.
      */
-    private static @Nullable String ignoreEmptyVariable(ArgSpec option) {
-        String value = option.defaultValue();
-        return value != null && value.isBlank() ? Option.NULL_VALUE : null;
+    private static @Nullable String readVariable(ArgSpec option) {
+        String declared = option.defaultValue();
+        if (declared == null) {
+            return null;
+        }
+        try {
+            String value = InputText.variable("the variable for " + option.paramLabel(), declared)
+                    .orElse(Option.NULL_VALUE);
+            return value.equals(declared) ? null : value;
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(option.command().commandLine(), e.getMessage());
+        }
     }
 
     private static void addCommonHelp(CommandLine parent) {

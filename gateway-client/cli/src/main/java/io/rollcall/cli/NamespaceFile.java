@@ -1,13 +1,18 @@
 package io.rollcall.cli;
 
 import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.rollcall.file.InputLimit;
 import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
+import io.rollcall.text.InputText;
+import io.rollcall.yaml.YamlException;
+import io.rollcall.yaml.YamlReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,29 +32,34 @@ import java.util.function.Function;
  */
 record NamespaceFile(Path path, Map<String, JsonNode> sections) {
     private static final List<String> FILE_KEYS = List.of("trust-bundle", "crl", "jwks", "jwks-ca");
-    private static final int MAX_FILE_MIB = 8;
+    /** The limit of a revocation list. The gateway checks the lower limits of the other files. */
+    private static final InputLimit FILE_LIMIT = InputLimit.ofMib(4);
+
     private static final YAMLMapper YAML = YAMLMapper.builder()
-            .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
             .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
             .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES, YAMLGenerator.Feature.ALWAYS_QUOTE_NUMBERS_AS_STRINGS)
             .build();
 
     /** @throws IllegalArgumentException if the file is unreadable or malformed */
     static NamespaceFile read(Path path) {
+        ObjectNode root;
         try {
-            JsonNode sections = YAML.readTree(bytes(path)).path("namespaces");
-            if (!sections.isObject()) {
-                throw new IllegalArgumentException(path + ": namespaces: missing (expected: a map of namespace names)");
-            }
-            return new NamespaceFile(path, Json.fields(sections));
-        } catch (IOException e) {
-            // Report only the line number. The parser's own message quotes the content, and the user may have named a
-            // file with a secret by mistake.
-            String line = e instanceof JacksonException syntax && syntax.getLocation() != null
-                    ? " in line " + syntax.getLocation().getLineNr()
-                    : "";
-            throw new IllegalArgumentException(path + ": invalid YAML or duplicate key" + line, e);
+            root = YamlReader.read(bytes(path, YamlReader.LIMIT));
+        } catch (YamlException e) {
+            throw new IllegalArgumentException(path + ": " + e.getMessage(), e);
         }
+        JsonNode sections = root.remove(YamlReader.NAMESPACES);
+        if (sections == null || !sections.isObject()) {
+            throw new IllegalArgumentException(path + ": namespaces: missing (expected: a map of namespace names)");
+        }
+        // The file may be a gateway's configuration, whose other keys have single values.
+        root.forEachEntry((key, value) -> {
+            if (value.isObject()) {
+                throw new IllegalArgumentException(path + ": " + key
+                        + ": unknown key (expected: namespaces, with each namespace indented below it)");
+            }
+        });
+        return new NamespaceFile(path, Json.fields(sections));
     }
 
     /**
@@ -77,7 +87,7 @@ record NamespaceFile(Path path, Map<String, JsonNode> sections) {
         for (String key : FILE_KEYS) {
             String name = section.path(key).asText("");
             if (!name.isBlank() && !(key.equals("jwks") && name.contains("://"))) {
-                files.put(name, bytes(resolve.apply(name)));
+                files.put(name, bytes(resolve.apply(InputText.trim(name)), FILE_LIMIT));
             }
         }
         // The gateway stores the certificates of a Kubernetes rule in the rule itself, and 'show' prints them so.
@@ -85,7 +95,9 @@ record NamespaceFile(Path path, Map<String, JsonNode> sections) {
         String podCa = section.at("/kubernetes/jwks-ca").asText("");
         if (!podCa.isBlank()) {
             boolean isInline = podCa.contains("-----BEGIN ");
-            byte[] pem = isInline ? podCa.getBytes(StandardCharsets.UTF_8) : bytes(resolve.apply(podCa));
+            byte[] pem = isInline
+                    ? podCa.getBytes(StandardCharsets.UTF_8)
+                    : bytes(resolve.apply(InputText.trim(podCa)), FILE_LIMIT);
             document.withObjectProperty("kubernetes")
                     .put("jwks-ca", certificates(isInline ? "the PEM text" : podCa, pem));
         }
@@ -123,12 +135,14 @@ record NamespaceFile(Path path, Map<String, JsonNode> sections) {
         }
     }
 
-    private static byte[] bytes(Path file) {
-        try {
-            if (Files.size(file) > MAX_FILE_MIB << 20 || !Files.isRegularFile(file)) {
-                throw new IllegalArgumentException(file + " is not a regular file of at most " + MAX_FILE_MIB + " MiB");
-            }
-            return Files.readAllBytes(file);
+    private static byte[] bytes(Path file, InputLimit limit) {
+        if (Files.exists(file) && !Files.isRegularFile(file)) {
+            throw new IllegalArgumentException(file + " is not a regular file");
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            return limit.read(in);
+        } catch (InputLimit.ExceededException e) {
+            throw new IllegalArgumentException(file + " is " + e.getMessage(), e);
         } catch (IOException e) {
             throw new IllegalArgumentException("cannot read " + file + "; check that it exists and is readable", e);
         }

@@ -88,7 +88,7 @@ class TrustWatchTest {
     @CsvSource(delimiter = '|', textBlock = """
             ''                           | namespaces: missing
             namespaces: {alpha: {        | invalid YAML
-            namespaces: {a: {}, a: {}}   | duplicate key in line 1
+            namespaces: {a: {}, a: {}}   | line 1, column 21: duplicate key
             namespaces: {a: {crl: .}}    | not a regular file
             """)
     void anInvalidFile_isReportedEachTimeThatItAppears(String yaml, String error) throws IOException {

@@ -1,7 +1,9 @@
 package io.rollcall.pem;
 
 import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /** Encodes and decodes the small subset of DER (X.690) that is needed to convert a private key to PKCS#8. */
@@ -66,6 +68,35 @@ final class Der {
     }
 
     /**
+     * Returns whether a file starts like a certificate or a CRL in DER, with a sequence of at least 128 bytes. No UTF-8
+     * text starts with these two bytes.
+     */
+    static boolean isDer(byte[] content) {
+        return content.length > 1 && content[0] == SEQUENCE && (content[1] & 0xFC) == 0x80;
+    }
+
+    /**
+     * Splits a file into its DER objects, which may be separated by line breaks. The JDK's parser would silently skip
+     * whatever it does not recognize after the first object.
+     */
+    static List<byte[]> split(byte[] content) throws PemException {
+        List<byte[]> objects = new ArrayList<>();
+        int offset = 0;
+        while (offset < content.length) {
+            int[] bounds = contentBounds(content, offset);
+            if (content[offset] == '\r' || content[offset] == '\n') {
+                offset++;
+            } else if (content[offset] == SEQUENCE && bounds.length > 0) {
+                objects.add(Arrays.copyOfRange(content, offset, bounds[1]));
+                offset = bounds[1];
+            } else {
+                throw new PemException("is damaged: it starts as DER, but has no DER object at byte " + offset);
+            }
+        }
+        return objects;
+    }
+
+    /**
      * Parses the header of the DER value that starts at {@code offset}. Returns the start and end offsets of the
      * value's content, or an empty array if the value is truncated or malformed.
      */
@@ -76,7 +107,7 @@ final class Der {
         int first = der[offset + 1] & 0xFF;
         int lengthBytes = first < 0x80 ? 0 : first - 0x80;
         int begin = offset + 2 + lengthBytes;
-        if (lengthBytes > 2 || first == 0x80 || begin > der.length) {
+        if (lengthBytes > 3 || first == 0x80 || begin > der.length) {
             return new int[0];
         }
         int length = lengthBytes == 0 ? first : 0;

@@ -1,16 +1,18 @@
 package io.rollcall.pem;
 
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import io.rollcall.text.InputText;
+import java.io.CharConversionException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One block of a PEM file (RFC 7468 §2). Everything outside the blocks is skipped, such as comments, a byte order mark
- * or the output of {@code openssl x509 -text}.
+ * One block of a PEM file (RFC 7468 §2). Text outside the blocks is skipped, such as the output of
+ * {@code openssl x509 -text}, and so are lines that start with {@code #}. A block need not start on its own line,
+ * because files are often joined without a line break.
  *
  * <pre>
  *   subject=CN = alpha                  skipped
@@ -21,62 +23,95 @@ import java.util.regex.Pattern;
  *
  * @param line the 1-based line number of the BEGIN line
  * @param body the undecoded text between the BEGIN and END lines
- * @param isClosed whether the block has an END line
  */
-record PemBlock(String label, int line, String body, boolean isClosed) {
-    private static final Pattern BEGIN = Pattern.compile("(?m)^[ \\t]*-----BEGIN ([A-Z0-9][A-Z0-9 .#+/-]*?)-----");
-    private static final Pattern WHITE_SPACE = Pattern.compile("\\s+");
+record PemBlock(String label, int line, String body) {
+    /** Also matches a boundary whose hyphens an editor has changed, so that its block is refused instead of skipped. */
+    private static final Pattern BOUNDARY =
+            Pattern.compile("[-\u2010-\u2015]{2,5}(BEGIN|END) ([A-Z0-9][A-Z0-9 .#+/]{0,63})[-\u2010-\u2015]{0,5}");
 
-    /** Returns all blocks in file order, including blocks with unknown labels. */
-    static List<PemBlock> all(byte[] content) {
-        String text = text(content);
+    private static final Pattern COMMENT = Pattern.compile("(?<![^\\r\\n])[ \\t\uFEFF]*+#[^\\r\\n]*+");
+    private static final Pattern WHITE_SPACE = Pattern.compile("\\s+", Pattern.UNICODE_CHARACTER_CLASS);
+
+    /** What a block holds. A file may combine a certificate with its key, but no other kinds. */
+    enum Kind {
+        CERTIFICATE,
+        REVOCATION_LIST,
+        KEY,
+        OTHER
+    }
+
+    /**
+     * Returns all blocks in file order, in linear time.
+     *
+     * @throws PemException if the content is not UTF-8, or if a BEGIN or END line lacks its counterpart
+     */
+    static List<PemBlock> all(byte[] content) throws PemException {
+        String text = COMMENT.matcher(decode(content)).replaceAll("");
         List<PemBlock> blocks = new ArrayList<>();
-        Matcher begin = BEGIN.matcher(text);
-        int from = 0;
+        Matcher boundary = BOUNDARY.matcher(text);
         int line = 1;
         int counted = 0;
-        while (begin.find(from)) {
-            line += countNewlines(text, counted, begin.start());
-            counted = begin.start();
-            String label = begin.group(1);
-            String boundary = "-----END " + label + "-----";
-            int end = text.indexOf(boundary, begin.end());
-            blocks.add(new PemBlock(label, line, end < 0 ? "" : text.substring(begin.end(), end), end >= 0));
-            from = end < 0 ? begin.end() : end + boundary.length();
+        while (boundary.find()) {
+            line += (int) text.substring(counted, boundary.start())
+                    .chars()
+                    .filter(c -> c == '\n')
+                    .count();
+            counted = boundary.start();
+            PemBlock block = new PemBlock(boundary.group(2), line, "");
+            if (!boundary.group().equals("-----BEGIN " + block.label + "-----")) {
+                throw block.damaged(
+                        boundary.group(1).equals("END") ? "has no BEGIN line" : "needs five hyphens around its name");
+            }
+            int start = boundary.end();
+            if (!boundary.find() || !boundary.group().equals("-----END " + block.label + "-----")) {
+                throw block.damaged("has no END line");
+            }
+            blocks.add(new PemBlock(block.label, line, text.substring(start, boundary.start())));
         }
         return blocks;
     }
 
-    private static int countNewlines(String text, int from, int to) {
-        return (int) text.substring(from, to).chars().filter(c -> c == '\n').count();
+    private static String decode(byte[] content) throws PemException {
+        try {
+            return InputText.decode(content);
+        } catch (CharConversionException e) {
+            throw new PemException(InputText.NOT_UTF8, e);
+        }
     }
 
-    /**
-     * Converts a file's bytes to text. The content is read as UTF-16 if it starts with a UTF-16 byte order mark, which
-     * some Windows tools write. Content without that mark is read as one byte per character.
-     */
-    private static String text(byte[] content) {
-        int first = content.length < 2 ? 0 : ((content[0] & 0xFF) << 8) | (content[1] & 0xFF);
-        Charset charset = first == 0xFEFF || first == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.ISO_8859_1;
-        String text = new String(content, charset);
-        String utf8Bom = "\u00EF\u00BB\u00BF";
-        return text.startsWith(utf8Bom) ? text.substring(utf8Bom.length()) : text;
+    Kind kind() {
+        return switch (label) {
+            // "X509 CERTIFICATE" is a legacy label (RFC 7468 §5.1). A "PKCS7" block can contain several certificates.
+            case "CERTIFICATE", "X509 CERTIFICATE", "PKCS7" -> Kind.CERTIFICATE;
+            case "X509 CRL", "CRL" -> Kind.REVOCATION_LIST;
+            default -> label.endsWith("PRIVATE KEY") || label.endsWith(" PARAMETERS") ? Kind.KEY : Kind.OTHER;
+        };
+    }
+
+    /** Refuses a block of any other kind, because the file's author may expect that it has an effect. */
+    static void requireOnly(List<PemBlock> blocks, Set<Kind> kinds, String expected) throws PemException {
+        for (PemBlock block : blocks) {
+            if (!kinds.contains(block.kind())) {
+                throw new PemException("contains " + block + ", which cannot be used as a " + expected);
+            }
+        }
     }
 
     /**
      * Returns the decoded body.
      *
-     * @throws PemException if the block has no END line or is not valid base64
+     * @throws PemException if it is not valid base64
      */
     byte[] der() throws PemException {
-        if (!isClosed) {
-            throw new PemException("is damaged: the block '" + label + "' at line " + line + " has no END line");
-        }
         try {
             return Base64.getDecoder().decode(WHITE_SPACE.matcher(body).replaceAll(""));
         } catch (IllegalArgumentException e) {
-            throw new PemException("is damaged: the block '" + label + "' at line " + line + " is not valid base64", e);
+            throw damaged("is not valid base64");
         }
+    }
+
+    PemException damaged(String problem) {
+        return new PemException("is damaged: " + this + " " + problem);
     }
 
     /**
@@ -87,5 +122,11 @@ record PemBlock(String label, int line, String body, boolean isClosed) {
         List<String> labels =
                 blocks.stream().map(PemBlock::label).distinct().limit(5).toList();
         return labels.isEmpty() ? "" : "; found " + String.join(", ", labels);
+    }
+
+    /** Omits the body, which may be a secret. */
+    @Override
+    public String toString() {
+        return "the block '" + label + "' at line " + line;
     }
 }

@@ -1,12 +1,13 @@
 package io.rollcall.pem;
 
+import io.rollcall.pem.PemBlock.Kind;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 
 /**
  * Reads a private key from a PEM block. The JDK supports only PKCS#8, so keys in the legacy SEC1 and PKCS#1 formats are
@@ -14,7 +15,7 @@ import java.util.Optional;
  *
  * <pre>
  *   PRIVATE KEY       PKCS#8 (RFC 5958)   used unchanged
- *   EC PRIVATE KEY    SEC1 (RFC 5915)     the curve is in the key or in a separate EC PARAMETERS block
+ *   EC PRIVATE KEY    SEC1 (RFC 5915)
  *   RSA PRIVATE KEY   PKCS#1 (RFC 8017)
  * </pre>
  */
@@ -22,7 +23,6 @@ final class PrivateKeyBlock {
     private static final String PKCS8 = "PRIVATE KEY";
     private static final String SEC1 = "EC PRIVATE KEY";
     private static final String PKCS1 = "RSA PRIVATE KEY";
-    private static final String CURVE = "EC PARAMETERS";
     private static final List<String> ALGORITHMS = List.of("EC", "RSA", "Ed25519");
 
     private static final byte[] VERSION_0 = {0};
@@ -35,12 +35,21 @@ final class PrivateKeyBlock {
 
     static PrivateKey read(List<PemBlock> blocks) throws PemException {
         boolean isEncrypted = false;
+        PrivateKey key = null;
         for (PemBlock block : blocks) {
             if (block.label().equals("ENCRYPTED PRIVATE KEY") || block.body().contains("Proc-Type: 4,ENCRYPTED")) {
                 isEncrypted = true;
             } else if (List.of(PKCS8, SEC1, PKCS1).contains(block.label())) {
-                return decode(block, blocks);
+                PrivateKey next = decode(block);
+                if (key != null && !key.equals(next)) {
+                    throw new PemException("contains a second private key in " + block + "; keep only one");
+                }
+                key = next;
             }
+        }
+        if (key != null) {
+            PemBlock.requireOnly(blocks, Set.of(Kind.KEY, Kind.CERTIFICATE), "private key");
+            return key;
         }
         throw new PemException(
                 isEncrypted
@@ -50,12 +59,12 @@ final class PrivateKeyBlock {
                                 + PemBlock.describeLabels(blocks) + ")");
     }
 
-    private static PrivateKey decode(PemBlock block, List<PemBlock> blocks) throws PemException {
+    private static PrivateKey decode(PemBlock block) throws PemException {
         byte[] encoded = block.der();
         byte[] pkcs8 = encoded;
         try {
             pkcs8 = switch (block.label()) {
-                case SEC1 -> wrap(EC_PUBLIC_KEY, curve(encoded, blocks), encoded);
+                case SEC1 -> wrap(EC_PUBLIC_KEY, curve(encoded), encoded);
                 case PKCS1 -> wrap(RSA_ENCRYPTION, Der.of(Der.NULL), encoded);
                 default -> encoded;
             };
@@ -71,8 +80,8 @@ final class PrivateKeyBlock {
             Arrays.fill(encoded, (byte) 0);
             Arrays.fill(pkcs8, (byte) 0);
         }
-        throw new PemException("contains no usable private key: the block '" + block.label() + "' at line "
-                + block.line() + " is damaged or has an unsupported key type (expected one of " + ALGORITHMS + ")");
+        throw new PemException("contains no usable private key: " + block
+                + " is damaged or has an unsupported key type (expected one of " + ALGORITHMS + ")");
     }
 
     /** Wraps a key in a PKCS#8 PrivateKeyInfo structure (RFC 5208 §5). */
@@ -84,22 +93,9 @@ final class PrivateKeyBlock {
                 Der.of(Der.OCTET_STRING, key));
     }
 
-    /**
-     * Returns the DER-encoded curve of a SEC1 key. The curve is read from the key's optional {@code parameters} field
-     * (tag [0]). If that field is absent, the curve is read from the EC PARAMETERS block that OpenSSL writes before the
-     * key.
-     */
-    private static byte[] curve(byte[] sec1, List<PemBlock> blocks) throws PemException {
-        Optional<byte[]> embedded = Der.findElement(sec1, Der.CONTEXT_0);
-        if (embedded.isPresent()) {
-            return embedded.get();
-        }
-        for (PemBlock block : blocks) {
-            if (block.label().equals(CURVE)) {
-                return block.der();
-            }
-        }
-        throw new PemException("contains an EC private key without its curve (expected an '" + CURVE
-                + "' block in the same file); convert it with 'openssl pkcs8 -topk8 -nocrypt'");
+    /** Returns the DER-encoded curve of a SEC1 key, which must name it (RFC 5915 §3). */
+    private static byte[] curve(byte[] sec1) throws PemException {
+        return Der.findElement(sec1, Der.CONTEXT_0)
+                .orElseThrow(() -> new PemException("contains an EC private key without its curve"));
     }
 }

@@ -5,8 +5,8 @@ import java.util.regex.Pattern;
 
 /**
  * Replaces each character that could mislead a terminal, a log parser or a reader with a question mark. These are the
- * control characters (C0, C1 and DEL), line and paragraph separators, invisible formatting characters such as
- * bidirectional overrides, and code points that are not characters.
+ * control characters (C0, C1 and DEL), line and paragraph separators, and the characters that reorder or hide text, such
+ * as bidirectional overrides. Joiners and directional marks stay, because many scripts and emoji need them.
  */
 public final class Printable {
     /** The maximum length of a node's message, in code points. */
@@ -62,16 +62,13 @@ public final class Printable {
         return true;
     }
 
+    /** The result does not depend on the JDK's version of Unicode, so it is the same in all programs. */
     public static boolean isPrintable(int codePoint) {
-        return switch (Character.getType(codePoint)) {
-            case Character.CONTROL,
-                    Character.FORMAT,
-                    Character.LINE_SEPARATOR,
-                    Character.PARAGRAPH_SEPARATOR,
-                    Character.SURROGATE,
-                    Character.PRIVATE_USE,
-                    Character.UNASSIGNED -> false;
-            default -> true;
-        };
+        return !Character.isISOControl(codePoint)
+                && !(codePoint >= 0x2028 && codePoint <= 0x202E) // separators, embeddings and overrides
+                && !(codePoint >= 0x2066 && codePoint <= 0x206F) // isolates, and deprecated controls
+                && !(codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE)
+                && !(codePoint >= 0xFFF9 && codePoint <= 0xFFFB) // annotations
+                && codePoint != 0xFEFF; // a byte order mark
     }
 }

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.X509CRL;
 import java.util.Base64;
+import java.util.List;
+import java.util.Random;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
-import org.bouncycastle.asn1.sec.ECPrivateKey;
 import org.bouncycastle.asn1.x9.X962Parameters;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -37,7 +40,6 @@ class PemTest {
     static Stream<Arguments> spellings() throws Exception {
         String both = leaf.pem() + root.pem();
         String key = block("PRIVATE KEY", leaf.keys().getPrivate().getEncoded());
-        String crl = TestCertificate.pem(root.revocationList());
         return Stream.of(
                 Arguments.of("plain", bytes(both)),
                 Arguments.of(
@@ -45,19 +47,13 @@ class PemTest {
                         bytes("Subject: ü\n" + leaf.pem() + "issuer\n" + root.pem() + "end")),
                 Arguments.of("openssl's bag attributes", bytes("Bag Attributes\n    friendlyName: x\n" + both)),
                 Arguments.of("UTF-8 with a byte order mark", bytes("\uFEFF" + both)),
-                Arguments.of("UTF-16, as PowerShell writes it", ("\uFEFF" + both).getBytes(StandardCharsets.UTF_16LE)),
                 Arguments.of("CRLF", bytes(both.replace("\n", "\r\n"))),
                 Arguments.of("CR only", bytes(both.replace("\n", "\r"))),
                 Arguments.of("indented", bytes(both.replace("-----BEGIN", "  -----BEGIN"))),
                 Arguments.of("no trailing newline", bytes(both.strip())),
                 Arguments.of("unwrapped base64", bytes(oneLine(leaf.pem()) + oneLine(root.pem()))),
                 Arguments.of("preceded by a key", bytes(key + both)),
-                Arguments.of("a CRL between the certificates", bytes(leaf.pem() + crl + root.pem())),
                 Arguments.of("preceded by EC PARAMETERS", bytes(block("EC PARAMETERS", new byte[] {6, 0}) + both)),
-                Arguments.of(
-                        "a damaged block of unknown type",
-                        bytes("-----BEGIN MAGIC-----\n!\n-----END MAGIC-----\n" + both)),
-                Arguments.of("an unterminated block of unknown type", bytes("-----BEGIN MAGIC-----\n" + both)),
                 Arguments.of(
                         "the legacy label X509 CERTIFICATE", bytes(both.replace(" CERTIFICATE", " X509 CERTIFICATE"))));
     }
@@ -78,14 +74,86 @@ class PemTest {
         assertThat(Pem.certificates(content)).containsExactly(leaf.certificate(), root.certificate());
     }
 
+    static Stream<Arguments> unreadableBlocks() throws Exception {
+        String crl = TestCertificate.pem(root.revocationList());
+        return Stream.of(
+                Arguments.of(
+                        bytes(leaf.pem() + crl),
+                        "'X509 CRL' at line",
+                        bytes(crl + leaf.pem()),
+                        "'CERTIFICATE' at line"),
+                Arguments.of(
+                        bytes(leaf.pem() + block("MAGIC", new byte[3])),
+                        "'MAGIC'",
+                        bytes(block("MAGIC", new byte[3]) + crl),
+                        "'MAGIC' at line 1"),
+                Arguments.of(
+                        bytes("-----BEGIN MAGIC-----\n" + leaf.pem()),
+                        "has no END line",
+                        bytes(crl + crl.substring(0, 99)),
+                        "has no END line"),
+                Arguments.of(
+                        bytes("# " + leaf.pem() + root.pem()),
+                        "has no BEGIN line",
+                        bytes(crl + crl.substring(30)),
+                        "has no BEGIN line"),
+                Arguments.of(
+                        bytes(leaf.pem() + block("CERTIFICATE", new byte[0])),
+                        "number 2",
+                        bytes(crl + block("X509 CRL", new byte[0])),
+                        "number 2"),
+                Arguments.of(
+                        leaf.pem().getBytes(StandardCharsets.UTF_16),
+                        "not UTF-8",
+                        ("\u00fc\n" + crl).getBytes(StandardCharsets.ISO_8859_1),
+                        "not UTF-8"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("unreadableBlocks")
+    void aBlockThatWouldHaveNoEffect_isNamed(byte[] certificates, String cause, byte[] lists, String listsCause) {
+        assertThatThrownBy(() -> Pem.certificates(certificates)).hasMessageContaining(cause);
+        assertThatThrownBy(() -> Pem.revocationLists(lists)).hasMessageContaining(listsCause);
+    }
+
+    @Test
+    void blocks_surviveAnyWayOfJoiningThem() throws Exception {
+        Random random = new Random(1);
+        List<X509CRL> lists = List.of(root.revocationList(), leaf.revocationList());
+        List<UnaryOperator<String>> spellings = List.of(
+                text -> "\uFEFF" + text,
+                text -> text.replace("\n", "\r\n"),
+                text -> text.indent(2),
+                text -> "Issuer: CN = \u00fc\n" + text,
+                text -> text + "Last Update",
+                text -> text + "\n# -----BEGIN X509 CRL-----\n",
+                text -> text.replace("-----\n", "----- "));
+        for (int run = 0; run < 500; run++) {
+            List<X509CRL> expected = random.ints(1 + random.nextInt(5), 0, 2)
+                    .mapToObj(lists::get)
+                    .toList();
+            StringBuilder joined = new StringBuilder();
+            for (X509CRL list : expected) {
+                String text = TestCertificate.pem(list);
+                for (UnaryOperator<String> spelling : spellings) {
+                    text = random.nextInt(3) == 0 && !text.contains("#") ? spelling.apply(text) : text;
+                }
+                joined.append(random.nextBoolean() && !text.contains("#") ? text.strip() : text);
+            }
+            assertThat(Pem.revocationLists(bytes(joined.toString())))
+                    .as("%s", joined)
+                    .isEqualTo(expected);
+        }
+    }
+
     @Test
     void aCertificateInDer_isRead() throws Exception {
         assertThat(Pem.certificates(leaf.certificate().getEncoded())).containsExactly(leaf.certificate());
     }
 
     @Test
-    void revocationLists_areReadFromMixedPemAndFromDer() throws Exception {
-        String pem = "text\n" + root.pem() + TestCertificate.pem(root.revocationList());
+    void revocationLists_areReadFromPemAndFromDer() throws Exception {
+        String pem = "text\n" + TestCertificate.pem(root.revocationList());
         assertThat(Pem.revocationLists(bytes(pem))).hasSize(1);
         assertThat(Pem.revocationLists(root.revocationList().getEncoded())).hasSize(1);
         assertThatThrownBy(() -> Pem.revocationLists(bytes(root.pem())))
@@ -97,10 +165,8 @@ class PemTest {
     static Stream<Arguments> keys() throws Exception {
         TestCertificate rsa = root;
         PrivateKeyInfo ec = PrivateKeyInfo.getInstance(leaf.keys().getPrivate().getEncoded());
-        ECPrivateKey bare = ECPrivateKey.getInstance(ec.parsePrivateKey());
         byte[] curve = X962Parameters.getInstance(ec.getPrivateKeyAlgorithm().getParameters())
                 .getEncoded();
-        String sec1WithoutCurve = block("EC PRIVATE KEY", new ECPrivateKey(256, bare.getKey()).getEncoded());
         String encrypted = block("ENCRYPTED PRIVATE KEY", new byte[40]);
         TestCertificate ed = new TestCertificate(
                 leaf.certificate(),
@@ -123,10 +189,6 @@ class PemTest {
                         "EC, SEC1, as openssl ecparam -genkey writes it",
                         leaf,
                         block("EC PARAMETERS", curve) + TestCertificate.legacyPem(leaf.keys())),
-                Arguments.of(
-                        "EC, SEC1, with the curve only in EC PARAMETERS",
-                        leaf,
-                        block("EC PARAMETERS", curve) + sec1WithoutCurve),
                 Arguments.of("RSA, PKCS#1", rsa, TestCertificate.legacyPem(rsa.keys())),
                 Arguments.of(
                         "after its certificate, with CRLF and a byte order mark",
@@ -205,7 +267,7 @@ class PemTest {
         // The second certificate is cut off before its END line, so its block extends into the third certificate. The
         // JDK's own parser does not detect this corruption.
         String truncated = leaf.pem() + second.substring(0, 100) + "\n" + second;
-        assertThatThrownBy(() -> Pem.certificates(bytes(truncated))).hasMessageContaining("is not valid base64");
+        assertThatThrownBy(() -> Pem.certificates(bytes(truncated))).hasMessageContaining("has no END line");
         assertThatThrownBy(() -> Pem.certificates(bytes("no PEM"))).hasMessageStartingWith("contains no certificate");
         byte[] trusted = bytes(leaf.pem().replace("CERTIFICATE", "TRUSTED CERTIFICATE"));
         assertThatThrownBy(() -> Pem.certificates(trusted)).hasMessageContaining("found TRUSTED CERTIFICATE");

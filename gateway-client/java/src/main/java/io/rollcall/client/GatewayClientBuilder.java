@@ -22,6 +22,7 @@ import io.rollcall.client.internal.enrollment.Renewer;
 import io.rollcall.client.internal.enrollment.RevocationFile;
 import io.rollcall.client.internal.enrollment.UpdateCheck;
 import io.rollcall.protocol.JoinToken;
+import io.rollcall.text.InputText;
 import io.rollcall.text.PastedSecrets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -185,7 +186,7 @@ public final class GatewayClientBuilder {
      * @throws IllegalArgumentException if a setting is missing or invalid
      */
     public GatewayClientBuilder settings(Function<String, @Nullable String> settings) {
-        Function<String, Optional<String>> find = name -> nonBlank(settings.apply(name));
+        Function<String, Optional<String>> find = name -> InputText.variable(name, settings.apply(name));
         Optional<String> explicit = find.apply("credentials");
         Optional<Path> directory =
                 explicit.or(() -> variable(CREDENTIALS_VARIABLE)).map(Path::of);
@@ -209,11 +210,7 @@ public final class GatewayClientBuilder {
     }
 
     private Optional<String> variable(String name) {
-        return nonBlank(environment.apply(name));
-    }
-
-    private static Optional<String> nonBlank(@Nullable String value) {
-        return Optional.ofNullable(value).map(String::strip).filter(text -> !text.isEmpty());
+        return InputText.variable(name, environment.apply(name));
     }
 
     /**

@@ -13,7 +13,6 @@ import io.rollcall.server.admin.web.json.JsonBody;
 import io.rollcall.server.admin.web.json.JsonObject;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
 import io.rollcall.text.ActionWarnings;
-import io.rollcall.text.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -114,8 +113,8 @@ public record AccountApi(
                 ctx, "name", ROLE, TEAMS, NAMESPACES, ALL_NAMESPACES, ADDITIONAL_ROLES, "lifetime", "renews");
         String name = body.requiredText("name").toLowerCase(Locale.ROOT);
         RoleBindings access = access(ctx, body);
-        Duration lifetime = body.parsed("lifetime", text -> TokenOperations.requireValidLifetime(Durations.parse(text)))
-                .orElse(TokenOperations.DEFAULT_LIFETIME);
+        Duration lifetime =
+                body.parsed("lifetime", TokenOperations::parseLifetime).orElse(TokenOperations.DEFAULT_LIFETIME);
         body.validated("name", () -> TokenOperations.requireValidName(name));
         Optional<String> held = body.text("renews");
         Optional<IssuedSecret> issued = held.isPresent()

@@ -10,16 +10,14 @@ import java.util.Optional;
 
 /** The password that the operator has configured for the first administrator. */
 public record InitialPassword(String text) {
-    private static final char INVALID_UTF8 = '\uFFFD';
-
     /** @throws IllegalArgumentException if the password breaks the rules; the message does not contain the password */
     public InitialPassword {
         if (!Accounts.hasValidLength(text)) {
             throw new IllegalArgumentException("the password must have " + Accounts.MIN_PASSWORD_LENGTH + " to "
                     + Accounts.MAX_PASSWORD_LENGTH + " characters");
         }
-        // Nobody could type a control character or invalid UTF-8 into the sign-in form.
-        if (text.chars().anyMatch(character -> Character.isISOControl(character) || character == INVALID_UTF8)) {
+        // Nobody could type a control character into the sign-in form.
+        if (text.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException("the password must be one line of UTF-8 text");
         }
     }

@@ -129,6 +129,11 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
         return lifetime;
     }
 
+    /** @throws IllegalArgumentException if the text is not a valid lifetime; the message gives the range */
+    static Duration parseLifetime(String text) {
+        return Durations.parse(text, Durations.format(MIN_LIFETIME), Durations.format(MAX_LIFETIME));
+    }
+
     /** Returns {@code name} if it is a valid token name, and throws {@link IllegalArgumentException} otherwise. */
     public static String requireValidName(String name) {
         checkArgument(

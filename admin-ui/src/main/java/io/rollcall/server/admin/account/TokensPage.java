@@ -16,7 +16,6 @@ import io.rollcall.server.admin.web.Parameters;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
-import io.rollcall.text.Durations;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Locale;
@@ -35,7 +34,7 @@ public record TokensPage(TokenOperations operations, Pages pages, GatewayConfig 
 
     @FunctionalInterface
     private interface Creation {
-        IssuedSecret create(Context ctx, String name, Duration lifetime) throws ChangeRefusedException;
+        IssuedSecret create(Context ctx, String name, String lifetime) throws ChangeRefusedException;
     }
 
     public void register(RoutesConfig routes) {
@@ -45,22 +44,32 @@ public record TokensPage(TokenOperations operations, Pages pages, GatewayConfig 
             submit(ctx, this::createWithAnyRoles);
         });
         routes.post(PATH + "/team", ctx -> submit(ctx, this::createForTeam));
-        routes.post(PATH + "/personal", ctx -> submit(ctx, operations::createPersonal));
+        routes.post(PATH + "/personal", ctx -> submit(ctx, this::createPersonal));
     }
 
-    private IssuedSecret createWithAnyRoles(Context ctx, String name, Duration lifetime) throws ChangeRefusedException {
+    private IssuedSecret createWithAnyRoles(Context ctx, String name, String lifetime) throws ChangeRefusedException {
         return operations.create(
-                ctx, name, AccessFields.from(ctx).toAccess(Viewer.of(ctx).facade()), lifetime);
+                ctx, name, AccessFields.from(ctx).toAccess(Viewer.of(ctx).facade()), parseLifetime(lifetime));
     }
 
-    private IssuedSecret createForTeam(Context ctx, String name, Duration lifetime) throws ChangeRefusedException {
+    private IssuedSecret createForTeam(Context ctx, String name, String lifetime) throws ChangeRefusedException {
         Role role = Role.withLabel(Parameters.formValue(ctx, "role"))
                 .orElseThrow(() -> new IllegalArgumentException("Choose a role."));
         RoleBindings access = Viewer.of(ctx)
                 .facade()
                 .teamRole(Parameters.formValue(ctx, "teams"), role)
                 .orElseThrow(() -> operations.refuseTeam(ctx));
-        return operations.create(ctx, name, access, lifetime);
+        return operations.create(ctx, name, access, parseLifetime(lifetime));
+    }
+
+    private IssuedSecret createPersonal(Context ctx, String name, String lifetime) throws ChangeRefusedException {
+        return operations.createPersonal(ctx, name, parseLifetime(lifetime));
+    }
+
+    private static Duration parseLifetime(String text) {
+        return text.isEmpty()
+                ? TokenOperations.DEFAULT_LIFETIME
+                : Parameters.duration("token lifetime", text, TokenOperations::parseLifetime);
     }
 
     private void submit(Context ctx, Creation creation) {
@@ -70,8 +79,7 @@ public record TokensPage(TokenOperations operations, Pages pages, GatewayConfig 
         // be lost if a later step failed.
         AdminJson file = adminJson(ctx);
         try {
-            IssuedSecret token = creation.create(
-                    ctx, name, lifetime.isEmpty() ? TokenOperations.DEFAULT_LIFETIME : Durations.parse(lifetime));
+            IssuedSecret token = creation.create(ctx, name, lifetime);
             show(ctx, new Issued(token, file, settings.get(Setting.CONSOLE_URL).isPresent()), Form.NONE);
         } catch (IllegalArgumentException | ChangeRefusedException e) {
             Form refused = new Form(ctx.path(), name, lifetime, AccessFields.from(ctx), String.valueOf(e.getMessage()));

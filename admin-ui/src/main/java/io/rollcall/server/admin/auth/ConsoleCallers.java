@@ -27,7 +27,9 @@ public record ConsoleCallers(Sessions sessions, ApiTokens tokens, List<Monitorin
 
     @Override
     public int maxBodyBytes(Request request, Requester caller, int usual) {
-        boolean mayApply = request.getMethod().equals("PUT") && caller.equals(Requester.administrator(caller.user()));
+        boolean mayApply = request.getMethod().equals("PUT")
+                && String.valueOf(request.getHttpURI().getPath()).startsWith("/api/v1/namespaces/")
+                && caller.equals(Requester.administrator(caller.user()));
         return mayApply ? MAX_DEFINITION_BYTES : usual;
     }
 

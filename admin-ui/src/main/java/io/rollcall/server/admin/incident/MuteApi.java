@@ -11,7 +11,6 @@ import io.rollcall.server.admin.web.json.JsonObject;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
 import io.rollcall.server.tenant.incident.Mute;
 import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
-import io.rollcall.text.Durations;
 import java.time.Duration;
 
 /** Serves the routes that mute and unmute a cluster. */
@@ -27,7 +26,7 @@ public record MuteApi(AuditedActions actions) {
     private void mute(Context ctx) throws ChangeRefusedException {
         JsonBody body = JsonBody.of(ctx, "duration", JsonBody.REASON);
         NamespaceRecord namespace = Viewer.of(ctx).record(ctx.pathParam("name"));
-        Duration duration = body.parsed("duration", Durations::parse).orElseThrow(() -> body.missing("duration"));
+        Duration duration = body.parsed("duration", Mute::parseDuration).orElseThrow(() -> body.missing("duration"));
         Operation<Mute> operation = body.validated("duration", () -> MuteOperations.mute(namespace, duration));
         ctx.json(json(actions.perform(ctx, operation, body.reason())));
     }

@@ -15,7 +15,6 @@ import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
 import io.rollcall.server.tenant.jointoken.JoinTokenOptions;
 import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
-import io.rollcall.text.Durations;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
@@ -69,7 +68,7 @@ public record JoinTokenApi(AuditedActions actions, Clock clock) {
                     identity,
                     nodeIds,
                     uses,
-                    body.parsed("lifetime", Durations::parse).orElse(defaults.lifetime()),
+                    body.parsed("lifetime", JoinTokenOptions::parseLifetime).orElse(defaults.lifetime()),
                     body.flag("ephemeral"),
                     body.text("description").orElse(""));
         } catch (IllegalArgumentException e) {

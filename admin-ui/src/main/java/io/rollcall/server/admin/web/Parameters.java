@@ -4,7 +4,6 @@ import com.google.common.collect.Maps;
 import com.google.common.primitives.Ints;
 import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
-import io.rollcall.text.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -17,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Parses a request's query parameters. An invalid value causes a 400 response that names the parameter. */
 public record Parameters(Context request) {
@@ -62,9 +62,9 @@ public record Parameters(Context request) {
      *
      * @throws IllegalArgumentException if the text is not a duration; the message names the field
      */
-    public static Duration duration(String field, String text) {
+    public static Duration duration(String field, String text, Function<String, Duration> parser) {
         try {
-            return Durations.parse(text);
+            return parser.apply(text);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("invalid " + field + " (" + e.getMessage() + ")", e);
         }

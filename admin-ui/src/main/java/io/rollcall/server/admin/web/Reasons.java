@@ -15,17 +15,9 @@ public final class Reasons {
         if (reason.isEmpty() || reason.length() > MAX_LENGTH) {
             return Optional.of("Enter a reason of 1 to " + MAX_LENGTH + " characters for the audit log.");
         }
-        if (!reason.codePoints().allMatch(Reasons::isAllowed)) {
+        if (!reason.codePoints().allMatch(Printable::isPrintable)) {
             return Optional.of("Remove the control characters and invisible characters from the reason.");
         }
         return Optional.empty();
-    }
-
-    /**
-     * Returns whether a character may appear in the reason that a user gives for an action. Besides printable
-     * characters, the zero-width joiner and non-joiner are allowed, because Persian and Indic scripts need them.
-     */
-    private static boolean isAllowed(int codePoint) {
-        return Printable.isPrintable(codePoint) || codePoint == 0x200C || codePoint == 0x200D;
     }
 }

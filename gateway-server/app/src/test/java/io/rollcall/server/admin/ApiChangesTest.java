@@ -48,7 +48,7 @@ class ApiChangesTest extends GatewayConsoleTest {
             {EVICT, "{'reason': 'a\\nb'}", "reason: Remove the control characters"},
             {EVICT, "{'reason': 'a', 'reason': 'b'}", "has a duplicate field (line 1"},
             {EVICT, "{'reason': 'a'} {}", "not valid JSON"},
-            {EVICT, "[".repeat(5_000), "not valid JSON"},
+            {EVICT, "[".repeat(5_000), "on 16 levels"},
             {EVICT, "{'reason': 'a'}", "Select 1 to 100 nodes"},
             {EVICT, "{'reason': 'a', 'nodes': [1]}", "nodes: invalid value"},
             {EVICT, "{'reason': 'a', 'nodes': ['1', 'x']}", "invalid node id"},

@@ -414,7 +414,7 @@ class AdminApiIT {
         cli.assertFails("namespace create Upper", 2, "name: ", "lower-case");
         cli.assertFails(
                 "namespace create odd --bootstrap-policy always", 2, "bootstrap-policy: ", "[once, when-empty]");
-        cli.assertFails("namespace create brief --set credential-lifetime=1s", 2, "30s..7d");
+        cli.assertFails("namespace create brief --set credential-lifetime=1s", 2, "30s to 7d");
         cli.assertFails("namespace create pods --kubernetes namespace=db", 2, "kubernetes: service-account is missing");
         cli.assertFails("namespace create pods --kubernetes sts=db", 2, "sts is an unknown key");
         cli.assertFails("join-token create " + name + " --node-id 1 --reader a", 2, "only one of");

@@ -19,6 +19,7 @@ import io.rollcall.server.tenant.jointoken.JoinTokenOptions;
 import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.ClientCases;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
 import io.rollcall.systemtests.harness.GatewayExtension;
@@ -88,11 +89,11 @@ class CredentialsRuleIT {
     }
 
     static Stream<Object[]> returns() throws IOException {
-        return EnrollAgainIT.rows("ephemeral-returns");
+        return ClientCases.rows("ephemeral-returns");
     }
 
     private static Stream<Arguments> forEachClient(String section) throws IOException {
-        return EnrollAgainIT.rows(section)
+        return ClientCases.rows(section)
                 .map(row -> Stream.of(row).map(String::valueOf).toList())
                 .flatMap(row -> Stream.of("java", "register", "run")
                         .map(client -> new Program(client, row.get(0).equals("named"), row.get(1), row.get(2)))

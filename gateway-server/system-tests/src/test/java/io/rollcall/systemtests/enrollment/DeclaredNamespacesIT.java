@@ -287,7 +287,7 @@ class DeclaredNamespacesIT {
             new    | {managed: true, EXTERNAL}                  | trust-bundle: not allowed
             new    | {managed: true, trust-bundel: a}           | trust-bundel: unknown key
             new    | {managed: true, credential-lifetime: 3600} | expected a duration
-            new    | {managed: true, credential-lifetime: 8d}   | 30s..7d
+            new    | {managed: true, credential-lifetime: 8d}   | 30s to 7d
             new    | {managed: true, node-timeout: 1s}          | node-timeout: 1s (expected
             issued | {managed: true, kubernetes: {}}            | kubernetes: namespace is missing
             issued | {managed: true, kubernetes: }              | or default for no rule

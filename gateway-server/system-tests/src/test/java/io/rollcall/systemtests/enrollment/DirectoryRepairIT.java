@@ -16,6 +16,7 @@ import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.ClientCases;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayExtension;
@@ -71,7 +72,7 @@ class DirectoryRepairIT {
     }
 
     static Stream<Arguments> states() throws IOException {
-        return EnrollAgainIT.rows("directory-states")
+        return ClientCases.rows("directory-states")
                 .flatMap(row -> Stream.of(Caller.values()).map(caller -> Arguments.of(caller, row[0], row[1], row[2])));
     }
 

@@ -21,6 +21,7 @@ import io.rollcall.server.tenant.identity.EnrolledIdentity;
 import io.rollcall.server.tenant.jointoken.JoinTokenOptions;
 import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.ClientCases;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -103,16 +104,7 @@ class EnrollAgainIT {
     }
 
     static Stream<Object[]> sharedCases() throws IOException {
-        return rows("enroll-again");
-    }
-
-    static Stream<Object[]> rows(String section) throws IOException {
-        return Files.readAllLines(Path.of("../../gateway-client/client-cases.txt")).stream()
-                .dropWhile(line -> !line.equals("[" + section + "]"))
-                .skip(1)
-                .filter(line -> !line.startsWith("#"))
-                .takeWhile(line -> !line.isBlank())
-                .map(line -> line.split(" *\\| *", -1));
+        return ClientCases.rows("enroll-again");
     }
 
     @ParameterizedTest

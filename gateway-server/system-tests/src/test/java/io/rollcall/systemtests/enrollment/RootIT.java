@@ -13,6 +13,7 @@ import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.distribution.Distribution;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.ClientCases;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayExtension;
@@ -64,7 +65,7 @@ class RootIT {
     }
 
     static Stream<Arguments> directories() throws IOException {
-        return EnrollAgainIT.rows("directories-as-root").map(row -> Arguments.of(row[0], row[1]));
+        return ClientCases.rows("directories-as-root").map(row -> Arguments.of(row[0], row[1]));
     }
 
     @ParameterizedTest

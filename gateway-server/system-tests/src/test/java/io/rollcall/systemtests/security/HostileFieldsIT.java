@@ -163,16 +163,11 @@ class HostileFieldsIT {
                 "\u0085",
                 "\u202E",
                 "\u2066",
-                "\u200B",
-                "\u200D",
                 "\uFEFF",
-                "\u00AD",
                 "\u2028",
                 "\u2029",
-                "\uE000",
-                "\uFFFF",
-                Character.toString(0xE0041),
-                Character.toString(0x10FFFF))) {
+                "\u202A",
+                "\uFFF9")) {
             String hostile = MARKER + unsafeText + MARKER;
             cases.add(invalidField("capability " + printable(hostile), request -> request.addCapabilities(hostile)));
             cases.add(invalidField("metadata key " + printable(hostile), request -> request.putMetadata(hostile, "x")));

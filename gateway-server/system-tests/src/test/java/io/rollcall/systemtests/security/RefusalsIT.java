@@ -226,7 +226,7 @@ class RefusalsIT {
                     () -> stub.registerNode(registration(1).toBuilder()
                             .putMetadata("name", "a\u202Eb")
                             .build()),
-                    "metadata values: contains a non-printable character (expected: no control or formatting characters)");
+                    "metadata values: contains a non-printable character (expected: no control characters or bidirectional overrides)");
             assertBadField(
                     () -> stub.updateLeader(UpdateLeaderRequest.newBuilder()
                             .setLeaderId(1)

@@ -40,7 +40,7 @@ public record TokenFields(String identity, String uses, String lifetime, boolean
         // Text that is not a number becomes 0, which JoinTokenOptions refuses with a message that gives the valid
         // range.
         int maxUses = uses.matches("[0-9]{1,9}") ? Integer.parseInt(uses) : 0;
-        Duration duration = Parameters.duration("token lifetime", lifetime);
+        Duration duration = Parameters.duration("token lifetime", lifetime, JoinTokenOptions::parseLifetime);
         if (identity.isEmpty() || identity.matches("[0-9]+-[0-9]+")) {
             NodeIdRange range = identity.isEmpty() ? NodeIdRange.DEFAULT : NodeIdRange.parse(identity);
             return new JoinTokenOptions(null, range, maxUses, duration, ephemeral, description);

@@ -1,16 +1,22 @@
 package io.rollcall.server.admin.web.json;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.base.Utf8;
 import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import io.javalin.http.UnsupportedMediaTypeResponse;
 import io.rollcall.server.admin.web.MalformedRequests;
 import io.rollcall.server.admin.web.Reasons;
+import io.rollcall.text.InputText;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -26,7 +32,17 @@ public final class JsonBody {
 
     public static final String REASON = "reason";
 
-    private static final JsonMapper JSON = JsonMapper.builder()
+    /** A tree needs far more memory than its text, so the size of a large body alone does not bound it. */
+    private static final int MAX_TOKENS = 10_000;
+
+    private static final int MAX_DEPTH = 16;
+
+    private static final JsonMapper JSON = JsonMapper.builder(JsonFactory.builder()
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxTokenCount(MAX_TOKENS)
+                            .maxNestingDepth(MAX_DEPTH)
+                            .build())
+                    .build())
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
@@ -48,7 +64,7 @@ public final class JsonBody {
 
     /** Parses the request's body, which may have only the given fields. */
     public static JsonBody of(Context ctx, String... fields) {
-        return new JsonBody(ctx.body().isEmpty() ? JSON.createObjectNode() : parse(ctx), "", List.of(fields));
+        return new JsonBody(ctx.bodyAsBytes().length == 0 ? JSON.createObjectNode() : parse(ctx), "", List.of(fields));
     }
 
     /** Refuses a body that has any field. */
@@ -60,14 +76,20 @@ public final class JsonBody {
         if (!String.valueOf(ctx.contentType()).matches("(?i)application/json\\s*(;.*)?")) {
             throw new UnsupportedMediaTypeResponse(MalformedRequests.JSON_ONLY);
         }
+        if (!Utf8.isWellFormed(ctx.bodyAsBytes())) {
+            throw new BadRequestResponse("The body " + InputText.NOT_UTF8 + ".");
+        }
         try {
-            JsonNode body = JSON.readTree(ctx.body());
+            JsonNode body = JSON.readTree(ctx.bodyAsBytes());
             if (!body.isObject()) {
                 throw new BadRequestResponse("The body must be a JSON object.");
             }
             return body;
-        } catch (JsonProcessingException e) {
-            JsonLocation at = e.getLocation();
+        } catch (StreamConstraintsException e) {
+            throw new BadRequestResponse("The body is too complex (expected: at most " + MAX_TOKENS + " JSON tokens on "
+                    + MAX_DEPTH + " levels, and no overlong name or number).");
+        } catch (IOException e) {
+            JsonLocation at = e instanceof JsonProcessingException syntax ? syntax.getLocation() : null;
             throw new BadRequestResponse("The body is not valid JSON, or has a duplicate field"
                     + (at == null ? "." : " (line " + at.getLineNr() + ", column " + at.getColumnNr() + ")."));
         }

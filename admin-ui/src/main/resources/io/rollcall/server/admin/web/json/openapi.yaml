@@ -896,8 +896,8 @@ components:
   schemas:
     Duration:
       type: string
-      pattern: '^[0-9]+(\.[0-9]{1,3})?(ms|s|m|h|d)$'
-      description: A number and one unit, as in the configuration file, such as 250ms, 30s, 5m, 12h or 7d.
+      pattern: '^([0-9]+(\.[0-9]{1,3})? ?[A-Za-z]+ ?)+$'
+      description: Numbers with units, as in the configuration file, such as 250ms, 30s, 1h30m or 7d.
 
     # Requests
     #

@@ -24,8 +24,10 @@ public final class BearerToken extends CallCredentials {
 
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
-    /** The syntax of a bearer token (RFC 6750 §2.1). */
-    private static final Pattern TOKEN_PATTERN = Pattern.compile("[A-Za-z0-9._~+/-]+=*");
+    /** The syntax of a signed JWT (RFC 7515 §7.1). */
+    private static final Pattern TOKEN_PATTERN = Pattern.compile("[\\w-]++\\.[\\w-]++\\.[\\w-]++");
+    /** The gateway's limit. For a much longer token, it would close the connection without an error message. */
+    private static final int MAX_LENGTH = 4096;
 
     private final ReloadingSupplier<Header> header;
 
@@ -54,6 +56,10 @@ public final class BearerToken extends CallCredentials {
     private static Header parse(String token, Path file, X509Certificate certificate) {
         if (!TOKEN_PATTERN.matcher(token).matches()) {
             throw new CredentialsException(file + " does not contain a token (expected: one line, a signed JWT)");
+        }
+        if (token.length() > MAX_LENGTH) {
+            throw new CredentialsException(
+                    file + " has a token of " + token.length() + " characters (expected: at most " + MAX_LENGTH + ")");
         }
         String thumbprint = X509CertUtils.computeSHA256Thumbprint(certificate).toString();
         JwtClaims claims = JwtClaims.of(token);

@@ -2,17 +2,20 @@ package io.rollcall.client.internal.credentials;
 
 import io.rollcall.client.CredentialsException;
 import io.rollcall.file.FileErrors;
+import io.rollcall.file.InputLimit;
 import io.rollcall.file.RootGuard;
 import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
+import io.rollcall.text.InputText;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECKey;
+import java.security.interfaces.EdECKey;
 import java.util.List;
 
 /**
@@ -20,7 +23,7 @@ import java.util.List;
  */
 public final class CredentialFile {
     /** The maximum size of a credential file. The limit guards against loading an unrelated large file by mistake. */
-    private static final int MAX_BYTES = 1 << 20;
+    private static final InputLimit LIMIT = InputLimit.ofMib(1);
 
     private CredentialFile() {}
 
@@ -33,26 +36,39 @@ public final class CredentialFile {
         }
     }
 
+    /** Reads a client's key, and refuses a type with which the gateway's TLS 1.3 handshake would fail. */
     public static PrivateKey privateKey(Path file) {
+        PrivateKey key;
         try {
-            return Pem.privateKey(read(file));
+            key = Pem.privateKey(read(file));
         } catch (PemException e) {
+            throw new CredentialsException(file + " " + e.getMessage(), e);
+        }
+        String type = key instanceof ECKey ec
+                ? "P-" + ec.getParams().getCurve().getField().getFieldSize()
+                : key instanceof EdECKey edwards ? edwards.getParams().getName() : key.getAlgorithm();
+        if (!List.of("P-256", "P-384", "RSA").contains(type)) {
+            throw new CredentialsException(
+                    file + " has a key of the type " + type + " (expected: P-256, P-384 or RSA)");
+        }
+        return key;
+    }
+
+    public static String token(Path file) {
+        return InputText.unquote(text(file));
+    }
+
+    public static String text(Path file) {
+        try {
+            return InputText.decode(read(file));
+        } catch (CharConversionException e) {
             throw new CredentialsException(file + " " + e.getMessage(), e);
         }
     }
 
-    public static String token(Path file) {
-        return new String(read(file), StandardCharsets.US_ASCII).strip();
-    }
-
     public static byte[] read(Path file) {
         try (InputStream in = RootGuard.open(file)) {
-            byte[] content = in.readNBytes(MAX_BYTES + 1);
-            if (content.length > MAX_BYTES) {
-                long size = Files.size(file);
-                throw new CredentialsException(file + " has " + size + " bytes (expected: at most " + MAX_BYTES + ")");
-            }
-            return content;
+            return LIMIT.read(in);
         } catch (NoSuchFileException e) {
             throw new CredentialsException(
                     "cannot read " + file

@@ -13,8 +13,8 @@ import io.rollcall.file.RootGuard;
 import io.rollcall.file.UnsafeLinkException;
 import io.rollcall.pem.KeyPairPem;
 import io.rollcall.pem.PemException;
+import io.rollcall.text.InputText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -299,8 +299,8 @@ public record EnrollmentDirectory(Path path) {
     private X509Certificate validate(NodeCredentials files) {
         X509Certificate certificate =
                 CredentialFile.certificates(files.certificate()).get(0);
-        String token = new String(CredentialFile.read(files.token()), StandardCharsets.US_ASCII);
-        BearerToken.validate(token.strip(), certificate, files.token());
+        String token = CredentialFile.text(files.token());
+        BearerToken.validate(InputText.unquote(token), certificate, files.token());
         if (!token.endsWith("\n") || !certificate.getPublicKey().equals(key().getPublic())) {
             throw new CredentialsException("the key, the certificate and the token are incomplete or do not match");
         }

@@ -60,7 +60,7 @@ class EnrollmentFixturesTest {
                     "bundle",
                     certificate,
                     "token",
-                    "fake-token");
+                    "a.fake.token");
             Map<String, String> files = EnrollmentReply.parse(
                             new Gson().toJson(reply).getBytes(UTF_8),
                             new HostPort("gateway.example.com", 50053),

@@ -6,6 +6,7 @@ import io.rollcall.server.access.cert.GatewayCa;
 import io.rollcall.server.admin.account.AdminToken;
 import io.rollcall.server.app.init.Installation;
 import io.rollcall.server.app.init.Ports;
+import io.rollcall.text.ShellWords;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -175,9 +176,9 @@ final class InitCommand extends Subcommand {
     private void printNextSteps(Installation installation, boolean isDefaultDirectory) throws IOException {
         Path written = installation.directory();
         String start = !isDefaultDirectory
-                ? "rollcall-gateway serve --config " + written.resolve(Installation.CONFIG)
+                ? "rollcall-gateway serve --config " + ShellWords.quote(written.resolve(Installation.CONFIG))
                 : installation.isForService() ? "systemctl enable --now rollcall-gateway" : "rollcall-gateway serve";
-        String admin = isDefaultDirectory ? "" : " --admin " + written.resolve(Installation.ADMIN);
+        String admin = isDefaultDirectory ? "" : " --admin " + ShellWords.quote(written.resolve(Installation.ADMIN));
         out().printf("""
                 Next, start the gateway, and create a namespace and a join token:
                   %s

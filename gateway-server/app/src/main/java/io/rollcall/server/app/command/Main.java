@@ -9,6 +9,7 @@ import io.rollcall.server.base.system.UserPath;
 import io.rollcall.server.base.threads.OutOfMemory;
 import io.rollcall.server.base.threads.Program;
 import io.rollcall.server.store.audit.AuditSource;
+import io.rollcall.text.InputText;
 import io.rollcall.text.Printable;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
@@ -196,6 +197,12 @@ public final class Main {
     }
 
     private static int execute(CommandLine line, String... arguments) {
+        try {
+            InputText.requireDecoded(arguments);
+        } catch (IllegalArgumentException e) {
+            line.getErr().println(NAME + ": " + e.getMessage());
+            return ExitCode.USAGE;
+        }
         int exitCode = line.execute(arguments);
         if (line.getOut().checkError() && exitCode == ExitCode.OK) {
             line.getErr().println("The operation succeeded, but its result cannot be written to standard output");

@@ -84,6 +84,14 @@ public final class PemFile {
         return read(purpose, InputFile.onDisk(file), MAX_BYTES, Pem::privateKey);
     }
 
+    /** See {@link Pem#withoutRepeats}. */
+    static InputFile withoutRepeats(String purpose, InputFile file, boolean holdsRevocationLists, byte[] other) {
+        int maxBytes = holdsRevocationLists ? MAX_CRL_BYTES : MAX_BYTES;
+        byte[] rest =
+                read(purpose, file, maxBytes, content -> Pem.withoutRepeats(content, holdsRevocationLists, other));
+        return new InputFile(file.toString(), () -> rest);
+    }
+
     private static <T> T read(String purpose, InputFile file, int maxBytes, Reader<T> reader) {
         try {
             return reader.read(file.read(purpose, maxBytes));

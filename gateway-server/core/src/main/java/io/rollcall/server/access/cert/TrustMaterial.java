@@ -26,8 +26,11 @@ import java.util.Optional;
 public record TrustMaterial(TrustBundle bundle, RevocationList revocations) {
     /** Loads a namespace's trust bundle and CRLs from their files. */
     public static TrustMaterial ofNamespace(boolean dev, ExternalTrust namespace, Instant now) {
-        TrustBundle bundle = TrustBundle.load("trust bundle of " + namespace.name(), namespace.trustBundle(), dev);
-        return withCrls(bundle, "revocation list of " + namespace.name(), namespace.crl(), now);
+        return load(
+                new Source("trust bundle of " + namespace.name(), namespace.trustBundle()),
+                namespace.crl().map(file -> new Source("revocation list of " + namespace.name(), file)),
+                dev,
+                now);
     }
 
     /**
@@ -43,15 +46,30 @@ public record TrustMaterial(TrustBundle bundle, RevocationList revocations) {
      * {@code peer-crl} name the files, and {@code peer-ca} must be set.
      */
     public static TrustMaterial ofPeers(GatewayConfig config, Instant now) {
-        TrustBundle bundle = TrustBundle.load(
-                "peer-ca", InputFile.onDisk(config.get(Setting.PEER_CA).orElseThrow()), config.get(Setting.DEV));
-        return withCrls(bundle, "peer-crl", config.get(Setting.PEER_CRL).map(InputFile::onDisk), now);
+        return load(
+                new Source(
+                        "peer-ca", InputFile.onDisk(config.get(Setting.PEER_CA).orElseThrow())),
+                config.get(Setting.PEER_CRL).map(file -> new Source("peer-crl", InputFile.onDisk(file))),
+                config.get(Setting.DEV),
+                now);
     }
 
-    private static TrustMaterial withCrls(TrustBundle bundle, String purpose, Optional<InputFile> crl, Instant now) {
+    private record Source(String purpose, InputFile file) {
+        InputFile withoutRepeatsOf(Source other, boolean holdsRevocationLists) {
+            byte[] otherContent = other.file.read(other.purpose, PemFile.MAX_CRL_BYTES);
+            return PemFile.withoutRepeats(purpose, file, holdsRevocationLists, otherContent);
+        }
+    }
+
+    private static TrustMaterial load(Source cas, Optional<Source> crls, boolean dev, Instant now) {
+        InputFile casOnly =
+                crls.map(source -> cas.withoutRepeatsOf(source, false)).orElse(cas.file());
+        TrustBundle bundle = TrustBundle.load(cas.purpose(), casOnly, dev);
         return new TrustMaterial(
                 bundle,
-                crl.map(file -> RevocationList.load(purpose, file, bundle, now)).orElse(RevocationList.NONE));
+                crls.map(source ->
+                                RevocationList.load(source.purpose(), source.withoutRepeatsOf(cas, true), bundle, now))
+                        .orElse(RevocationList.NONE));
     }
 
     /**

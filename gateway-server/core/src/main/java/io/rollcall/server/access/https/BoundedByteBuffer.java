@@ -12,6 +12,10 @@ final class BoundedByteBuffer {
         this.limit = limit;
     }
 
+    int limit() {
+        return limit;
+    }
+
     /** Appends all remaining bytes of the source. Returns false and appends nothing if they would exceed the limit. */
     boolean add(ByteBuffer source) {
         if (source.remaining() > limit - bytes.size()) {

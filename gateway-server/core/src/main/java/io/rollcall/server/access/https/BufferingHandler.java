@@ -1,6 +1,7 @@
 package io.rollcall.server.access.https;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.file.InputLimit;
 import io.rollcall.server.access.https.PendingRequest.Stage;
 import io.rollcall.server.access.https.limits.FairPool.Permit;
 import io.rollcall.server.access.https.limits.LimitExceededException;
@@ -150,6 +151,8 @@ final class BufferingHandler extends Handler.Wrapper {
                 boolean fits = body.add(chunk.getByteBuffer());
                 chunk.release();
                 if (!fits) {
+                    String reason = "The body is " + new InputLimit(body.limit()).exceeded() + ".";
+                    exchange.request().setAttribute(PlainTextErrorHandler.REASON, reason);
                     exchange.sendError(HttpStatus.PAYLOAD_TOO_LARGE_413);
                     return;
                 }

@@ -18,6 +18,8 @@ import org.eclipse.jetty.util.Callback;
  * security headers, and never echoes any part of the request.
  */
 final class PlainTextErrorHandler implements Request.Handler {
+    /** The request attribute with a message of our own, which replaces the name of the status. */
+    static final String REASON = "rollcall.reason";
 
     @Override
     public boolean handle(Request request, Response response, Callback callback) {
@@ -30,7 +32,7 @@ final class PlainTextErrorHandler implements Request.Handler {
             return true;
         }
         boolean isJson = Problem.isJson(request.getHttpURI().getPath());
-        String message = HttpStatus.getMessage(status);
+        String message = request.getAttribute(REASON) instanceof String reason ? reason : HttpStatus.getMessage(status);
         String body =
                 isJson ? Problem.toJson(new HttpResponseException(status, message)) : status + " " + message + "\n";
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, isJson ? "application/json" : "text/plain; charset=utf-8");

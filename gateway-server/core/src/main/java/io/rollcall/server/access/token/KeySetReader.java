@@ -7,7 +7,8 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.nimbusds.jose.JWSAlgorithm;
 import io.rollcall.server.access.token.IgnoredKeys.Cause;
 import io.rollcall.server.base.system.InputFile;
-import java.nio.charset.StandardCharsets;
+import io.rollcall.text.InputText;
+import java.io.CharConversionException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -33,13 +34,15 @@ public record KeySetReader(String defaultRsaAlgorithm) {
     // Limit the size, because one thread parses the files of all tenants, and a huge file would delay the other
     // tenants' updates (I4).
     private static final int MAX_FILE_BYTES = 1 << 20;
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     /** @throws IllegalArgumentException if the file cannot be read or is not a JWKS. The message names the file. */
     public TokenKeys load(InputFile file) {
-        return parse(
-                "signing keys in " + file,
-                new String(file.read("signing keys", MAX_FILE_BYTES), StandardCharsets.UTF_8));
+        String source = "signing keys in " + file;
+        try {
+            return parse(source, InputText.decode(file.read("signing keys", MAX_FILE_BYTES)));
+        } catch (CharConversionException e) {
+            throw new IllegalArgumentException(source + ": the file " + e.getMessage(), e);
+        }
     }
 
     /**
@@ -47,7 +50,7 @@ public record KeySetReader(String defaultRsaAlgorithm) {
      * @throws IllegalArgumentException if the document is not a JWKS
      */
     public TokenKeys parse(String source, String json) {
-        JsonNode root = tree(source, json.startsWith(BYTE_ORDER_MARK) ? json.substring(1) : json);
+        JsonNode root = tree(source, InputText.trim(json));
         if (!root.isObject() || !root.path("keys").isArray()) {
             throw notAKeySet(source, "expected an object with a 'keys' array", null);
         }

@@ -112,7 +112,7 @@ public final class TrustPolicyLoader {
 
     /** Parses the CAs and CRLs that are stored for a namespace. The result does not depend on the current time. */
     public static TrustMaterial stored(ExternalTrust trust, boolean dev) {
-        return TrustMaterial.ofNamespace(dev, trust, END_OF_TIME);
+        return LenientTrust.read(trust, files -> TrustMaterial.ofNamespace(dev, files, END_OF_TIME));
     }
 
     /**
@@ -153,7 +153,7 @@ public final class TrustPolicyLoader {
     public synchronized void apply(IdentityConfig config, ExternalTrust trust, boolean allowsDiscoveryWithoutToken) {
         NamespaceName name = trust.name();
         TrustMaterial material = stored(trust, config.dev());
-        KeySource keys = keys(config, trust);
+        KeySource keys = LenientTrust.read(trust, files -> keys(config, files));
         boolean isNewSource = keys != activeSources.get(name);
         TrustPolicy previous = policies.find(name);
         if (isNewSource && previous != null && keys instanceof RemoteJwks remote) {

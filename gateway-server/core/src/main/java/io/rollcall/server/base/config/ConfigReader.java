@@ -1,5 +1,7 @@
 package io.rollcall.server.base.config;
 
+import static io.rollcall.yaml.YamlReader.NAMESPACES;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.net.Host;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -24,8 +26,6 @@ import org.jspecify.annotations.Nullable;
  * by a single thread.
  */
 public final class ConfigReader {
-    private static final String NAMESPACES = "namespaces";
-
     private final Optional<Path> directory;
     private final ConfigFile file;
     private final Map<String, String> options;
@@ -339,7 +339,12 @@ public final class ConfigReader {
         String option = options.get(setting.name());
         JsonNode key = file.root().path(setting.name());
         if (key.isContainerNode()) {
-            problems.add(setting.name() + ": expected a single value, not a list or map");
+            problems.add(setting.name() + ": expected a single value, not a list or map; separate several values with"
+                    + " commas, and put a value that starts with a bracket in quotes");
+            return;
+        }
+        if (key.isNull() && option == null) {
+            problems.add(setting.name() + ": has no value (give one, or remove the line)");
             return;
         }
         if ((setting.equals(Setting.TLS_CERTIFICATE) || setting.equals(Setting.TLS_KEY_FILE))

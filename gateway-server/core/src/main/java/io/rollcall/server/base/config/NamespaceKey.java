@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.collect.Maps;
 import io.rollcall.text.Durations;
+import io.rollcall.text.InputText;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,12 +66,13 @@ public final class NamespaceKey<T> {
                             + " member is left. Never use when-empty for a cluster with disks.")
             .setBy(Setter.NAMESPACE);
 
-    public static final NamespaceKey<Duration> HEARTBEAT_INTERVAL = overriding(
-                    Setting.HEARTBEAT_INTERVAL, "Interval at which nodes send heartbeats, from 1s to 1h.")
+    public static final NamespaceKey<Duration> HEARTBEAT_INTERVAL = timing(
+                    Setting.HEARTBEAT_INTERVAL, "1s to 1h", "Interval at which nodes send heartbeats, from 1s to 1h.")
             .setBy(Setter.NAMESPACE);
 
-    public static final NamespaceKey<Duration> NODE_TIMEOUT = overriding(
+    public static final NamespaceKey<Duration> NODE_TIMEOUT = timing(
                     Setting.NODE_TIMEOUT,
+                    "twice heartbeat-interval plus 3s to 1d",
                     "Time without a heartbeat after which a node fails. It is at least twice the interval plus 3s, and at"
                             + " most 1d.")
             .setBy(Setter.NAMESPACE);
@@ -190,8 +192,9 @@ public final class NamespaceKey<T> {
     private static <T> NamespaceKey<T> text(
             String name, @Nullable String defaultText, Function<String, T> parser, String description) {
         Function<JsonNode, T> single = value -> {
-            checkArgument(value.isValueNode() && !value.isNull(), "expected a single value");
-            return parser.apply(value.asText());
+            checkArgument(!value.isNull(), "has no value; give one, or remove the key");
+            checkArgument(value.isValueNode(), "expected a single value");
+            return parser.apply(InputText.trim(value.asText()));
         };
         return new NamespaceKey<>(name, defaultText, single, description);
     }
@@ -210,6 +213,24 @@ public final class NamespaceKey<T> {
         return key;
     }
 
+    /**
+     * Like {@link #overriding}, for a duration whose range in a namespace is narrower than the setting's. That range
+     * depends on other values, so {@link LeaseTiming#requireNamespaceBounds} enforces it, but each refusal names it.
+     */
+    private static NamespaceKey<Duration> timing(Setting<Duration> setting, String range, String description) {
+        Function<String, Duration> parser = text -> {
+            try {
+                return setting.parse(text, Path.of(""));
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(
+                        String.valueOf(e.getMessage()).replace(setting.range(), range), e);
+            }
+        };
+        NamespaceKey<Duration> key = text(setting.name(), null, parser, description);
+        key.overridden = setting;
+        return key;
+    }
+
     private static <T> NamespaceKey<T> quota(Setting<T> setting) {
         return overriding(setting, setting.help());
     }
@@ -219,7 +240,7 @@ public final class NamespaceKey<T> {
     }
 
     private static Duration wholeSeconds(String text, String min, String max) {
-        Duration duration = Setting.duration(text, min, max);
+        Duration duration = Durations.parse(text, min, max);
         checkArgument(duration.toNanosPart() == 0, "expected whole seconds");
         return duration;
     }

@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.system.Problems;
 import io.rollcall.server.base.system.UserPath;
+import io.rollcall.text.InputText;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -167,7 +168,7 @@ final class NamespaceReader {
     }
 
     private String text(NamespaceKey<?> key) {
-        return section.path(key.name()).asText("");
+        return InputText.trim(section.path(key.name()).asText(""));
     }
 
     private void reportValue(NamespaceKey<?> key, String expected) {

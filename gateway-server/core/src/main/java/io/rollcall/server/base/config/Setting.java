@@ -8,6 +8,7 @@ import io.rollcall.net.Network;
 import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.base.system.UserPath;
 import io.rollcall.text.Durations;
+import io.rollcall.text.InputText;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -481,7 +482,7 @@ public final class Setting<T> {
     public static final Setting<Optional<Duration>> CLUSTER_GRACE = optional(
                     "cluster-grace",
                     DURATION,
-                    text -> duration(text, "0s", "1h"),
+                    text -> Durations.parse(text, "0s", "1h"),
                     "Additional time, beyond cluster-lease-ttl, for which a gateway keeps acknowledging"
                             + " heartbeats while etcd is unreachable. Defaults to heartbeat-interval, but at most 5s.")
             .clusterWide();
@@ -634,7 +635,7 @@ public final class Setting<T> {
     }
 
     private static Setting<Duration> duration(String name, String defaultValue, String min, String max, String help) {
-        return new Setting<>(name, defaultValue, (text, directory) -> duration(text, min, max), help, DURATION)
+        return new Setting<>(name, defaultValue, (text, directory) -> Durations.parse(text, min, max), help, DURATION)
                 .withRange(min, max);
     }
 
@@ -740,7 +741,7 @@ public final class Setting<T> {
     private static Integer number(String text, int min, int max) {
         String expected = "expected a number from " + min + " to " + max;
         try {
-            int number = Integer.parseInt(text);
+            int number = Integer.parseInt(text.replaceAll("(?<=\\d)_(?=\\d)", ""));
             if (number >= min && number <= max) {
                 return number;
             }
@@ -748,14 +749,6 @@ public final class Setting<T> {
             throw new IllegalArgumentException(expected, e);
         }
         throw new IllegalArgumentException(expected);
-    }
-
-    static Duration duration(String text, String min, String max) {
-        Duration duration = Durations.parse(text);
-        if (duration.compareTo(Durations.parse(min)) < 0 || duration.compareTo(Durations.parse(max)) > 0) {
-            throw new IllegalArgumentException("expected " + min + ".." + max);
-        }
-        return duration;
     }
 
     /**
@@ -771,15 +764,22 @@ public final class Setting<T> {
     }
 
     private static Long size(String text, String min, String max) {
-        long size = Sizes.parse(text);
-        checkArgument(size >= Sizes.parse(min) && size <= Sizes.parse(max), "expected %s..%s", min, max);
-        return size;
+        String expected = "expected a size from " + min + " to " + max + ", in B, KiB, MiB or GiB";
+        try {
+            long size = Sizes.parse(text);
+            if (size >= Sizes.parse(min) && size <= Sizes.parse(max)) {
+                return size;
+            }
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(expected, e);
+        }
+        throw new IllegalArgumentException(expected);
     }
 
     static Boolean flag(String text) {
-        return switch (text) {
-            case "true" -> true;
-            case "false" -> false;
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "true", "yes", "on" -> true;
+            case "false", "no", "off" -> false;
             default -> throw new IllegalArgumentException("expected true or false");
         };
     }
@@ -795,8 +795,10 @@ public final class Setting<T> {
     }
 
     static String oneOf(String text, List<String> choices) {
-        checkArgument(choices.contains(text), "expected one of %s", choices);
-        return text;
+        String choice =
+                choices.stream().filter(text::equalsIgnoreCase).findFirst().orElse(text);
+        checkArgument(choices.contains(choice), "expected one of %s", choices);
+        return choice;
     }
 
     /** Returns all settings in declaration order. */
@@ -865,7 +867,7 @@ public final class Setting<T> {
      * @throws IllegalArgumentException if the text is invalid; the message describes the expected format
      */
     T parse(String text, Path directory) {
-        return parser.parse(text, directory);
+        return parser.parse(InputText.trim(text), directory);
     }
 
     @Override

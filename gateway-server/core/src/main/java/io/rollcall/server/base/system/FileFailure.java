@@ -1,6 +1,7 @@
 package io.rollcall.server.base.system;
 
 import io.rollcall.file.FileErrors;
+import io.rollcall.file.InputLimit;
 import java.io.IOException;
 
 /** Explains to an operator why a file could not be used. */
@@ -20,6 +21,9 @@ public final class FileFailure {
      *     file descriptors.
      */
     public static String describe(String failure, IOException e, String remedy) {
+        if (e instanceof InputLimit.ExceededException) {
+            return "is " + e.getMessage();
+        }
         return OpenFiles.causedByExhaustion(e)
                 ? failure + " (" + OpenFiles.EXHAUSTED_MESSAGE + "); " + OpenFiles.REMEDY
                 : failure + " (" + FileErrors.reason(e) + "); " + remedy;

@@ -2,6 +2,7 @@ package io.rollcall.server.base.system;
 
 import com.google.common.collect.Sets;
 import io.rollcall.file.DurableFiles;
+import io.rollcall.text.ShellWords;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystems;
@@ -102,7 +103,7 @@ public final class OwnerOnly {
             return Collections.disjoint(permissions, WORLD) || isGroupVolume(file, permissions)
                     ? Optional.empty()
                     : Optional.of(file + " is accessible to other users (" + PosixFilePermissions.toString(permissions)
-                            + "); run 'chmod o= " + file + "'");
+                            + "); run 'chmod o= " + ShellWords.quote(file) + "'");
         } catch (IOException e) {
             // No warning is needed, because the code that reads the file reports the I/O error.
             return Optional.empty();

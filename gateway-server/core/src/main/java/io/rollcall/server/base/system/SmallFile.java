@@ -1,9 +1,11 @@
 package io.rollcall.server.base.system;
 
+import io.rollcall.file.InputLimit;
+import io.rollcall.text.InputText;
 import io.rollcall.text.PastedSecrets;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -12,7 +14,10 @@ import java.nio.file.Path;
  * could block the reader and a device could exhaust memory.
  */
 public final class SmallFile {
-    static final int MAX_BYTES = 32 << 20;
+    /** More than the limit of any kind of file, which its reader checks afterward. */
+    private static final InputLimit ANY_FILE = InputLimit.ofMib(32);
+
+    private static final InputLimit SECRET = InputLimit.ofKib(64);
 
     private SmallFile() {}
 
@@ -21,8 +26,6 @@ public final class SmallFile {
      * operator uses the name of this class as the reason.
      */
     private static final class NotARegularFile extends IOException {}
-
-    private static final class FileTooLarge extends IOException {}
 
     /**
      * Reads a password or a token, without the white space around it.
@@ -34,14 +37,20 @@ public final class SmallFile {
             throw new IOException(setting + ": " + PastedSecrets.NO_SUCH_FILE);
         }
         try {
-            return new String(bytes(file), StandardCharsets.UTF_8).strip();
+            return InputText.trim(InputText.decode(bytes(file, SECRET)));
+        } catch (CharConversionException e) {
+            throw new IOException(setting + ": " + file + " " + e.getMessage(), e);
         } catch (IOException e) {
             throw new IOException(setting + ": " + file + " " + FileFailure.unreadable(e), e);
         }
     }
 
-    /** @throws IOException if the file cannot be read; the simple name of the exception class gives the reason */
+    /** @throws IOException if the file cannot be read; {@link FileFailure} describes the reason */
     public static byte[] bytes(Path file) throws IOException {
+        return bytes(file, ANY_FILE);
+    }
+
+    public static byte[] bytes(Path file, InputLimit limit) throws IOException {
         if (!Files.exists(file)) {
             throw new java.nio.file.NoSuchFileException(file.toString());
         }
@@ -49,11 +58,7 @@ public final class SmallFile {
             throw new NotARegularFile();
         }
         try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-            if (bytes.length > MAX_BYTES) {
-                throw new FileTooLarge();
-            }
-            return bytes;
+            return limit.read(in);
         }
     }
 }

@@ -9,6 +9,7 @@ import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.base.threads.ThreadHeartbeat;
 import io.rollcall.server.store.audit.AuditEvent.Kind;
 import io.rollcall.server.store.audit.AuditShares.Excess;
+import io.rollcall.text.ShellWords;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -286,7 +287,7 @@ final class AuditRetention {
                                 + " other records are not affected",
                         "raise audit-max-size, or select all kinds on the Events page and look for the caller that"
                                 + " generates the most events; to keep the old records, save them with 'rollcall-gateway audit export "
-                                + checkpoints.dataDir() + "'");
+                                + ShellWords.quote(checkpoints.dataDir()) + "'");
             }
         }
         alarms.retain(AlarmType.AUDIT_SHARE, current::contains);

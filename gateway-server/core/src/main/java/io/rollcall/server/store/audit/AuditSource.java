@@ -9,10 +9,8 @@ import io.rollcall.server.store.sqlite.AuditDatabase;
 import io.rollcall.server.store.sqlite.SqliteStore;
 import io.rollcall.text.Printable;
 import java.io.BufferedOutputStream;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -61,11 +59,8 @@ public record AuditSource(Path path) {
             return;
         }
         try (InputStream stored = Files.newInputStream(file);
-                InputStream text = file.toString().endsWith(".gz") ? new GZIPInputStream(stored) : stored;
-                BufferedReader lines = new BufferedReader(new InputStreamReader(text, StandardCharsets.ISO_8859_1))) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                consumer.accept(line);
-            }
+                InputStream text = file.toString().endsWith(".gz") ? new GZIPInputStream(stored) : stored) {
+            ExportedLines.forEach(text, file, consumer);
         }
     }
 

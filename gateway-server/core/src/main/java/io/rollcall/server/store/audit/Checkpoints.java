@@ -7,6 +7,7 @@ import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.base.threads.ThreadHeartbeat;
 import io.rollcall.server.store.audit.AuditEvent.Kind;
 import io.rollcall.server.store.audit.AuditTables.Position;
+import io.rollcall.text.ShellWords;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -179,7 +180,7 @@ final class Checkpoints {
                 Subject.of(AlarmType.AUDIT_BROKEN),
                 "the audit log was modified or corrupted: " + problem,
                 "missing records cannot be recovered; audit logging continues, and the damage is recorded in the log",
-                "run 'rollcall-gateway audit verify " + dataDir()
+                "run 'rollcall-gateway audit verify " + ShellWords.quote(dataDir())
                         + "' to find the first invalid record, and find out what modified the log; then"
                         + " restart the gateway to clear this alarm");
     }

@@ -4,11 +4,15 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.hash.Hashing;
+import com.google.common.hash.HashingInputStream;
+import com.google.common.io.ByteStreams;
+import com.google.common.io.MoreFiles;
+import io.rollcall.file.InputLimit;
 import io.rollcall.server.store.StorageFormat;
 import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.store.sqlite.StoreCopy;
 import io.rollcall.server.store.sqlite.UnusableDatabaseException;
-import java.io.ByteArrayInputStream;
+import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -42,6 +46,13 @@ final class BackupArchive {
     private static final byte[] ZIP_START = {'P', 'K', 3, 4};
     private static final byte[] ZIP_END = {'P', 'K', 5, 6};
     private static final int ZIP_END_RECORD_BYTES = 22;
+
+    private static final InputLimit MANIFEST_LIMIT = InputLimit.ofKib(4);
+
+    /** The limit of the file, and of the database in it. Both are copied to the disk, and not into memory. */
+    private static final long MAX_BYTES = 2L << 30;
+
+    private static final String TOO_LARGE = " is larger than the limit of 2 GiB";
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -90,31 +101,40 @@ final class BackupArchive {
             if (!startsWith(head, ZIP_START)) {
                 throw unusable(name, head.length == 0 ? "it is empty" : "it is not a ZIP file", null);
             }
-            byte[] zip = input.readAllBytes();
+            HashingInputStream hashed = new HashingInputStream(Hashing.sha256(), input);
+            Path zip = temporary.database().resolveSibling("backup.zip");
+            if (Files.copy(ByteStreams.limit(hashed, MAX_BYTES + 1), zip) > MAX_BYTES) {
+                throw unusable(name, "it" + TOO_LARGE, null);
+            }
             Manifest manifest = unpack(zip, temporary.database(), name);
             BackupContent content =
                     new BackupContent(Instant.parse(manifest.time()), readStore(temporary.database(), name));
-            return new Verified(content, Hashing.sha256().hashBytes(zip).toString());
+            return new Verified(content, hashed.hash().toString());
         }
     }
 
-    private static Manifest unpack(byte[] zip, Path database, String name) throws IOException {
+    private static Manifest unpack(Path zip, Path database, String name) throws IOException {
         // Check that the file ends with ZIP's end record. ZipInputStream never reads that record, so it would accept
         // some truncated files.
-        int end = Math.max(0, zip.length - ZIP_END_RECORD_BYTES);
-        if (!startsWith(Arrays.copyOfRange(zip, end, zip.length), ZIP_END)) {
+        long end = Math.max(0, Files.size(zip) - ZIP_END_RECORD_BYTES);
+        if (!startsWith(MoreFiles.asByteSource(zip).slice(end, ZIP_END.length).read(), ZIP_END)) {
             throw unusable(name, "it is truncated, or has extra data at its end", null);
         }
-        try (ZipInputStream entries = new ZipInputStream(new ByteArrayInputStream(zip), StandardCharsets.ISO_8859_1)) {
+        try (ZipInputStream entries =
+                new ZipInputStream(new BufferedInputStream(Files.newInputStream(zip)), StandardCharsets.ISO_8859_1)) {
             requireEntry(entries, MANIFEST);
-            JsonNode manifest = JSON.readTree(entries.readAllBytes());
+            JsonNode manifest = JSON.readTree(MANIFEST_LIMIT.read(entries));
             requireReadable(manifest.path("format").asInt(), name);
             if (!manifest.hasNonNull("time")) {
                 throw unusable(name, MANIFEST + " is incomplete", null);
             }
             requireEntry(entries, REGISTRY);
-            Files.copy(entries, database);
+            if (Files.copy(ByteStreams.limit(entries, MAX_BYTES + 1), database) > MAX_BYTES) {
+                throw unusable(name, REGISTRY + TOO_LARGE, null);
+            }
             return JSON.treeToValue(manifest, Manifest.class);
+        } catch (InputLimit.ExceededException e) {
+            throw unusable(name, MANIFEST + " is " + e.getMessage(), e);
         } catch (ZipException | EOFException | IllegalArgumentException e) {
             throw unusable(name, "it is damaged: " + e.getMessage(), e);
         } catch (JsonProcessingException e) {

@@ -5,6 +5,7 @@ import io.rollcall.server.base.system.OwnerOnly;
 import io.rollcall.server.store.RegistryIds;
 import io.rollcall.server.store.Row;
 import io.rollcall.server.store.sqlite.SqliteStore;
+import io.rollcall.text.ShellWords;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -127,7 +128,7 @@ public final class SeenRevision {
             throw new IOException(
                     "etcd has no registry under " + prefix + ", but this gateway has one in " + embedded
                             + "; copy that registry to etcd with 'rollcall-gateway backup --data-dir "
-                            + file.getParent()
+                            + ShellWords.quote(String.valueOf(file.getParent()))
                             + " FILE' and 'rollcall-gateway restore'. To start with an empty registry, move the file to another directory");
         }
     }

@@ -4,6 +4,7 @@ import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.RegistryIds;
 import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.store.UnfinishedException;
+import io.rollcall.text.ShellWords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,8 +104,8 @@ public final class StoreCopy {
         SqliteLibrary.require();
         Path path = dataDir.resolve(SqliteStore.FILE);
         if (Files.isSymbolicLink(path)) {
-            throw new IOException(
-                    path + " is a symbolic link; restore into a new data-dir, with --previous " + dataDir);
+            throw new IOException(path + " is a symbolic link; restore into a new data-dir, with --previous "
+                    + ShellWords.quote(dataDir));
         }
         DatabaseFile file = DatabaseFile.in(dataDir);
         try {

@@ -1,6 +1,7 @@
 package io.rollcall.server.tenant.incident;
 
 import io.rollcall.server.tenant.namespace.record.ManagedNamespace.Ref;
+import io.rollcall.text.Durations;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -27,5 +28,10 @@ public record Mute(Ref namespace, String by, String reason, Instant until) {
             throw new IllegalArgumentException("a mute must last from 1s to 7d");
         }
         return duration;
+    }
+
+    /** @throws IllegalArgumentException if the text is not a valid duration of a mute; the message gives the range */
+    public static Duration parseDuration(String text) {
+        return Durations.parse(text, Durations.format(MIN_DURATION), Durations.format(MAX_DURATION));
     }
 }

@@ -2,6 +2,7 @@ package io.rollcall.server.tenant.jointoken;
 
 import io.rollcall.server.base.config.NodeIdRange;
 import io.rollcall.server.base.identity.IdentityName;
+import io.rollcall.text.Durations;
 import io.rollcall.text.Printable;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +54,11 @@ public record JoinTokenOptions(
             throw new IllegalArgumentException(
                     "invalid description (expected: at most " + MAX_DESCRIPTION_LENGTH + " printable characters)");
         }
+    }
+
+    /** @throws IllegalArgumentException if the text is not a valid lifetime; the message gives the range */
+    public static Duration parseLifetime(String text) {
+        return Durations.parse(text, "1s", Durations.format(MAX_LIFETIME));
     }
 
     /** Returns whether the token could enroll this identity. */

@@ -3,6 +3,7 @@ package io.rollcall.server.tenant.kubernetes;
 import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
 import io.rollcall.server.access.token.RemoteJwks.Downloader;
+import io.rollcall.server.access.trust.LenientTrust;
 import io.rollcall.server.base.config.HttpsHosts;
 import io.rollcall.server.base.config.KubernetesRule;
 import io.rollcall.tls.ServerTrust;
@@ -30,6 +31,20 @@ record ClusterKeySource(Supplier<String> issuer, URI address, Downloader downloa
             return new ClusterKeySource(api::issuer, api.keySet(), api);
         }
         return new ClusterKeySource(rule::issuer, url(rule.jwks()), Downloader.trusting(trust(rule.jwksCa())));
+    }
+
+    /** Like {@link #of}, for a stored rule, whose certificates an earlier release may have read leniently. */
+    static ClusterKeySource ofStored(KubernetesRule rule, LocalCluster local) {
+        try {
+            return of(rule, local);
+        } catch (IllegalArgumentException e) {
+            if (rule.jwksCa().isEmpty()) {
+                throw e;
+            }
+            byte[] pem = LenientTrust.certificates(rule.jwksCa().getBytes(StandardCharsets.UTF_8));
+            ServerTrust trust = trust(new String(pem, StandardCharsets.UTF_8));
+            return new ClusterKeySource(rule::issuer, url(rule.jwks()), Downloader.trusting(trust));
+        }
     }
 
     private static URI url(String text) {

@@ -111,7 +111,7 @@ public final class KubernetesKeys {
     private Entry start(String namespace, KubernetesRule rule, RefreshPolicy policy) {
         AlarmListener listener = new AlarmListener(alarms, alarm(namespace));
         try {
-            ClusterKeySource source = ClusterKeySource.of(rule, local);
+            ClusterKeySource source = ClusterKeySource.ofStored(rule, local);
             RemoteJwks keys = new RemoteJwks(
                     new NamespaceName(namespace),
                     new RemoteJwks.Endpoint(source.address(), List.of(), ExternalTrust.DEFAULT_RSA_ALGORITHM),

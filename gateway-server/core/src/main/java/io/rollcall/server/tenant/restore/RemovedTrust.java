@@ -21,6 +21,7 @@ import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
 import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import io.rollcall.server.tenant.namespace.record.Namespaces.Chunk;
 import io.rollcall.server.tenant.namespace.record.StoredTrust;
+import io.rollcall.text.InputText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
@@ -143,7 +144,8 @@ record RemovedTrust(CarryOver carryOver) {
     }
 
     private static List<JsonNode> signingKeys(ExternalTrust trust) throws IOException {
-        return Streams.stream(JSON.readTree(trust.jwks().read(JWKS, Integer.MAX_VALUE))
+        return Streams.stream(JSON.readTree(InputText.trim(
+                                new String(trust.jwks().read(JWKS, Integer.MAX_VALUE), StandardCharsets.UTF_8)))
                         .path("keys"))
                 .toList();
     }

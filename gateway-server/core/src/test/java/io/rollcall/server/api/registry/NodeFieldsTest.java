@@ -171,9 +171,10 @@ class NodeFieldsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a\n", "\u202eb", "\ud800", "\ue000", "\u0378", "\u2028", "\u2029"})
+    @ValueSource(strings = {"a\n", "\u202eb", "\ud800", "\ufeff", "\u2067", "\u2028", "\u2029"})
     void nonPrintableCharacters_areRefused_inEveryField(String text) {
-        String expected = ": contains a non-printable character (expected: no control or formatting characters)";
+        String expected =
+                ": contains a non-printable character (expected: no control characters or bidirectional overrides)";
         assertRefused(() -> details(5000, List.of(text), Map.of()), "capabilities" + expected);
         assertRefused(() -> metadata(Map.of(text, "")), "metadata keys" + expected);
         assertRefused(() -> metadata(Map.of("k", text)), "metadata values" + expected);

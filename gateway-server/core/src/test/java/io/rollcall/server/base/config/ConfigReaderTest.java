@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.base.Strings;
 import com.google.common.collect.Maps;
 import io.rollcall.server.access.limits.Quotas;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -14,6 +15,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigReaderTest {
     private static final String MINIMAL = """
@@ -63,6 +66,45 @@ class ConfigReaderTest {
     }
 
     @Test
+    void everyDefaultAndChoice_meansTheSameInTheFileAsInAnOption() throws IOException {
+        Path file = Files.writeString(dir.resolve("minimal.yaml"), MINIMAL);
+        for (Setting<?> setting : Setting.all()) {
+            List<String> values = new ArrayList<>(setting.choices());
+            values.add(Strings.nullToEmpty(setting.defaultValue()));
+            values.removeIf(value -> value.isEmpty()
+                    || value.equals("etcd")
+                    || List.of(Setting.DATA_DIR, Setting.PEER_PORT).contains(setting));
+            for (String value : values) {
+                assertThat(read(MINIMAL + setting + ": " + value).get(setting))
+                        .as("%s: %s", setting, value)
+                        .isEqualTo(ConfigReader.read(file, Map.of(setting.name(), value))
+                                .get(setting));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"oidc-client-id, 1234567890123.4567890123456", "force-tls-ca, 0012e4567890", "audience, no"})
+    void aValue_keepsItsText(String name, String value) throws IOException {
+        Setting<?> setting = Setting.all().get(Setting.names().indexOf(name));
+        assertThat((Object) read(MINIMAL + name + ": " + value).get(setting)).isIn(value, Optional.of(value));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"yes, true", "On, true", "TRUE, true", "No, false", "off, false", "False, false"})
+    void aBoolean_hasTheSpellingsOfYaml(String text, boolean value) throws IOException {
+        assertThat(read(MINIMAL + "audit-stdout: " + text).get(Setting.AUDIT_STDOUT))
+                .isEqualTo(value);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"data-dir:", "peer-crl: null", "public-addresses: ~"})
+    void aKeyWithoutAValue_isRefused(String line) {
+        assertThatThrownBy(() -> read(MINIMAL + line))
+                .hasMessageContaining(line.substring(0, line.indexOf(':')) + ": has no value");
+    }
+
+    @Test
     void aPlainNumber_meansSeconds_onlyInAnOption() throws IOException {
         Path file = Files.writeString(dir.resolve("minimal.yaml"), MINIMAL);
         assertThat(Setting.all())
@@ -73,13 +115,12 @@ class ConfigReaderTest {
                     String seconds = setting.equals(Setting.HANDSHAKE_TIMEOUT) ? "6" : "60";
                     assertThat(ConfigReader.read(file, Map.of(setting.name(), seconds)))
                             .isEqualTo(read(MINIMAL + setting + ": " + seconds + "s"));
-                    assertThatThrownBy(() -> read(MINIMAL + setting + ": 60"))
-                            .hasMessageContaining("expected a duration such as");
+                    assertThatThrownBy(() -> read(MINIMAL + setting + ": 60")).hasMessageContaining("; add a unit");
                 });
         assertThat(ConfigReader.read(file, Map.of("heartbeat-interval", "2.5")).get(Setting.HEARTBEAT_INTERVAL))
                 .hasMillis(2_500);
         assertThatThrownBy(() -> ConfigReader.read(file, Map.of("audit-retention", "90")))
-                .hasMessageContaining("expected a duration such as");
+                .hasMessageContaining("expected a duration from 1m to 3660d; add a unit");
         assertThatThrownBy(() -> read(MINIMAL + "    node-timeout: 90"))
                 .hasMessageContaining("namespaces.alpha.node-timeout: '90' (expected a duration");
     }
@@ -143,7 +184,7 @@ class ConfigReaderTest {
     void anEmptyCrlPath_isRejected() {
         assertThatThrownBy(() -> read(MINIMAL + "    crl:\n"))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("namespaces.alpha.crl: expected a single value");
+                .hasMessageContaining("namespaces.alpha.crl: has no value");
     }
 
     @Test
