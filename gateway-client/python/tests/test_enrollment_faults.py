@@ -100,6 +100,25 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
             self.server.served_ca = served
             self.assert_fails("new token from 'rollcall namespace show ", token, kubernetes_token_file=pod_token)
 
+    def test_a_pod_retries_an_empty_or_refused_token_for_a_limited_time(self):
+        path = self.directory.with_name("pod-token")
+        accept = self.server.respond
+        # Each pause ends one fault: first the file is written, and later the gateway learns the rotated key.
+        for stage in ("a new directory", "an enrolled directory"):
+            path.write_text("")
+            self.server.refuse(403, "kubernetes_token_refused")
+            steps = iter([lambda: path.write_text("a.b.c"), lambda: None, lambda: None, self.accepting(accept)])
+            with self.subTest(stage), mock.patch("time.sleep", side_effect=lambda _, steps=steps: next(steps)()):
+                enroll(self.server.pod_token, self.directory, kubernetes_token_file=path)
+                self.assertIsNone(next(steps, None))
+        path.write_text("\n")
+        with mock.patch("rollcall._internal.enrollment.enrollment._POD_TOKEN_RETRY_TIME", 0.3):
+            failure = self.assert_fails("pod-token is empty", self.server.pod_token, kubernetes_token_file=path)
+        self.assertFalse(failure.is_transient)
+
+    def accepting(self, respond):
+        return lambda: setattr(self.server, "respond", respond)
+
     def test_e3_a_server_with_another_name_never_receives_the_secret(self):
         token = with_addresses(self.server.token, f"gateway.example.org:{self.server.port}")
         loopback = socket.getaddrinfo("127.0.0.1", self.server.port, type=socket.SOCK_STREAM)

@@ -13,8 +13,8 @@ spec:
   # Gateways start in any order, so an unready gateway must not keep the others from being created.
   podManagementPolicy: Parallel
   {{- if and $onEtcd (not .Values.maintenance) }}
-  # A new gateway that its peers cannot reach becomes unready within this time. Waiting for it stops a rolling update
-  # before the next gateway is replaced.
+  # A new gateway is unready until a peer has reached it, which stops a bad rolling update. This wait also catches one
+  # that fails soon afterward. Before 1.34, Kubernetes ignores it with Parallel (issue 119234).
   minReadySeconds: 30
   {{- end }}
   selector:

@@ -24,6 +24,11 @@ def needs_intervention(failure: Failure) -> bool:
     return not isinstance(failure, GatewayError) or failure._needs_intervention
 
 
+def backoff(failures: int, max_backoff: float) -> float:
+    """Returns a delay in seconds that doubles with each earlier failure. Jitter shortens it by up to half."""
+    return min(max_backoff, INITIAL_BACKOFF * 2.0 ** min(failures, 20)) * jitter.uniform(0.5, 1.0)
+
+
 def retry_delay(failure: Failure, failures: int, max_backoff: float, lease: float = float("inf")) -> float:
     """Returns the seconds to wait before a retry, which are never fewer than the gateway requested.
 
@@ -32,8 +37,8 @@ def retry_delay(failure: Failure, failures: int, max_backoff: float, lease: floa
     ``lease`` seconds. Jitter shortens either delay by up to half.
     """
     if needs_intervention(failure):
-        delay = min(_LONG_BACKOFF, lease / _MIN_RETRIES_PER_LEASE)
+        delay = min(_LONG_BACKOFF, lease / _MIN_RETRIES_PER_LEASE) * jitter.uniform(0.5, 1.0)
     else:
-        delay = min(max_backoff, INITIAL_BACKOFF * 2 ** min(failures, 20))
+        delay = backoff(failures, max_backoff)
     requested = failure.retry_after if isinstance(failure, GatewayError) else None
-    return max(delay * jitter.uniform(0.5, 1.0), requested or 0.0)
+    return max(delay, requested or 0.0)

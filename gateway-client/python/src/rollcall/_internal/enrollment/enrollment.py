@@ -12,7 +12,7 @@ from typing import Any, Collection, Dict, List, Optional, Sequence, Tuple, Union
 
 from rollcall import _arguments
 from rollcall._errors import CredentialsError, EnrollmentError
-from rollcall._internal.concurrent.backoff import jitter, retry_delay
+from rollcall._internal.concurrent.backoff import backoff, jitter
 from rollcall._internal.connection.hosts import address, is_loopback, join_address
 from rollcall._internal.connection.https import Deadline
 from rollcall._internal.credentials.credentials import NodeCredentials, read_ca_certificates, read_certificates
@@ -32,6 +32,10 @@ _MAX_BACKOFF = 5.0
 # Retrying helps because a load balancer may select another gateway. The number is small because each retry delays the
 # node's start while all gateways are down.
 _MAX_VERIFY_ATTEMPTS = 3
+_POD_TOKEN_REFUSED = "kubernetes_token_refused"
+# For how many seconds a pod retries a token that is refused or empty. After its cluster has rotated the signing key,
+# the gateway needs up to ten seconds to fetch the new one, and refuses the token like any other that it cannot verify.
+_POD_TOKEN_RETRY_TIME = 20.0
 _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,252}")
 # If a renewal is refused with one of these reasons, the directory enrolls again with the join token. A server that
 # impersonates the gateway cannot obtain the token that way, because renewals go only to a verified gateway.
@@ -214,19 +218,28 @@ def _verify(directory: EnrolledDirectory, state: EnrollmentState, fallbacks: Seq
 
     Transient failures are retried, but in total for no longer than the timeout of a single request.
     """
-    give_up_at = time.monotonic() + min(timeout, MAX_REQUEST_TIMEOUT)
+    start = time.monotonic()
+    limit = min(timeout, MAX_REQUEST_TIMEOUT)
+    remaining = timeout
     failures = 0
     while True:
         try:
-            share = _share(timeout, {*state.enroll_addresses, *fallbacks})
+            share = _share(remaining, {*state.enroll_addresses, *fallbacks})
             return _request(directory, state, None, share, threading.Event(), fallbacks=fallbacks)
         except EnrollmentError as e:
-            delay = retry_delay(e, failures, _MAX_BACKOFF)
+            delay = backoff(failures, _MAX_BACKOFF)
             failures += 1
-            timeout = give_up_at - time.monotonic() - delay
-            if not e.is_transient or failures == _MAX_VERIFY_ATTEMPTS or timeout <= 0:
+            retry_at = time.monotonic() - start + delay
+            remaining = limit - retry_at
+            may_recover = e.is_transient and failures < _MAX_VERIFY_ATTEMPTS and remaining > 0
+            if not may_recover and not _retries_pod_token(e, retry_at, timeout):
                 raise
             time.sleep(delay)
+
+
+def _retries_pod_token(failure: EnrollmentError, retry_at: float, timeout: float) -> bool:
+    """Returns whether a pod's token is worth another attempt, ``retry_at`` seconds after the first one."""
+    return failure.reason == _POD_TOKEN_REFUSED and retry_at < min(timeout, _POD_TOKEN_RETRY_TIME)
 
 
 def _is_for_another_gateway(
@@ -277,19 +290,20 @@ def _use_token(
     name = options.name or socket.gethostname()
     wishes = {"identity": identity or None, "any_id": accepts_any_id or None, "ephemeral": options.ephemeral}
     claim = {key: value for key, value in wishes.items() if value is not None}
-    give_up_at = time.monotonic() + timeout
+    start = time.monotonic()
     failures = 0
     pinned_cas: Dict[str, str] = {}
     while True:
         try:
-            share = _share(give_up_at - time.monotonic(), token.addresses)
+            share = _share(start + timeout - time.monotonic(), token.addresses)
             issued = _request(
                 directory, state, token, share, threading.Event(), name=name, claim=claim, pinned_cas=pinned_cas
             )
             break
         except EnrollmentError as e:
-            delay = retry_delay(e, failures, _MAX_BACKOFF)
-            if not e.is_transient or time.monotonic() + delay >= give_up_at:
+            delay = backoff(failures, _MAX_BACKOFF)
+            retry_at = time.monotonic() - start + delay
+            if not (e.is_transient and retry_at < timeout) and not _retries_pod_token(e, retry_at, timeout):
                 raise
             _log.log(logging.INFO if failures else logging.WARNING, "Cannot enroll; retrying in %.1f s: %s", delay, e)
             time.sleep(delay)
@@ -440,6 +454,9 @@ def _proof(
     """
     if state.kubernetes_token_file is not None:
         pod_token = read_token(Path(state.kubernetes_token_file))
+        if not pod_token:
+            message = f"the service account token in {state.kubernetes_token_file} is empty"
+            raise EnrollmentError(message, _POD_TOKEN_REFUSED)
         return {"kubernetes_token": pod_token}, pod_token
     if token is not None:
         return {"join_token": {"id": token.id, "secret": token.secret, **claim}}, token.secret

@@ -78,6 +78,9 @@ public final class FakeOidcProvider implements AutoCloseable {
 
     volatile boolean supportsSignOut = true;
     volatile boolean failsDiscovery;
+    volatile UnaryOperator<String> editKeys = UnaryOperator.identity();
+    volatile String keyId = "only";
+    volatile String clientErrorDescription = "";
     volatile UnaryOperator<String> editMetadata = UnaryOperator.identity();
 
     /** The paths of all requests received so far. */
@@ -94,7 +97,7 @@ public final class FakeOidcProvider implements AutoCloseable {
         serve(
                 "/.well-known/openid-configuration",
                 exchange -> sendJson(exchange, failsDiscovery ? 503 : 200, editMetadata.apply(metadata())));
-        serve("/keys", exchange -> sendJson(exchange, 200, new JWKSet(KEY).toString()));
+        serve("/keys", exchange -> sendJson(exchange, 200, editKeys.apply(new JWKSet(KEY).toString())));
         serve("/sign-in", this::signIn);
         serve("/token", this::token);
         serve("/userinfo", this::userInfo);
@@ -192,7 +195,11 @@ public final class FakeOidcProvider implements AutoCloseable {
                 URLUtils.parseParameters(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
         if (!hasClientCredentials(exchange, tokenRequest)) {
             int status = exchange.getRequestHeaders().containsKey("Authorization") ? 401 : 400; // RFC 6749 §5.2
-            sendJson(exchange, status, "{\"error\": \"invalid_client\"}");
+            sendJson(
+                    exchange,
+                    status,
+                    JSONObjectUtils.toJSONString(
+                            Map.of("error", "invalid_client", "error_description", clientErrorDescription)));
             return;
         }
         Map<String, List<String>> authorizationRequest =
@@ -244,7 +251,7 @@ public final class FakeOidcProvider implements AutoCloseable {
                 .claim("groups", hasGroupsScope ? groups : null);
         try {
             SignedJWT token = new SignedJWT(
-                    new JWSHeader.Builder(JWSAlgorithm.RS256).keyID("only").build(),
+                    new JWSHeader.Builder(JWSAlgorithm.RS256).keyID(keyId).build(),
                     claims.apply(defaultClaims).build());
             token.sign(new RSASSASigner(signingKey));
             return token.serialize();

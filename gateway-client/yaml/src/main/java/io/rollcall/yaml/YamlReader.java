@@ -78,19 +78,22 @@ public final class YamlReader {
         try {
             return new YamlReader(text).documents();
         } catch (MarkedYAMLException e) {
-            throw problem(e.getProblemMark(), explain(String.valueOf(e.getProblem())));
+            throw problem(e.getProblemMark(), explain(String.valueOf(e.getProblem()), text));
         } catch (ReaderException e) {
             throw new YamlException(String.format("the file has the control character U+%04X", e.getCodePoint()));
         }
     }
 
     /** Replaces the parser's message, which is hard to act on, and may quote the content. */
-    private static String explain(String problem) {
+    private static String explain(String problem, String text) {
         if (problem.contains("(TAB)")) {
             return "a tab is not allowed here; use spaces";
         }
         if (problem.contains("escape")) {
             return "a backslash starts an escape in double quotes; use single quotes";
+        }
+        if (text.contains(":\u00A0") || text.contains("\n\u00A0")) {
+            return "invalid YAML; the file has no-break spaces, as after copying from a web page; use ordinary spaces";
         }
         return "invalid YAML; check the indentation, and put a value in single quotes if it ends with a colon,"
                 + " contains ': ' or starts with a punctuation mark";

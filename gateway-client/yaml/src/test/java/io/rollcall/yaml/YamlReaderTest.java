@@ -49,6 +49,7 @@ class YamlReaderTest {
     static Stream<Arguments> refused() {
         return Stream.of(
                 arguments("a:\n\tb: secret", "line 2, column 1: a tab"),
+                arguments("a: 1\nb:\u00A0secret\nc: 2", "no-break spaces"),
                 arguments("host: ::\nb: secret", "put a value in single quotes"),
                 arguments("a: \"C:\\secret\\dir\"", "a backslash"),
                 arguments("a: 1\nb: 2\na: secret", "line 3, column 1: duplicate key 'a'"),

@@ -362,6 +362,48 @@ class OidcSignInTest {
     }
 
     @Test
+    void theTokenEndpointsDescription_isLoggedAsOneShortLine_withoutTheSecret() throws Exception {
+        provider.secret = "the next secret";
+        provider.clientErrorDescription =
+                "AADSTS7000222: '" + FakeOidcProvider.SECRET + "' has expired.\r\nTrace \u001b[2J" + "x".repeat(5_000);
+
+        HttpResponse<String> response = signIn(fixture.newBrowser());
+
+        assertThat(response.body()).doesNotContain("AADSTS");
+        assertThat(logLines())
+                .filteredOn(line -> line.contains("invalid_client"))
+                .singleElement()
+                .asString()
+                .contains("AADSTS7000222: '[redacted]' has expired.")
+                .doesNotContain("\n", "\r", "\u001b")
+                .hasSizeLessThan(700);
+    }
+
+    @Test
+    void unusableKeys_doNotHideTheProvidersOtherKeys() throws Exception {
+        provider.groups = List.of("admins");
+        String unusable = """
+                null, {"kty": "RSA", "kid": "a"}, {"kty": "EC", "kid": "b", "crv": "P-256", "x": "AA", "y": "AA"},
+                {"kty": "RSA", "kid": "c", "n": "AQAB", "e": "AQAB", "use": "sig", "key_ops": ["encrypt"]},
+                """;
+        provider.editKeys = keys -> keys.replace("[{", "[" + unusable + "{\"x5c\": [\"AAAA\"],");
+
+        assertThat(signInStatus(fixture.newBrowser())).isEqualTo(303);
+        assertThat(logLines())
+                .filteredOn(line -> line.startsWith("ignoring a signing key"))
+                .hasSize(3);
+    }
+
+    @Test
+    void aProvidersOnlyKey_needsNoKeyId() throws Exception {
+        provider.groups = List.of("admins");
+        provider.keyId = null;
+        provider.editKeys = keys -> keys.replace("\"kid\"", "\"unknown\"");
+
+        assertThat(signInStatus(fixture.newBrowser())).isEqualTo(303);
+    }
+
+    @Test
     void userInfo_suppliesMissingGroups_onlyForTheSameSubject() throws Exception {
         Browser anna = fixture.newBrowser();
         provider.userInfo = Map.of("sub", "4711", "groups", "admins");

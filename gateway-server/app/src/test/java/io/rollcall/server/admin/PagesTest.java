@@ -181,7 +181,7 @@ class PagesTest extends GatewayConsoleTest {
                                     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
                                             + " connect-src 'self'; form-action 'self'; frame-ancestors 'none'; base-uri 'none'"))
                     .containsEntry("x-content-type-options", List.of("nosniff"))
-                    .containsEntry("referrer-policy", List.of("no-referrer"))
+                    .containsEntry("referrer-policy", List.of("same-origin"))
                     .containsEntry("cache-control", List.of("no-store"))
                     .doesNotContainKeys("strict-transport-security", "server");
         }

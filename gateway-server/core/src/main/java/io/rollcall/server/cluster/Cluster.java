@@ -137,6 +137,11 @@ public interface Cluster extends Reloadable, AutoCloseable {
         return List.of();
     }
 
+    /** Returns whether the store that all gateways share has no space left. */
+    default boolean isStoreFull() {
+        return false;
+    }
+
     /** Returns whether the other gateways have switched to a storage format that this version cannot read. */
     default boolean isOutdated() {
         return false;

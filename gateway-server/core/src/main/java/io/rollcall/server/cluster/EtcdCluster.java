@@ -84,6 +84,7 @@ final class EtcdCluster implements Cluster {
     private final BasePart base;
     private final Closer resources;
     private final Storage storage;
+    private final EtcdClient etcd;
     private final EtcdStore store;
     private final MemberPublisher publisher;
     private final OwnershipLoop loop;
@@ -106,7 +107,7 @@ final class EtcdCluster implements Cluster {
         Clock clock = base.clock();
         Ticker ticker = base.ticker();
         PeerPortTls.requireConfigured(config);
-        EtcdClient etcd = EtcdClient.open(config);
+        etcd = EtcdClient.open(config);
         resources.register(etcd::close);
         EtcdKeys keys = new EtcdKeys(config.get(Setting.ETCD_PREFIX));
         // Opening the audit log migrates it. While this gateway waits for older ones, the previous version must still
@@ -255,6 +256,11 @@ final class EtcdCluster implements Cluster {
     @Override
     public boolean isIsolated() {
         return loop.isIsolated();
+    }
+
+    @Override
+    public boolean isStoreFull() {
+        return etcd.isFull();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.rollcall.server.cluster;
 
-import io.rollcall.etcd.StatusResponse;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.cluster.membership.AbsentGateways;
@@ -26,6 +25,14 @@ import org.slf4j.LoggerFactory;
 final class EtcdMaintenance {
     private static final Logger log = LoggerFactory.getLogger(EtcdMaintenance.class);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
+
+    /** Without {@code --physical}, the compaction is still running when the defragmentation copies the database. */
+    static final String FREE_SPACE = "as etcd's root user, find the current revision with 'etcdctl endpoint status"
+            + " --write-out=fields', run 'etcdctl compact --physical --command-timeout=10m REVISION', 'etcdctl defrag"
+            + " --cluster --command-timeout=10m' and 'etcdctl alarm disarm'";
+
+    private static final String AUTO_COMPACTION =
+            "enable auto-compaction in etcd (--auto-compaction-retention=10m) and set etcd-compact to 'off'";
 
     private final EtcdClient etcd;
     private final EtcdStore store;
@@ -63,6 +70,7 @@ final class EtcdMaintenance {
     void start() {
         timer.scheduleWithFixedDelay(this::check, 0, CHECK_INTERVAL.toSeconds(), TimeUnit.SECONDS);
         timer.scheduleWithFixedDelay(this::checkAbsentGateways, 0, 1, TimeUnit.SECONDS);
+        timer.scheduleWithFixedDelay(this::checkSpace, 0, 1, TimeUnit.SECONDS);
         timer.scheduleWithFixedDelay(this::compact, 0, EtcdCompactor.INTERVAL.toSeconds(), TimeUnit.SECONDS);
     }
 
@@ -110,15 +118,7 @@ final class EtcdMaintenance {
                     "correct etcd-endpoints or its DNS records before the next restart. If etcd was restored as a new"
                             + " cluster, stop all gateways, run 'rollcall-gateway adopt-restore' at one, and start them again");
             store.rollbackDetector().markRegistry();
-            StatusResponse status = etcd.status();
-            checkVersion(status.getVersion());
-            alarms.raiseIf(
-                    status.getErrorsList().stream().anyMatch(error -> error.contains("NOSPACE")),
-                    AlarmType.ETCD_SPACE,
-                    "etcd has no space left",
-                    "writes are refused and no gateway can join, but reads and heartbeats continue",
-                    "find the current revision with 'etcdctl endpoint status --write-out=json', and run 'etcdctl compact REVISION',"
-                            + " 'etcdctl defrag --cluster' and 'etcdctl alarm disarm'");
+            checkVersion(etcd.version().orElse("")); // The releases that hide their version do not have the bug.
             alarms.raiseIf(
                     !isDev && !warning.isEmpty() && etcd.members() > 1,
                     AlarmType.ETCD_VERSION,
@@ -128,6 +128,15 @@ final class EtcdMaintenance {
         } catch (IOException e) {
             log.debug("etcd health check failed", e); // FreshnessMonitor raises the alarm if etcd is unreachable
         }
+    }
+
+    private void checkSpace() {
+        alarms.raiseIf(
+                etcd.isFull(),
+                AlarmType.ETCD_SPACE,
+                "etcd has no space left",
+                "writes are refused and no gateway can start, but reads and heartbeats continue",
+                FREE_SPACE + ", and do not restart the gateways before that");
     }
 
     private void checkAbsentGateways() {
@@ -155,15 +164,20 @@ final class EtcdMaintenance {
     /** Compacts the etcd revisions that are older than the retention period. */
     private void compact() {
         try {
+            EtcdCompactor.Result result = compactor.compact();
+            boolean isDenied = result == EtcdCompactor.Result.DENIED;
             alarms.raiseIf(
-                    !compactor.compact(),
+                    result != EtcdCompactor.Result.OK,
                     AlarmType.ETCD_HISTORY,
-                    "the gateways do not compact etcd's history, because other applications also store keys in etcd,"
-                            + " or because the gateways' etcd user is not allowed to check for such keys",
+                    isDenied
+                            ? "the gateways do not compact etcd's history, because etcd permits that only to its root user"
+                            : "the gateways do not compact etcd's history, because other applications also store keys"
+                                    + " in etcd, or because the gateways' etcd user is not allowed to check for such keys",
                     "etcd will run out of space unless its history is compacted in some other way",
-                    "either set etcd-compact to 'on', or enable auto-compaction in etcd"
-                            + " (--auto-compaction-retention=10m) and set etcd-compact to 'off'. If the keys"
-                            + " are left from before a restore, you can delete the old etcd-prefix instead");
+                    isDenied
+                            ? AUTO_COMPACTION
+                            : AUTO_COMPACTION + ", or set etcd-compact to 'on'. If the keys are left from before a"
+                                    + " restore, you can delete the old etcd-prefix instead");
         } catch (IOException e) {
             log.warn("failed to compact the etcd history; retrying in five minutes: {}", e.getMessage());
         }

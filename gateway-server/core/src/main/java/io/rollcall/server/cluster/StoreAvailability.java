@@ -15,10 +15,12 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out when a gateway whose startup has failed can use the shared store. That is the case once etcd responds, and
+ * Finds out when a gateway whose startup has failed can use the shared store. That is the case once etcd accepts writes, and
  * the gateway has passed the {@link FormatFence}. Not thread-safe.
  */
 public final class StoreAvailability implements AutoCloseable {
+    private static final long PROBE_LEASE_SECONDS = 5;
+
     private final GatewayConfig config;
     private final Ticker ticker;
     private @Nullable Connected connected;
@@ -30,10 +32,17 @@ public final class StoreAvailability implements AutoCloseable {
         this.ticker = ticker;
     }
 
-    /** Returns whether a startup has failed only because etcd is temporarily unavailable. */
+    /** Returns whether a startup has failed only because etcd is temporarily unavailable, or full. */
     public static boolean isOutage(Throwable failure) {
         return Throwables.getCausalChain(failure).stream()
-                .anyMatch(cause -> cause instanceof EtcdException etcd && etcd.isTemporary());
+                .anyMatch(cause -> cause instanceof EtcdException etcd && (etcd.isTemporary() || etcd.isNoSpace()));
+    }
+
+    /** Describes an {@linkplain #isOutage outage} for the log. */
+    public static String describe(Throwable outage) {
+        boolean isFull = Throwables.getCausalChain(outage).stream()
+                .anyMatch(cause -> cause instanceof EtcdException etcd && etcd.isNoSpace());
+        return isFull ? "etcd has no space left; " + EtcdMaintenance.FREE_SPACE : String.valueOf(outage.getMessage());
     }
 
     /** Returns whether a startup has failed only because gateways of an older version may still be running. */
@@ -50,6 +59,7 @@ public final class StoreAvailability implements AutoCloseable {
             connected = new Connected(etcd, new FormatFence(etcd, keys, StorageFormat.ETCD.newest(), delay, ticker));
         }
         connected.fence().pass();
+        connected.etcd().revoke(connected.etcd().grant(PROBE_LEASE_SECONDS)); // A full etcd grants no lease.
     }
 
     @Override

@@ -14,8 +14,12 @@ import io.grpc.StatusRuntimeException;
 import io.rollcall.server.api.watch.TestWatchClient;
 import io.rollcall.server.registry.watch.Replay;
 import io.rollcall.server.testing.EtcdProcess;
+import io.rollcall.server.testing.Tool;
+import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.GatewayJvm;
+import io.rollcall.systemtests.harness.GuideText;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.Relay;
@@ -65,14 +69,16 @@ class EtcdMaintenanceIT {
 
     /**
      * Fills etcd to its space quota. Verifies that changes fail with a clear error (D3), that no node expires (T4), and
-     * that the recovery steps in the alarm message work.
+     * that the recovery steps in the runbook work.
      */
     @Test
     @Tag("long")
     void whenEtcdIsFull_changesAreRefused_heartbeatsContinue_andAnAlarmIsRaised() throws Exception {
         try (EtcdProcess etcd = start("etcd", "--quota-backend-bytes=4000000");
-                InProcessGateway gateway =
-                        first(etcd).options(GatewayBuilder.NO_RATE_LIMITS).start();
+                RestrictedEtcd restricted = new RestrictedEtcd(etcd);
+                InProcessGateway gateway = GatewayPair.first(dir, "--etcd-endpoints=127.0.0.1:" + restricted.port())
+                        .options(GatewayBuilder.NO_RATE_LIMITS)
+                        .start();
                 MemberChannel node1 = node(gateway, 1)) {
             // Register until etcd is full. A refused call does not prove that etcd is full, because a slow etcd also
             // causes refusals, so wait for etcd's NOSPACE alarm too.
@@ -97,9 +103,21 @@ class EtcdMaintenanceIT {
             await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway))
                     .contains("rollcall_alarm{namespace=\"gateway\",type=\"etcd_space\"} 1.0"));
 
-            etcd.compact();
-            etcd.ctl("defrag");
-            etcd.ctl("alarm", "disarm");
+            gateway.awaitReadiness(503);
+            assertThat(gateway.probe("/readyz?allow-stale")).isEqualTo(200);
+
+            GatewayBuilder second = GatewayPair.second(gateway, dir, "--etcd-endpoints", etcd.endpoints());
+            try (ChildProcess starting = new GatewayJvm().run(second.arguments())) {
+                starting.awaitText("cannot start: etcd has no space left");
+                try (ChildProcess runbook = followTheRunbook(etcd)) {
+                    do {
+                        assertThat(heartbeat(node1, 1, session).getStatus()).isEqualTo("acknowledged");
+                        Thread.sleep(20);
+                    } while (runbook.isAlive());
+                    assertThat(runbook.exitCode()).as("%s", runbook.lines()).isZero();
+                }
+                starting.awaitText("Gateway ready");
+            }
             await().ignoreExceptionsInstanceOf(StatusRuntimeException.class).until(() -> {
                 registerLarge(node1, 5_000);
                 return true;
@@ -108,6 +126,13 @@ class EtcdMaintenanceIT {
             await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway))
                     .contains("rollcall_alarm{namespace=\"gateway\",type=\"etcd_space\"} 0.0"));
         }
+    }
+
+    private static ChildProcess followTheRunbook(EtcdProcess etcd) throws IOException {
+        String path = Path.of(Tool.ETCDCTL.path()).getParent() + ":" + System.getenv("PATH");
+        return ChildProcess.command(
+                List.of("sh", "-ec", GuideText.block("troubleshooting.md", "etcd is full", 0)),
+                Map.of("ETCDCTL_ENDPOINTS", etcd.endpoints(), "PATH", path));
     }
 
     private static boolean isRefused(MemberChannel channel, int incarnation) {
@@ -164,7 +189,7 @@ class EtcdMaintenanceIT {
             await().until(() -> replay.revision() >= last);
             assertThat(listed(atStandby)).containsExactly(1, 2);
             assertThat(standby.log())
-                    .anyMatch(line -> line.contains("compacted revisions that this gateway had not yet received"));
+                    .anyMatch(line -> line.contains("has missed more etcd revisions than it can replay"));
             watcher.cancel();
         }
     }

@@ -8,8 +8,11 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.StatusRuntimeException;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayClientBuilder;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.base.config.KubernetesRule;
 import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceSettings;
@@ -31,12 +34,15 @@ import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.systemtests.harness.Relay;
 import io.rollcall.systemtests.harness.TenantFiles;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -207,6 +213,30 @@ class PodEnrollmentIT {
             assertThat(send(newKey(), unrelated).body()).isEqualTo(refused.body());
         }
         configure(NamespaceSettings.NONE);
+    }
+
+    @Test
+    void aPod_waitsForItsTokenFile_andForTheGatewayToFetchARotatedKey(@TempDir Path dir) throws Exception {
+        ServiceAccountTokens rotated = new ServiceAccountTokens("rotated");
+        String token = rotated.sign(ServiceAccountTokens.claims(namespace, "web-1", "a", now));
+        assertRefused(newKey(), token, "has just rotated its signing key");
+        JoinToken any = admin.token(namespace, 1);
+        String forPods = new JoinToken(any.addresses(), namespace, any.pin(), Optional.empty()).format();
+        Path file = Files.writeString(dir.resolve("token"), "");
+        Path credentials = dir.resolve("credentials");
+        CompletableFuture<GatewayClientBuilder> pod =
+                CompletableFuture.supplyAsync(() -> GatewayClient.builder().enroll(forPods, credentials, file));
+        await().until(() -> pod.isDone() || Files.exists(credentials.resolve("key.pem")));
+
+        Files.writeString(file, token);
+        keyServer.serve(rotated.keySet());
+        try {
+            gateway.clock().jump(Duration.ofSeconds(11)); // The gateway fetches keys at most every ten seconds.
+            pod.get();
+        } finally {
+            keyServer.serve(CLUSTER.keySet());
+        }
+        assertThat(Files.readString(credentials.resolve("enrollment.json"))).contains("node/11");
     }
 
     @Test

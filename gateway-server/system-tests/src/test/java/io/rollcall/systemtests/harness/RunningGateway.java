@@ -38,6 +38,7 @@ public abstract class RunningGateway implements AutoCloseable {
     private final String target;
     private final int port;
     private final String consoleUrl;
+    private HttpClient probes;
     private final @Nullable String enrollAddress;
 
     RunningGateway(String readyLine, DevCerts certs, Path dataDir) {
@@ -109,15 +110,20 @@ public abstract class RunningGateway implements AutoCloseable {
 
     /** Waits until {@code /readyz} returns the given HTTP status. */
     public void awaitReadiness(int status) throws Exception {
-        HttpClient client = ConsoleHttp.client(this);
-        HttpRequest probe = HttpRequest.newBuilder(URI.create(consoleUrl + "/readyz"))
-                .timeout(Duration.ofSeconds(5))
-                .build();
         await(target + " to respond to /readyz with status " + status)
                 .ignoreExceptions()
-                .until(() -> client.send(probe, HttpResponse.BodyHandlers.discarding())
-                                .statusCode()
-                        == status);
+                .until(() -> probe("/readyz") == status);
+    }
+
+    /** Returns the HTTP status of a path on the console port. */
+    public int probe(String path) throws Exception {
+        if (probes == null) {
+            probes = ConsoleHttp.client(this);
+        }
+        HttpRequest request = HttpRequest.newBuilder(URI.create(consoleUrl + path))
+                .timeout(Duration.ofSeconds(5))
+                .build();
+        return probes.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
     }
 
     /**

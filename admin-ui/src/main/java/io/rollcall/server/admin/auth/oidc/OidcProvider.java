@@ -33,19 +33,24 @@ import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
 import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
 import com.nimbusds.openid.connect.sdk.validators.IDTokenValidator;
 import io.rollcall.server.access.https.BoundedHttpClient;
+import io.rollcall.server.access.token.KeySetReader;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URL;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends requests to the endpoints that an OIDC provider lists in its metadata, and validates the responses. Each
  * request has a timeout of five seconds. Thread-safe.
  */
 final class OidcProvider {
+    private static final Logger log = LoggerFactory.getLogger(OidcProvider.class);
     private static final Map<String, String> ACCEPT_ANY = Map.of("Accept", "*/*");
 
     private final OidcSettings settings;
@@ -64,7 +69,7 @@ final class OidcProvider {
         Issuer issuer = new Issuer(settings.issuer());
         this.http = new BoundedHttpClient(settings.trust(), "oidc-ca");
         this.metadata = discover(issuer);
-        ResourceRetriever retriever = address -> new Resource(http.get(address, ACCEPT_ANY), null);
+        ResourceRetriever retriever = address -> new Resource(usableKeys(address), null);
         var keys = JWKSourceBuilder.create(metadata.getJWKSetURI().toURL(), retriever)
                 .refreshAheadCache(false) // Prefetching the signing keys would need a background thread.
                 .build();
@@ -82,6 +87,18 @@ final class OidcProvider {
             return found;
         } catch (GeneralException | IOException e) {
             throw new IOException("OIDC discovery for the provider " + issuer + " failed: " + e.getMessage(), e);
+        }
+    }
+
+    /** Nimbus refuses a whole key set if one of its keys is malformed, so it receives only the usable ones. */
+    private String usableKeys(URL address) throws IOException {
+        try {
+            return KeySetReader.usableKeys(
+                    "the provider's signing keys",
+                    http.get(address, ACCEPT_ANY),
+                    reason -> log.info("ignoring a signing key of the OIDC provider: {}", reason));
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 
@@ -107,8 +124,8 @@ final class OidcProvider {
         }
         if (!response.indicatesSuccess()) {
             ErrorObject error = TokenErrorResponse.parse(response).getErrorObject();
-            throw OidcSignInException.ofError(
-                    "the token endpoint (HTTP status " + response.getStatusCode() + ")", error.getCode());
+            List<String> sent = List.of(secret, grant.getAuthorizationCode().getValue());
+            throw OidcSignInException.ofTokenError(response.getStatusCode(), error, sent);
         }
         postsSecret = inBody;
         OIDCTokens tokens = OIDCTokenResponse.parse(response).getOIDCTokens();

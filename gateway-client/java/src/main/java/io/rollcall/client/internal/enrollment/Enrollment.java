@@ -56,6 +56,12 @@ public final class Enrollment {
      */
     private static final int MAX_VERIFY_ATTEMPTS = 3;
 
+    /**
+     * How long a pod retries a token that is refused or empty. After its cluster has rotated the signing key, the
+     * gateway needs up to ten seconds to fetch the new one, and refuses the token like any other that it cannot verify.
+     */
+    private static final Duration POD_TOKEN_RETRY_TIME = Duration.ofSeconds(20);
+
     /** The failures which show that an address does not lead to the gateway that issued the join token. */
     private static final Set<String> NO_GATEWAY =
             Set.of(EnrollmentFailures.UNREACHABLE, EnrollmentFailures.WRONG_PORT, EnrollmentFailures.UNTRUSTED_SERVER);
@@ -332,7 +338,7 @@ public final class Enrollment {
     }
 
     /**
-     * Retries transient failures with backoff, until the timeout.
+     * Retries transient failures and refusals of a pod's token with backoff, at most until the timeout.
      *
      * @param attempt receives the remaining time
      */
@@ -344,10 +350,11 @@ public final class Enrollment {
                 return attempt.apply(timeout.minusNanos(System.nanoTime() - start));
             } catch (EnrollmentException e) {
                 Duration pause = backoff.next(MAX_BACKOFF);
-                Duration remaining = timeout.minusNanos(System.nanoTime() - start);
-                if (!e.isTransient()
-                        || attempts == maxAttempts
-                        || pause.plus(MIN_RETRY_TIME).compareTo(remaining) >= 0) {
+                Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
+                boolean mayRetry = e.reason().equals(EnrollmentFailures.KUBERNETES_TOKEN_REFUSED)
+                        ? elapsed.plus(pause).compareTo(POD_TOKEN_RETRY_TIME) < 0
+                        : e.isTransient() && attempts < maxAttempts;
+                if (!mayRetry || elapsed.plus(pause).plus(MIN_RETRY_TIME).compareTo(timeout) >= 0) {
                     throw e;
                 }
                 try {

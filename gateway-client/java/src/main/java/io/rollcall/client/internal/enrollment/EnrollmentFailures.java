@@ -16,6 +16,7 @@ public final class EnrollmentFailures {
     static final String INVALID_REPLY = "invalid_reply";
     static final String DIRECTORY_IN_USE = "directory_in_use";
     static final String DIRECTORY_UNWRITABLE = "directory_unwritable";
+    static final String KUBERNETES_TOKEN_REFUSED = "kubernetes_token_refused";
 
     private EnrollmentFailures() {}
 

@@ -37,7 +37,16 @@ final class EnrollmentRequest {
         this.namespace = namespace;
         // Read the pod's service account token from its file for each request, because the kubelet regularly replaces
         // it.
-        kubernetesToken.ifPresent(file -> claims.put("kubernetes_token", CredentialFile.token(file)));
+        kubernetesToken.ifPresent(file -> claims.put("kubernetes_token", readPodToken(file)));
+    }
+
+    private static String readPodToken(Path file) {
+        String token = CredentialFile.token(file);
+        if (token.isEmpty()) {
+            throw EnrollmentFailures.permanent(
+                    EnrollmentFailures.KUBERNETES_TOKEN_REFUSED, "the service account token in " + file + " is empty");
+        }
+        return token;
     }
 
     /** Builds a request that enrolls the key with a join token. */

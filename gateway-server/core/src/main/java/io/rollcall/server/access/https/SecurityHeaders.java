@@ -37,7 +37,10 @@ public final class SecurityHeaders {
     public static void forEach(@Nullable String host, BiConsumer<String, String> header) {
         header.accept("Content-Security-Policy", POLICY);
         header.accept("X-Content-Type-Options", "nosniff");
-        header.accept("Referrer-Policy", "no-referrer");
+        // With no-referrer, browsers post a form with "Origin: null". Safari before 16.4 sends no Sec-Fetch-Site
+        // either,
+        // so the console could not tell that its own form was sent.
+        header.accept("Referrer-Policy", "same-origin");
         header.accept("Cross-Origin-Opener-Policy", "same-origin");
         header.accept("Cross-Origin-Resource-Policy", "same-origin");
         header.accept("Cache-Control", "no-store");

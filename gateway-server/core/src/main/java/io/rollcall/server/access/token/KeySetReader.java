@@ -4,6 +4,8 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.nimbusds.jose.JWSAlgorithm;
 import io.rollcall.server.access.token.IgnoredKeys.Cause;
 import io.rollcall.server.base.system.InputFile;
@@ -15,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,15 +53,9 @@ public record KeySetReader(String defaultRsaAlgorithm) {
      * @throws IllegalArgumentException if the document is not a JWKS
      */
     public TokenKeys parse(String source, String json) {
-        JsonNode root = tree(source, InputText.trim(json));
-        if (!root.isObject() || !root.path("keys").isArray()) {
-            throw notAKeySet(source, "expected an object with a 'keys' array", null);
-        }
-        boolean isSpiffeBundle = root.has("spiffe_sequence") || root.has("spiffe_refresh_hint");
         Map<String, Set<TokenKey>> byKid = new LinkedHashMap<>();
         List<IgnoredKeys.Key> ignored = new ArrayList<>();
-        for (JsonNode entry : root.path("keys")) {
-            PublishedKey published = new PublishedKey(entry, isSpiffeBundle);
+        for (PublishedKey published : entries(source, json)) {
             try {
                 TokenKey key = published.toTokenKey(JWSAlgorithm.parse(defaultRsaAlgorithm));
                 add(key, byKid.computeIfAbsent(key.kid(), kid -> new LinkedHashSet<>()));
@@ -68,6 +65,40 @@ public record KeySetReader(String defaultRsaAlgorithm) {
         }
         List<TokenKey> keys = byKid.values().stream().flatMap(Set::stream).toList();
         return TokenKeys.of(keys, IgnoredKeys.of(ignored));
+    }
+
+    /**
+     * Returns a JWKS with the usable keys of a document, each with only the parameters that verify a signature. As OpenID
+     * Connect permits, a key needs no {@code kid}.
+     *
+     * @param onUnusable receives the reason for each omitted key, unless that key is meant for another use
+     * @throws IllegalArgumentException if the document is not a JWKS
+     */
+    public static String usableKeys(String source, String json, Consumer<String> onUnusable) {
+        ObjectNode result = JSON.createObjectNode();
+        ArrayNode keys = result.putArray("keys");
+        for (PublishedKey published : entries(source, json)) {
+            try {
+                keys.add(published.toPublicJwk());
+            } catch (UnusableKeyException e) {
+                if (e.category() != Cause.OTHER_USE) {
+                    onUnusable.accept(Quoted.of(published.kid()) + ": " + e.getMessage());
+                }
+            }
+        }
+        return result.toString();
+    }
+
+    private static List<PublishedKey> entries(String source, String json) {
+        JsonNode root = tree(source, InputText.trim(json));
+        if (!root.isObject() || !root.path("keys").isArray()) {
+            throw notAKeySet(source, "expected an object with a 'keys' array", null);
+        }
+        boolean isSpiffeBundle = root.has("spiffe_sequence") || root.has("spiffe_refresh_hint");
+        return root.path("keys")
+                .valueStream()
+                .map(entry -> new PublishedKey(entry, isSpiffeBundle))
+                .toList();
     }
 
     /**

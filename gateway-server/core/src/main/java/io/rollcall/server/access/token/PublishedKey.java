@@ -1,6 +1,7 @@
 package io.rollcall.server.access.token;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWEAlgorithm;
 import com.nimbusds.jose.JWSAlgorithm;
@@ -51,14 +52,30 @@ record PublishedKey(JsonNode json, boolean inSpiffeBundle) {
      * @throws UnusableKeyException if the key must not be used to verify tokens
      */
     TokenKey toTokenKey(JWSAlgorithm defaultRsaAlgorithm) throws UnusableKeyException {
+        requirePublicSigningKey();
+        if (kid().isEmpty()) {
+            throw unusable("kid is missing or not a string, so tokens cannot refer to this key");
+        }
+        return convert(defaultRsaAlgorithm);
+    }
+
+    /** Like {@link #toTokenKey}, but requires no {@code kid}, and returns the parameters that were validated. */
+    JsonNode toPublicJwk() throws UnusableKeyException {
+        requirePublicSigningKey();
+        convert(JWSAlgorithm.RS256);
+        ObjectNode jwk = ((ObjectNode) json).deepCopy().retain("kty", "alg", "crv", "x", "y", "n", "e");
+        return kid().isEmpty() ? jwk : jwk.put("kid", kid());
+    }
+
+    private void requirePublicSigningKey() throws UnusableKeyException {
         if (!json.isObject()) {
             throw unusable("the key is not a JSON object");
         }
         refuseSecrets();
         requireUse();
-        if (kid().isEmpty()) {
-            throw unusable("kid is missing or not a string, so tokens cannot refer to this key");
-        }
+    }
+
+    private TokenKey convert(JWSAlgorithm defaultRsaAlgorithm) throws UnusableKeyException {
         String type = text("kty");
         return switch (type) {
             case "EC" -> ellipticCurve();

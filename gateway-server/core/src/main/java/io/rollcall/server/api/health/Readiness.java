@@ -27,23 +27,29 @@ public record Readiness(
     /**
      * Returns whether the gateway is ready, which is the result of {@code /readyz}. The gateway must be serving, be in
      * contact with its gateway cluster, and be able to write to its store and its audit log. A gateway is not ready if
-     * it knows that another gateway has newer state.
+     * it knows that another gateway has newer state, or before it {@linkplain Forwarding#hasJoinedPeers has joined its
+     * peers}.
      */
     public boolean isReady() {
-        return isServing()
-                && !cluster.isIsolated()
-                && !isBehind()
+        return isConnected()
+                && !cluster.isStoreFull()
                 && registry.storeHealth().isWritable()
                 && cluster.audit().isWritable();
+    }
+
+    private boolean isConnected() {
+        return isServing() && !cluster.isIsolated() && !isBehind() && forwarding.hasJoinedPeers();
     }
 
     /**
      * Returns whether the gateway cannot reach etcd, but still serves reads from its local state. It does so as long as
      * it knows of no other gateway with newer state (R2). When etcd is down completely, no gateway is ready, but
-     * clients can still read from any gateway for which this method returns true.
+     * clients can still read from any gateway for which this method returns true. The same holds while etcd is full,
+     * when the nodes also need the gateways for their heartbeats.
      */
     public boolean servesStaleReads() {
-        return isServing() && isStale() && !isBehind() && !cluster.isOutdated();
+        return (isServing() && isStale() && !isBehind() && !cluster.isOutdated())
+                || (isConnected() && cluster.isStoreFull());
     }
 
     /** Returns whether this gateway can apply the namespace's writes, or can forward them to the owner. */

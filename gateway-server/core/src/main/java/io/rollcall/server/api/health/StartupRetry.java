@@ -84,7 +84,9 @@ public final class StartupRetry {
         if (now - nextLogAt >= 0 || !step.equals(upgradeStep)) {
             nextLogAt = now + REMINDER_INTERVAL.toNanos();
             if (step.isEmpty()) {
-                log.warn("waiting for etcd, without which this gateway cannot start: {}", failure.getMessage());
+                log.warn(
+                        "waiting for etcd, without which this gateway cannot start: {}",
+                        StoreAvailability.describe(failure));
             } else {
                 log.warn("waiting to start: {}", step);
             }

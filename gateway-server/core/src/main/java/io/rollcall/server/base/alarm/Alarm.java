@@ -163,9 +163,9 @@ public record Alarm(Subject subject, String problem, String consequence, String 
         /** A bug in this etcd version can cause unnecessary failovers. Upgrade to 3.5.13 or later, or to 3.4.31. */
         ETCD_VERSION,
         /**
-         * The gateways do not compact etcd's history, because other applications may store keys in the same etcd.
-         * Without compaction, etcd runs out of space. Either set etcd-compact to {@code on}, or enable etcd's
-         * auto-compaction and set etcd-compact to {@code off}.
+         * The gateways do not compact etcd's history, because other applications may store keys in the same etcd, or
+         * their etcd user may not compact. Without compaction, etcd runs out of space. Enable etcd's auto-compaction,
+         * and set etcd-compact to {@code off}.
          */
         ETCD_HISTORY,
         /**

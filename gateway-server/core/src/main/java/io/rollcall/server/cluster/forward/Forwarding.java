@@ -41,6 +41,14 @@ public interface Forwarding extends ActionHandler, AutoCloseable {
         return false;
     }
 
+    /**
+     * Returns whether, at some time since this gateway started, another gateway has reached it or no other gateway was
+     * serving. Until then, the gateway is not ready, so a rolling upgrade stops at a gateway that its peers cannot reach.
+     */
+    default boolean hasJoinedPeers() {
+        return true;
+    }
+
     /** Returns the policy for calls that arrive while their namespace has no owner. */
     default NoOwnerRetry noOwnerRetry() {
         return NoOwnerRetry.NONE;

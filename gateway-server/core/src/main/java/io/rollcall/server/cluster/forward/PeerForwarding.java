@@ -83,6 +83,11 @@ public final class PeerForwarding implements Forwarding {
     }
 
     @Override
+    public boolean hasJoinedPeers() {
+        return network.hasJoinedPeers();
+    }
+
+    @Override
     public NoOwnerRetry noOwnerRetry() {
         return noOwnerRetry;
     }

@@ -33,6 +33,7 @@ final class GatewayIdCheck implements ServerInterceptor {
             Metadata.Key.of("rollcall-reached-gateway", Metadata.ASCII_STRING_MARSHALLER);
 
     private final String self;
+    private final Runnable onReached;
 
     /**
      * Records misrouted connections. If a call to a peer's address was answered by a different gateway, this map holds
@@ -40,15 +41,20 @@ final class GatewayIdCheck implements ServerInterceptor {
      */
     private final Map<PeerAddress, String> reached = new ConcurrentHashMap<>();
 
-    /** @param self this gateway's id */
-    GatewayIdCheck(String self) {
+    /**
+     * @param self this gateway's id
+     * @param onReached runs for each call that is meant for this gateway, and must not block
+     */
+    GatewayIdCheck(String self, Runnable onReached) {
         this.self = self;
+        this.onReached = onReached;
     }
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         if (self.equals(headers.get(INTENDED))) {
+            onReached.run();
             return next.startCall(call, headers);
         }
         StatusRuntimeException refusal = RefusalStatus.of(NamespaceRegistry.notOwner());

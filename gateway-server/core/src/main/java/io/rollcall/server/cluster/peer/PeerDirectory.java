@@ -9,6 +9,7 @@ import io.rollcall.server.cluster.membership.Membership;
 import io.rollcall.server.cluster.membership.PeerFailureDetector;
 import io.rollcall.server.cluster.membership.Reachability;
 import io.rollcall.server.cluster.ownership.SlotClaimer;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -34,6 +35,11 @@ public record PeerDirectory(
     /** Returns whether another gateway owns at least one namespace. */
     public boolean hasOwningPeer() {
         return slots.owners().stream().anyMatch(owner -> peer(owner).isPresent());
+    }
+
+    /** Returns whether another gateway is running, and is neither shutting down nor has stepped down. */
+    boolean hasServingPeer() {
+        return membership.candidates(Duration.ZERO).stream().anyMatch(id -> peer(id).isPresent());
     }
 
     @Override

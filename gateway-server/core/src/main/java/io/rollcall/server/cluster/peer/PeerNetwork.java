@@ -52,6 +52,7 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
     private final PeerInterceptor authentication;
     private final SocketTracker sockets;
     private @Nullable PeerEndpoint endpoint;
+    private volatile boolean hasJoinedPeers;
 
     /**
      * Loads the TLS files, but does not listen yet.
@@ -81,7 +82,7 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
             tls.reload();
             return Outcome.APPLIED;
         });
-        this.idCheck = new GatewayIdCheck(directory.membership().self());
+        this.idCheck = new GatewayIdCheck(directory.membership().self(), () -> hasJoinedPeers = true);
         this.links = new PeerLinks(directory, to -> tls.connect(to.address(), to.id(), idCheck.callsTo(to)), ticker);
         this.authentication = new PeerInterceptor(trust, directory.membership()::isRunning, audit.refusals());
         this.sockets = SocketTracker.forPeers(audit.access(), ticker);
@@ -89,6 +90,18 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
 
     public PeerLinks links() {
         return links;
+    }
+
+    /** Returns whether a peer has reached this gateway since its start, or it has been without a serving peer. */
+    public boolean hasJoinedPeers() {
+        joinIfAlone();
+        return hasJoinedPeers;
+    }
+
+    private void joinIfAlone() {
+        if (!hasJoinedPeers && !directory.hasServingPeer()) {
+            hasJoinedPeers = true;
+        }
     }
 
     /** Returns the interceptor that admits only the running gateways of this gateway cluster. */
@@ -127,6 +140,7 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
      * gateway cannot reach, and raises an alarm about them. Call this method several times per second.
      */
     public void checkPeers() {
+        joinIfAlone();
         tls.sweep();
         links.checkPeers();
         List<String> unreachable = links.unresponsiveFor(unreachableTimeout);

@@ -25,15 +25,12 @@ import java.util.concurrent.TimeoutException;
 /**
  * Reads the latest change log entries of all namespaces from etcd. Each namespace has a "commit key" that is
  * overwritten by every commit. The entries are therefore read from earlier versions of that key, which etcd retains
- * until compaction. Each instance is used once, by one thread; watch events arrive on another thread.
+ * until compaction. Only the last {@link EtcdWatch#MAX_BACKLOG} revisions are read, because more would delay etcd's
+ * writes. A client that lags further receives a new snapshot.
+ *
+ * <p>Each instance is used once, by one thread; watch events arrive on another thread.
  */
 final class CommitHistory implements Etcd.Listener {
-    /**
-     * The maximum number of past etcd revisions to read. The history is needed so that clients can resume their
-     * watches, and few clients lag by more revisions than this.
-     */
-    private static final long MAX_REVISIONS = 50_000;
-
     private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(20);
 
     private final EtcdKeys keys;
@@ -62,19 +59,20 @@ final class CommitHistory implements Etcd.Listener {
     /**
      * Reads the recent log entries of each namespace from etcd.
      *
+     * @param revision etcd's current revision
      * @param watched the current values of the keys that gateways watch, which include the commit keys
      * @param states the current state of each namespace
      * @return each namespace's log entries, oldest first. A namespace is omitted if its entries do not end at its
      *     current revision, because a watch that resumed from them would miss the remaining changes.
      */
     static Map<NamespaceName, List<LogEntry>> read(
-            Etcd etcd, EtcdKeys keys, List<KeyValue> watched, Map<NamespaceName, NamespaceState> states)
+            Etcd etcd, EtcdKeys keys, long revision, List<KeyValue> watched, Map<NamespaceName, NamespaceState> states)
             throws IOException {
         List<KeyValue> commits = watched.stream()
                 .filter(value -> keys.commitNamespace(value.getKey()).isPresent())
                 .toList();
         long last = commits.stream().mapToLong(KeyValue::getModRevision).max().orElse(0);
-        long from = Math.max(EtcdCompactor.compactedRevision(keys, watched) + 1, last - MAX_REVISIONS);
+        long from = Math.max(EtcdCompactor.compactedRevision(keys, watched) + 1, revision - EtcdWatch.MAX_BACKLOG);
         while (from <= last) {
             CommitHistory history = new CommitHistory(keys, commits, states);
             Set<ByteString> pendingKeys = new HashSet<>();
@@ -99,7 +97,7 @@ final class CommitHistory implements Etcd.Listener {
 
     @Override
     public void compacted(long revision) {
-        restartRevision = revision;
+        restartRevision = revision + 1;
         eventQueue.add(List.of());
     }
 
@@ -107,7 +105,7 @@ final class CommitHistory implements Etcd.Listener {
     public void rolledBack(long revision) {
         // After etcd was restored from a snapshot, its history is unusable. Set the restart revision higher than any
         // real revision, so that read() gives up and returns no entries.
-        compacted(Long.MAX_VALUE);
+        compacted(Long.MAX_VALUE - 1);
     }
 
     /**

@@ -88,7 +88,10 @@ public interface Etcd extends AutoCloseable {
          */
         default void connected() throws EtcdException {}
 
-        /** Called when the watch has stopped because the events before the given revision were compacted. */
+        /**
+         * Called when the watch has stopped because it cannot deliver the events before the given revision. They were
+         * compacted, or there are too many to replay.
+         */
         void compacted(long revision);
 
         /**

@@ -1,5 +1,7 @@
 package io.rollcall.server.store.etcd;
 
+import com.google.common.base.Ticker;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.rollcall.server.access.transport.EtcdTransport;
@@ -19,6 +21,11 @@ final class EtcdChannels implements AutoCloseable {
 
     private final EtcdAddress address;
     private final EtcdEndpoints endpoints;
+    private final ConnectionBackoff backoff = new ConnectionBackoff(Ticker.systemTicker());
+
+    /** How many unreachable members may still be skipped without waiting for the backoff. */
+    private int remainingSkips;
+
     private @Nullable MemberAddress member;
     private @Nullable ManagedChannel open;
     private boolean isClosed;
@@ -73,13 +80,29 @@ final class EtcdChannels implements AutoCloseable {
         }
     }
 
-    /** Switches to the next etcd member, unless another thread has already replaced the {@code failed} connection. */
+    /**
+     * Switches to the next etcd member, unless another thread has already replaced the {@code failed} connection. During
+     * a backoff, the connection stays in use, so calls report its real error, and succeed as soon as it recovers.
+     */
     synchronized void failOver(ManagedChannel failed) {
-        if (open == failed) {
+        if (open == failed && mayLeave(failed)) {
             open = null;
             endpoints.failed(Objects.requireNonNull(member));
             failed.shutdown(); // lets other threads' in-flight calls finish
         }
+    }
+
+    /** Each attempt may pass all members once, so that a backoff is spent at a reachable member if there is one. */
+    private boolean mayLeave(ManagedChannel failed) {
+        if (remainingSkips > 0 && failed.getState(false) != ConnectivityState.READY) {
+            remainingSkips--;
+            return true;
+        }
+        if (!backoff.tryAttempt()) {
+            return false;
+        }
+        remainingSkips = endpoints.all().size() - 1;
+        return true;
     }
 
     @Override

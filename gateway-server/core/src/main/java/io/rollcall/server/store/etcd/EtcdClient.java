@@ -1,5 +1,6 @@
 package io.rollcall.server.store.etcd;
 
+import com.google.common.base.Ticker;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -21,8 +22,8 @@ import io.rollcall.etcd.MemberListRequest;
 import io.rollcall.etcd.MemberListResponse;
 import io.rollcall.etcd.RangeRequest;
 import io.rollcall.etcd.RangeResponse;
+import io.rollcall.etcd.RequestOp;
 import io.rollcall.etcd.StatusRequest;
-import io.rollcall.etcd.StatusResponse;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
 import io.rollcall.server.access.transport.EtcdTransport;
@@ -78,6 +79,8 @@ public final class EtcdClient implements Etcd {
     private volatile @Nullable ManagedChannel checked;
 
     private volatile Future<?> quickSurvey = CompletableFuture.completedFuture(null);
+    private final ConnectionBackoff surveyBackoff = new ConnectionBackoff(Ticker.systemTicker());
+    private volatile boolean isFull;
 
     /**
      * Creates a client that uses the etcd cluster of whichever endpoint responds first. Unlike {@link #open}, this
@@ -173,7 +176,12 @@ public final class EtcdClient implements Etcd {
         try {
             return memberList(channel, timeout);
         } catch (StatusRuntimeException e) {
-            throw EtcdException.of(e);
+            EtcdException failure = EtcdException.of(e);
+            throw failure.isDenied()
+                    ? failure.withMessage(
+                            failure.getMessage() + " for the member list, which only root may read in etcd"
+                                    + " 3.5.28 and 3.6.9; upgrade etcd")
+                    : failure;
         } finally {
             channel.shutdownNow();
         }
@@ -237,7 +245,7 @@ public final class EtcdClient implements Etcd {
     public long revision(ByteString key) throws EtcdException {
         if (quickSurvey.isDone()) {
             quickSurvey = CompletableFuture.runAsync(
-                    () -> checkEndpoints(QUICK_SURVEY_TIMEOUT),
+                    this::checkEndpointsQuickly,
                     CompletableFuture.delayedExecutor(SLOW_PROBE.toMillis(), TimeUnit.MILLISECONDS, surveys));
         }
         RangeResponse response = call(KVGrpc.getRangeMethod(), Requests.get(key), callTimeout);
@@ -245,9 +253,33 @@ public final class EtcdClient implements Etcd {
         return response.getHeader().getRevision();
     }
 
+    private void checkEndpointsQuickly() {
+        if (surveyBackoff.tryAttempt()) {
+            checkEndpoints(QUICK_SURVEY_TIMEOUT);
+        }
+    }
+
+    /** Reads the revision of the connected member, which may lag. The member responds without asking its leader. */
+    long memberRevision(ByteString key) throws EtcdException {
+        RangeRequest local = Requests.get(key).toBuilder().setSerializable(true).build();
+        return call(KVGrpc.getRangeMethod(), local, callTimeout).getHeader().getRevision();
+    }
+
     @Override
     public TxnResponse txn(TxnRequest request) throws EtcdException {
-        return call(KVGrpc.getTxnMethod(), request, callTimeout);
+        TxnResponse response = call(KVGrpc.getTxnMethod(), request, callTimeout);
+        if (isFull && request.getSuccessList().stream().anyMatch(RequestOp::hasRequestPut)) {
+            isFull = false;
+        }
+        return response;
+    }
+
+    /**
+     * Returns whether etcd has refused a write for lack of space, and has stored none since. A running gateway writes
+     * its membership record every few seconds, which keeps the result current.
+     */
+    public boolean isFull() {
+        return isFull;
     }
 
     @Override
@@ -293,14 +325,25 @@ public final class EtcdClient implements Etcd {
                 .getMembersCount();
     }
 
-    /** Returns the version and database size of the currently connected member. */
-    public StatusResponse status() throws EtcdException {
-        return call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), callTimeout);
+    /**
+     * Returns the version of the connected member, or empty if the gateway's user may not ask for it. Only root may do
+     * so in etcd 3.4.42 to 3.4.45, 3.5.28 to 3.5.31, and 3.6.0 to 3.6.11.
+     */
+    public Optional<String> version() throws EtcdException {
+        try {
+            return Optional.of(call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), callTimeout)
+                    .getVersion());
+        } catch (EtcdException e) {
+            if (e.isDenied()) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     @Override
     public WatchHandle watch(ByteString prefix, long from, Listener listener) {
-        EtcdWatch watch = new EtcdWatch(this, channels, prefix, from, listener, watches, callTimeout);
+        EtcdWatch watch = new EtcdWatch(this, channels, prefix, from, listener, watches, surveys, callTimeout);
         watches.execute(watch::connect);
         return watch;
     }
@@ -316,6 +359,9 @@ public final class EtcdClient implements Etcd {
             return send.apply(authenticated(member));
         } catch (StatusRuntimeException e) {
             EtcdException failure = EtcdException.of(e);
+            if (failure.isNoSpace()) {
+                isFull = true;
+            }
             login.ifPresent(used -> used.callFailed(e.getStatus()));
             if (failure.needsFailover()) {
                 channels.failOver(member);

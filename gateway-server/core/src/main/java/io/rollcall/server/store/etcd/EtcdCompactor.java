@@ -28,6 +28,16 @@ public final class EtcdCompactor {
     /** The lowest possible etcd key, a single zero byte. As the end of a range, it means "all following keys". */
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
+    /** The result of a round of compaction. */
+    public enum Result {
+        /** The history is being compacted, or the operator has turned compaction off. */
+        OK,
+        /** Other applications may store keys in this etcd. */
+        SHARED,
+        /** The gateway's user may not compact. Since etcd 3.4.42, 3.5.28 and 3.6.9, only root may. */
+        DENIED
+    }
+
     private final Etcd etcd;
     private final EtcdKeys keys;
     private final String mode;
@@ -41,6 +51,11 @@ public final class EtcdCompactor {
 
     /** The etcd revision at the second-to-last call of {@link #compact}, or 0 if there was no such call. */
     private long revisionToCompact;
+
+    /** The last known value of the shared key, which is the revision up to which a compaction has succeeded. */
+    private ByteString compacted = ByteString.copyFromUtf8("0");
+
+    private boolean isPermitted;
 
     /**
      * @param mode {@code on}, {@code off} or {@code auto}. In {@code auto} mode, etcd is compacted only if all of its
@@ -65,36 +80,65 @@ public final class EtcdCompactor {
                 .orElse(0);
     }
 
-    /**
-     * Runs one round of compaction. Returns false if compaction was skipped because etcd is shared with other
-     * applications.
-     */
-    public boolean compact() throws EtcdException {
+    /** Runs one round of compaction. */
+    public Result compact() throws EtcdException {
         if (mode.equals("off")) {
-            return true;
+            return Result.OK;
+        }
+        // Revision 1 is the empty store, so this tests the permission without discarding anything. The first real
+        // compaction is ten minutes away, and another gateway may be the one that runs it.
+        if (!isPermitted && !tryCompact(1)) {
+            return Result.DENIED;
         }
         if (mode.equals("auto") && hasForeignKeys()) {
-            return false;
+            return Result.SHARED;
         }
+        long target = revisionToCompact;
+        TxnResponse claim = writeSharedKey(compacted);
+        revisionToCompact = previousRevision;
+        previousRevision = claim.getHeader().getRevision();
+        if (claim.getSucceeded() && target > 0) {
+            if (!tryCompact(target)) {
+                return Result.DENIED;
+            }
+            writeSharedKey(ByteString.copyFromUtf8(Long.toString(target)));
+            log.debug("compacted etcd up to revision {}", target);
+        }
+        return Result.OK;
+    }
+
+    /** Writes the shared key, unless another gateway has done so since this one last saw it. */
+    private TxnResponse writeSharedKey(ByteString value) throws EtcdException {
         ByteString key = keys.compacted();
         TxnResponse response = etcd.txn(TxnRequest.newBuilder()
                 .addCompare(Requests.hasModRevision(key, modRevision))
-                .addSuccess(Requests.put(key, ByteString.copyFromUtf8(Long.toString(revisionToCompact)), 0))
+                .addSuccess(Requests.put(key, value, 0))
                 .addFailure(Requests.read(key))
                 .build());
-        long now = response.getHeader().getRevision();
         if (response.getSucceeded()) {
-            modRevision = now;
-            if (revisionToCompact > 0) {
-                etcd.compact(revisionToCompact);
-                log.debug("compacted etcd up to revision {}", revisionToCompact);
-            }
-        } else { // another gateway won this round
-            modRevision = Requests.result(response, 0).getModRevision();
+            modRevision = response.getHeader().getRevision();
+            compacted = value;
+        } else {
+            KeyValue current = Requests.result(response, 0);
+            modRevision = current.getModRevision();
+            compacted = modRevision == 0 ? compacted : current.getValue();
         }
-        revisionToCompact = previousRevision;
-        previousRevision = now;
-        return true;
+        return response;
+    }
+
+    /** Returns false if the gateway's user may not compact etcd. */
+    private boolean tryCompact(long revision) throws EtcdException {
+        try {
+            etcd.compact(revision);
+            isPermitted = true;
+        } catch (EtcdException e) {
+            // OUT_OF_RANGE means that etcd is already compacted up to the revision.
+            if (!e.isDenied() && !e.hasCode(Status.Code.OUT_OF_RANGE)) {
+                throw e;
+            }
+            isPermitted = !e.isDenied();
+        }
+        return isPermitted;
     }
 
     private boolean hasForeignKeys() throws EtcdException {

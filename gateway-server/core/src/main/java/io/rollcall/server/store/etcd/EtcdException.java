@@ -111,8 +111,13 @@ public final class EtcdException extends IOException {
     }
 
     /** Returns true if etcd has reached its storage quota. The call may have taken effect anyway. */
-    boolean isNoSpace() {
+    public boolean isNoSpace() {
         return effect == Effect.POSSIBLE;
+    }
+
+    /** Returns true if etcd itself has refused the call, because the gateway's user lacks a permission. */
+    boolean isDenied() {
+        return isDefinite() && hasCode(Status.Code.PERMISSION_DENIED);
     }
 
     /** Returns true if the call may succeed later without a change to the configuration, or to etcd's data. */

@@ -1,5 +1,6 @@
 package io.rollcall.server.store.etcd;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ClientInterceptor;
@@ -16,6 +17,7 @@ import io.rollcall.etcd.WatchRequest;
 import io.rollcall.etcd.WatchResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +27,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An etcd watch that survives the failure of an etcd member. The watch reconnects to the next member and resumes after
- * the last delivered revision.
+ * the last revision that it knows to be complete, from an event or from a progress report.
+ *
+ * <p>To serve a watch from a past revision, etcd reads every later version of every key, while it holds the lock that
+ * all writes need (etcd issue 22264). It delivers 1,000 revisions, and then reads the rest again. A watch that is more
+ * than {@link #MAX_BACKLOG} revisions behind therefore ends instead of resuming, and its listener reads the keys anew.
  *
  * <p>A hung member keeps its connection open but sends nothing. To detect this, the watch sends a progress request
  * four times per second, and fails over if the member does not respond.
@@ -36,7 +42,9 @@ import org.slf4j.LoggerFactory;
 final class EtcdWatch implements Etcd.WatchHandle {
     private static final Logger log = LoggerFactory.getLogger(EtcdWatch.class);
     private static final long TICK_MILLIS = 250;
-    private static final long RETRY_MILLIS = 200;
+
+    /** The largest number of past etcd revisions that a watch may ask for. */
+    static final long MAX_BACKLOG = 10_000;
 
     /**
      * Adds a header that makes an etcd member cancel the watch when that member has no leader. Without the header, a
@@ -49,12 +57,15 @@ final class EtcdWatch implements Etcd.WatchHandle {
     private final ByteString prefix;
     private final Etcd.Listener listener;
     private final ScheduledExecutorService timer;
+    private final Executor background;
     private final Duration progressTimeout;
     private final ScheduledFuture<?> ticks;
     private long nextRevision; // this object's lock guards this field and the following ones
     private @Nullable Attempt attempt;
     private boolean isClosed;
+    private boolean hasFailed;
 
+    /** @param background an executor whose tasks may block */
     EtcdWatch(
             EtcdClient client,
             EtcdChannels channels,
@@ -62,6 +73,7 @@ final class EtcdWatch implements Etcd.WatchHandle {
             long from,
             Etcd.Listener listener,
             ScheduledExecutorService timer,
+            Executor background,
             Duration progressTimeout) {
         this.client = client;
         this.channels = channels;
@@ -69,6 +81,7 @@ final class EtcdWatch implements Etcd.WatchHandle {
         this.nextRevision = from;
         this.listener = listener;
         this.timer = timer;
+        this.background = background;
         this.progressTimeout = progressTimeout;
         this.ticks = timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -76,14 +89,16 @@ final class EtcdWatch implements Etcd.WatchHandle {
     /** A watch stream to one member. */
     private final class Attempt implements StreamObserver<WatchResponse> {
         private final ManagedChannel member;
+        private final long from;
         private volatile long lastResponseAt = System.nanoTime();
         private volatile boolean isDelivering;
         private @Nullable StreamObserver<WatchRequest> requests;
         private boolean wasProgress; // this field and the next one are accessed only while handling a response
         private boolean hasCaughtUp;
 
-        Attempt(ManagedChannel member) {
+        Attempt(ManagedChannel member, long from) {
             this.member = member;
+            this.from = from;
         }
 
         @Override
@@ -140,17 +155,22 @@ final class EtcdWatch implements Etcd.WatchHandle {
         }
     }
 
+    /** Starts a stream unless there is one. Runs on the timer's thread, and the next tick repeats a failed attempt. */
     void connect() {
-        Attempt started;
         long from;
+        boolean isResuming;
         synchronized (this) {
             if (isClosed || attempt != null) {
                 return;
             }
             from = nextRevision;
+            isResuming = hasFailed;
         }
         try {
-            started = new Attempt(channels.current());
+            if (isResuming && endIfFarBehind(from)) {
+                return;
+            }
+            Attempt started = new Attempt(channels.current(), from);
             synchronized (this) {
                 attempt = started;
             }
@@ -162,24 +182,31 @@ final class EtcdWatch implements Etcd.WatchHandle {
                     .setCreateRequest(WatchCreateRequest.newBuilder()
                             .setKey(prefix)
                             .setRangeEnd(Requests.rangeEnd(prefix))
-                            .setStartRevision(from)
+                            // Since 3.4.38, 3.5.22 and 3.6.2, etcd ignores progress requests while the start revision
+                            // is
+                            // in the future. Start at one that exists, and drop its events. The value 0 means "now".
+                            .setStartRevision(from > 1 ? from - 1 : from)
                             .setFragment(true)) // lets etcd split a large backlog into several messages
                     .build());
         } catch (EtcdException e) {
             log.debug("cannot start an etcd watch", e);
             clearAttempt();
-            scheduleReconnect();
         }
+    }
+
+    private boolean endIfFarBehind(long from) throws EtcdException {
+        long current = client.memberRevision(prefix);
+        if (from == 0 || current - from <= MAX_BACKLOG) {
+            return false;
+        }
+        close();
+        background.execute(() -> listener.compacted(current));
+        return true;
     }
 
     private synchronized void clearAttempt() {
         attempt = null;
-    }
-
-    private void scheduleReconnect() {
-        if (!timer.isShutdown()) {
-            timer.schedule(this::connect, RETRY_MILLIS, TimeUnit.MILLISECONDS);
-        }
+        hasFailed = true;
     }
 
     private void tick() {
@@ -205,10 +232,9 @@ final class EtcdWatch implements Etcd.WatchHandle {
             if (attempt != failed || isClosed) {
                 return;
             }
-            attempt = null;
+            clearAttempt();
         }
         channels.failOver(failed.member);
-        scheduleReconnect();
     }
 
     private void handleResponse(Attempt source, WatchResponse response) {
@@ -220,7 +246,9 @@ final class EtcdWatch implements Etcd.WatchHandle {
             expected = nextRevision;
         }
         if (source.reportsProgress(response)) {
-            listener.progressed(response.getHeader().getRevision());
+            long revision = response.getHeader().getRevision();
+            listener.progressed(revision);
+            resumeAt(Math.max(expected, revision + 1));
         } else if (response.getCanceled()) {
             // Check for a cancellation before checking for a creation. When etcd refuses a watch, its response has both
             // the "canceled" and the "created" flag.
@@ -232,16 +260,25 @@ final class EtcdWatch implements Etcd.WatchHandle {
             checkRollback(source, expected);
         } else if (response.getCreated()) {
             notifyConnected(source);
-        } else if (response.getEventsCount() > 0) {
-            List<Event> events = response.getEventsList();
-            listener.changed(events);
-            long last = events.get(events.size() - 1).getKv().getModRevision();
-            synchronized (this) {
-                // If etcd split its response into fragments, more events of the same revision may follow. In that case,
-                // a reconnected watch must start at that revision again.
-                nextRevision = response.getFragment() ? last : last + 1;
-            }
+        } else {
+            deliver(source, response);
         }
+    }
+
+    private void deliver(Attempt source, WatchResponse response) {
+        List<Event> events = response.getEventsList();
+        int first = Iterables.indexOf(events, event -> event.getKv().getModRevision() >= source.from);
+        if (first >= 0) {
+            listener.changed(events.subList(first, events.size()));
+            long last = Iterables.getLast(events).getKv().getModRevision();
+            // If etcd split its response into fragments, more events of the same revision may follow. In that case, a
+            // reconnected watch must deliver that revision again.
+            resumeAt(response.getFragment() ? last : last + 1);
+        }
+    }
+
+    private synchronized void resumeAt(long revision) {
+        nextRevision = revision;
     }
 
     private void notifyConnected(Attempt source) {

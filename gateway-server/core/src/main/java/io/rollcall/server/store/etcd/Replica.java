@@ -289,7 +289,7 @@ final class Replica implements Etcd.Listener, AutoCloseable {
 
     @Override
     public void compacted(long revision) {
-        log.warn("etcd compacted revisions that this gateway had not yet received; reloading the registry");
+        log.warn("this gateway has missed more etcd revisions than it can replay; reloading the registry");
         reload();
     }
 

@@ -60,7 +60,8 @@ record Snapshot(
     static Snapshot read(Etcd etcd, EtcdKeys keys) throws IOException {
         Snapshot current = readWithoutHistory(etcd, keys);
         Map<NamespaceName, NamespaceState> states = Maps.transformValues(current.namespaces, StoredNamespace::state);
-        Map<NamespaceName, List<LogEntry>> histories = CommitHistory.read(etcd, keys, current.watched, states);
+        Map<NamespaceName, List<LogEntry>> histories =
+                CommitHistory.read(etcd, keys, current.revision, current.watched, states);
         Map<NamespaceName, StoredNamespace> namespaces = new HashMap<>();
         states.forEach((name, state) ->
                 namespaces.put(name, new StoredNamespace(state, histories.getOrDefault(name, List.of()))));

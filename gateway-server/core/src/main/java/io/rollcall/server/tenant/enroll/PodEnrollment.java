@@ -42,7 +42,8 @@ record PodEnrollment(
     static EnrollmentRefusedException unverified() {
         return Reason.KUBERNETES_TOKEN_REFUSED.because("the gateway cannot verify the service account token: the"
                 + " namespace does not exist or has no Kubernetes rule, or the rule's cluster has not signed the token;"
-                + " check the rule with 'rollcall namespace show NAMESPACE'");
+                + " if the cluster has just rotated its signing key, retry in a few seconds, and otherwise check the rule"
+                + " with 'rollcall namespace show NAMESPACE'");
     }
 
     /**

@@ -121,7 +121,7 @@ class PeerEndpointTest {
                                 RefusalListener.NOOP,
                                 ReplyBudget.UNLIMITED),
                         gateways,
-                        new GatewayIdCheck("b")),
+                        new GatewayIdCheck("b", () -> {})),
                 List.of(ServerInterceptors.intercept(
                         new EchoService(), new ForwardedCallerInterceptor((holder, serial) -> false))));
     }
@@ -139,7 +139,8 @@ class PeerEndpointTest {
     }
 
     private ClientInterceptor toThisGateway() {
-        return new GatewayIdCheck("a").callsTo(new PeerAddress(new HostPort("localhost", endpoint.port()), DEV, "b"));
+        return new GatewayIdCheck("a", () -> {})
+                .callsTo(new PeerAddress(new HostPort("localhost", endpoint.port()), DEV, "b"));
     }
 
     /** Returns a channel that presents the given credential and trusts every server. */
@@ -181,7 +182,7 @@ class PeerEndpointTest {
 
     @Test
     void aCallForAnotherGateway_isRefused_althoughTheCertificateMatches() {
-        GatewayIdCheck caller = new GatewayIdCheck("a");
+        GatewayIdCheck caller = new GatewayIdCheck("a", () -> {});
         HostPort address = new HostPort("localhost", endpoint.port());
         PeerAddress right = new PeerAddress(address, DEV, "b");
         PeerAddress wrong = new PeerAddress(address, DEV, "c");

@@ -36,6 +36,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests how a watch handles an etcd member that lags or is partitioned. The member is a fake gRPC server, so that the
@@ -74,7 +76,8 @@ class EtcdWatchTest {
                 @Override
                 public void onNext(WatchRequest request) {
                     if (request.hasCreateRequest()) {
-                        long from = request.getCreateRequest().getStartRevision();
+                        // The watch asks for one earlier revision, whose event it must drop.
+                        long from = request.getCreateRequest().getStartRevision() + 1;
                         startRevisions.add(from);
                         out.onNext(WatchResponse.newBuilder()
                                 .setCreated(true)
@@ -83,6 +86,8 @@ class EtcdWatchTest {
                         if (from <= memberRevision) {
                             out.onNext(WatchResponse.newBuilder()
                                     .setHeader(at(memberRevision))
+                                    .addEvents(Event.newBuilder()
+                                            .setKv(KeyValue.newBuilder().setModRevision(from - 1)))
                                     .addEvents(Event.newBuilder()
                                             .setKv(KeyValue.newBuilder().setModRevision(from)))
                                     .build());
@@ -234,6 +239,34 @@ class EtcdWatchTest {
         List.of(progress, backlog, progress, progress).forEach(latestStream::onNext);
         await().untilAsserted(
                         () -> assertThat(callbacks).containsExactly("changed 500", "changed 990", "progressed to 990"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 501", "2, 991"})
+    void aWatch_resumesAfterTheLastTrustedProgressReport(int reports, long next) {
+        listenerGate.countDown();
+        watch(500);
+        await().until(() -> callbacks.contains("changed 500"));
+
+        Collections.nCopies(
+                        reports, WatchResponse.newBuilder().setHeader(at(990)).build())
+                .forEach(latestStream::onNext);
+        latestStream.onCompleted();
+
+        await().untilAsserted(() -> assertThat(startRevisions).containsExactly(500L, next));
+    }
+
+    @Test
+    void aWatchThatIsFarBehind_endsWithoutAskingForTheBacklog() {
+        listenerGate.countDown();
+        watch(500);
+        await().until(() -> callbacks.contains("changed 500"));
+
+        clusterRevision = 502 + EtcdWatch.MAX_BACKLOG;
+        latestStream.onCompleted();
+
+        await().until(() -> callbacks.contains("compacted"));
+        assertThat(startRevisions).containsExactly(500L);
     }
 
     /** A load balancer can send two calls on one connection to different servers. */

@@ -1,6 +1,7 @@
 package io.rollcall.server.store.etcd;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.rollcall.etcd.RangeRequest;
 import io.rollcall.etcd.RangeResponse;
 import io.rollcall.etcd.TxnRequest;
@@ -17,6 +18,7 @@ public class ReliableEtcd implements Etcd {
     public final FakeEtcd etcd = new FakeEtcd(value -> {});
     final List<Listener> listeners = new ArrayList<>();
     final List<Long> compactions = new ArrayList<>();
+    boolean deniesCompaction;
     public long now;
 
     public void advance(Duration time) {
@@ -50,8 +52,15 @@ public class ReliableEtcd implements Etcd {
     }
 
     @Override
-    public void compact(long revision) {
-        compactions.add(revision);
+    public void compact(long revision) throws EtcdException {
+        if (deniesCompaction) {
+            throw EtcdException.of(Status.PERMISSION_DENIED
+                    .withDescription("etcdserver: permission denied")
+                    .asRuntimeException());
+        }
+        if (revision > 1) {
+            compactions.add(revision);
+        }
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.rollcall.systemtests.harness.Script.Result;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -145,8 +146,8 @@ class KubernetesGuideIT {
         gateway(0).awaitLog("created the store");
     }
 
-    @Test
-    void severalGateways() throws Exception {
+    /** Installs the chart with two gateways, and returns their etcd. */
+    private EtcdProcess installOnEtcd() throws Exception {
         credentials.addLocalhost();
         createSecretsAndValues();
         EtcdProcess etcd = closeLater(EtcdProcess.startAt(
@@ -163,6 +164,38 @@ class KubernetesGuideIT {
         assertThatTheRestrictedLevelIsEnforced();
         follow("Install the chart", 3);
         applyTheTenants();
+        return etcd;
+    }
+
+    /** The Kubernetes of these tests is older than 1.34, so it ignores {@code minReadySeconds}. */
+    @Test
+    void aFullRestart_expiresNoLease_andABadUpgrade_stopsAfterOneGateway() throws Exception {
+        installOnEtcd();
+        Node node = credentials.node("alpha", "alpha", 1);
+        assertThat(node.register(gateway(0))).isEqualTo("registered");
+        run("""
+                kubectl -n rollcall delete pod rollcall-0 rollcall-1
+                kubectl -n rollcall rollout status --timeout=170s statefulset/rollcall
+                """);
+        assertThat(node.renewsLease(gateway(0))).isTrue();
+        assertThat(node.renewsLease(gateway(1))).isTrue();
+
+        Pod untouched = gateway(0);
+        Pod replaced = gateway(1);
+        run("""
+                kubectl -n rollcall patch statefulset/rollcall --type=json -p '[{"op": "add",
+                  "path": "/spec/template/spec/containers/0/args/-", "value": "--advertise-ports=peer=1"}]'
+                """);
+        await().until(() -> gateway(1) != replaced);
+        gateway(1).awaitLog("Gateway ready");
+        await().during(Duration.ofSeconds(30)).pollInterval(Pod.POLL_INTERVAL).until(() -> gateway(0) == untouched);
+        assertThat(gateway(1).passes("readinessProbe")).isFalse();
+        assertThat(untouched.passes("readinessProbe")).isTrue();
+    }
+
+    @Test
+    void severalGateways() throws Exception {
+        EtcdProcess etcd = installOnEtcd();
         Node node = credentials.node("alpha", "alpha", 1);
         assertThatEachGatewayAcceptsAWrite(node, credentials.node("alpha", "alpha", 2));
         List<Pod> first = List.of(gateway(0), gateway(1));
