@@ -17,6 +17,8 @@ from rollcall import _input_text
 # This also matches a boundary whose hyphens an editor has changed, so that its block is refused instead of skipped.
 _BOUNDARY = re.compile(r"[-\u2010-\u2015]{2,5}(BEGIN|END) ([A-Z0-9][A-Z0-9 .#+/]{0,63})[-\u2010-\u2015]{0,5}")
 _COMMENT = re.compile(r"(?<![^\r\n])[ \t\ufeff]*#[^\r\n]*")
+# A line of an encoded DER object. Outside a block, it shows that the boundaries were changed beyond recognition.
+_ENCODED_OBJECT = re.compile(r"M[A-Za-z0-9+/]{59}")
 _CERTIFICATES = ("CERTIFICATE", "X509 CERTIFICATE", "PKCS7")
 _KEYS = ("PRIVATE KEY", "EC PRIVATE KEY", "RSA PRIVATE KEY")
 _SEQUENCE = 0x30
@@ -38,14 +40,15 @@ class _Block(NamedTuple):
 
     def der(self) -> bytes:
         try:
-            return base64.b64decode("".join(self.body.split()), validate=True)
+            text = "".join(self.body.split())
+            return base64.b64decode(text if "=" in text else text + "=" * (-len(text) % 4), validate=True)
         except ValueError:
             raise self.damaged("is not valid base64") from None
 
 
 def certificates(content: bytes) -> List[bytes]:
     """Returns at least one certificate in DER, in file order. The certificates themselves are not validated."""
-    is_der = len(content) > 1 and content[0] == _SEQUENCE and content[1] & 0xFC == 0x80  # No UTF-8 text starts so.
+    is_der = _is_der(content)
     blocks = [] if is_der else _blocks(content)
     objects = _split(content) if is_der else [block.der() for block in blocks if block.label in _CERTIFICATES]
     found = [certificate for der in objects for certificate in _unwrap(der)]
@@ -57,6 +60,8 @@ def certificates(content: bytes) -> List[bytes]:
 
 def private_key(content: bytes) -> PrivateKey:
     """Returns the file's only unencrypted private key."""
+    if _is_der(content):
+        raise ValueError("is DER, but must be PEM")
     blocks = _blocks(content)
     encrypted = {b for b in blocks if b.label == "ENCRYPTED PRIVATE KEY" or "Proc-Type: 4,ENCRYPTED" in b.body}
     keys = [block for block in blocks if block.label in _KEYS and block not in encrypted]
@@ -82,19 +87,35 @@ def private_key(content: bytes) -> PrivateKey:
 
 def _blocks(content: bytes) -> List[_Block]:
     """Returns all blocks, in linear time. A block need not start on its own line, as in files that were joined."""
-    text = _COMMENT.sub("", _input_text.decode(content))
+    text = _COMMENT.sub("", _input_text.decode(content)).replace("\r\n", "\n").replace("\r", "\n")
     boundaries, blocks = _BOUNDARY.finditer(text), []
-    line, counted = 1, 0
+    line, counted, skipped_from = 1, 0, 0
     for begin in boundaries:
         line, counted = line + text.count("\n", counted, begin.start()), begin.start()
         block = _Block(begin[2], line)
         if begin[0] != f"-----BEGIN {block.label}-----":
             raise block.damaged("has no BEGIN line" if begin[1] == "END" else "needs five hyphens around its name")
+        _require_no_object(text, skipped_from, begin.start())
         end = next(boundaries, None)
         if end is None or end[0] != f"-----END {block.label}-----":
             raise block.damaged("has no END line")
         blocks.append(block._replace(body=text[begin.end() : end.start()]))
+        skipped_from = end.end()
+    if blocks:
+        _require_no_object(text, skipped_from, len(text))
     return blocks
+
+
+def _require_no_object(text: str, start: int, end: int) -> None:
+    if found := _ENCODED_OBJECT.search(text, start, end):
+        line = 1 + text.count("\n", 0, found.start())
+        raise ValueError(
+            f"is damaged: the block around line {line} has no valid BEGIN line; check its hyphens, spaces and capitals"
+        )
+
+
+def _is_der(content: bytes) -> bool:
+    return len(content) > 1 and content[0] == _SEQUENCE and content[1] & 0xFC == 0x80  # No UTF-8 text starts so.
 
 
 def _refuse_others(blocks: List[_Block], expected: str) -> None:

@@ -32,6 +32,10 @@ import java.util.function.Function;
  */
 record NamespaceFile(Path path, Map<String, JsonNode> sections) {
     private static final List<String> FILE_KEYS = List.of("trust-bundle", "crl", "jwks", "jwks-ca");
+
+    /** Settings of which every gateway's configuration has at least one. */
+    private static final List<String> GATEWAY_KEYS = List.of("tls-ca", "tls-certificate", "trust-domain", "data-dir");
+
     /** The limit of a revocation list. The gateway checks the lower limits of the other files. */
     private static final InputLimit FILE_LIMIT = InputLimit.ofMib(4);
 
@@ -52,9 +56,11 @@ record NamespaceFile(Path path, Map<String, JsonNode> sections) {
         if (sections == null || !sections.isObject()) {
             throw new IllegalArgumentException(path + ": namespaces: missing (expected: a map of namespace names)");
         }
-        // The file may be a gateway's configuration, whose other keys have single values.
+        // The file may be a gateway's configuration, whose other keys have single values. In any other file, such a key
+        // has lost its indentation.
+        boolean isGatewayConfig = GATEWAY_KEYS.stream().anyMatch(root::has);
         root.forEachEntry((key, value) -> {
-            if (value.isObject()) {
+            if (value.isObject() || !isGatewayConfig || FILE_KEYS.contains(key)) {
                 throw new IllegalArgumentException(path + ": " + key
                         + ": unknown key (expected: namespaces, with each namespace indented below it)");
             }

@@ -30,6 +30,11 @@ record PemBlock(String label, int line, String body) {
             Pattern.compile("[-\u2010-\u2015]{2,5}(BEGIN|END) ([A-Z0-9][A-Z0-9 .#+/]{0,63})[-\u2010-\u2015]{0,5}");
 
     private static final Pattern COMMENT = Pattern.compile("(?<![^\\r\\n])[ \\t\uFEFF]*+#[^\\r\\n]*+");
+
+    /** A line of an encoded DER object. Outside a block, it shows that the boundaries were changed beyond recognition. */
+    private static final Pattern ENCODED_OBJECT = Pattern.compile("M[A-Za-z0-9+/]{59}");
+
+    private static final Pattern LINE_BREAK = Pattern.compile("\r\n?|\n");
     private static final Pattern WHITE_SPACE = Pattern.compile("\\s+", Pattern.UNICODE_CHARACTER_CLASS);
 
     /** What a block holds. A file may combine a certificate with its key, but no other kinds. */
@@ -51,31 +56,46 @@ record PemBlock(String label, int line, String body) {
         Matcher boundary = BOUNDARY.matcher(text);
         int line = 1;
         int counted = 0;
+        int end = 0;
         while (boundary.find()) {
-            line += (int) text.substring(counted, boundary.start())
-                    .chars()
-                    .filter(c -> c == '\n')
-                    .count();
+            line += lineBreaks(text, counted, boundary.start());
             counted = boundary.start();
             PemBlock block = new PemBlock(boundary.group(2), line, "");
             if (!boundary.group().equals("-----BEGIN " + block.label + "-----")) {
                 throw block.damaged(
                         boundary.group(1).equals("END") ? "has no BEGIN line" : "needs five hyphens around its name");
             }
+            requireNoObject(text, end, boundary.start());
             int start = boundary.end();
             if (!boundary.find() || !boundary.group().equals("-----END " + block.label + "-----")) {
                 throw block.damaged("has no END line");
             }
             blocks.add(new PemBlock(block.label, line, text.substring(start, boundary.start())));
+            end = boundary.end();
+        }
+        if (!blocks.isEmpty()) {
+            requireNoObject(text, end, text.length());
         }
         return blocks;
+    }
+
+    private static void requireNoObject(String text, int from, int to) throws PemException {
+        Matcher object = ENCODED_OBJECT.matcher(text).region(from, to);
+        if (object.find()) {
+            throw new PemException("is damaged: the block around line " + (1 + lineBreaks(text, 0, object.start()))
+                    + " has no valid BEGIN line; check its hyphens, spaces and capitals");
+        }
+    }
+
+    private static int lineBreaks(String text, int from, int to) {
+        return (int) LINE_BREAK.matcher(text).region(from, to).results().count();
     }
 
     private static String decode(byte[] content) throws PemException {
         try {
             return InputText.decode(content);
         } catch (CharConversionException e) {
-            throw new PemException(InputText.NOT_UTF8, e);
+            throw new PemException(Der.isDer(content) ? "is DER, but must be PEM" : InputText.NOT_UTF8, e);
         }
     }
 

@@ -37,7 +37,8 @@ public final class Durations {
 
     private static Duration parse(String input, String expected) {
         String text = InputText.trim(input);
-        if (text.endsWith("M") && !text.toLowerCase(Locale.ROOT).contains("h")) {
+        if (text.matches("[^M]*M(?![A-Za-z]).*")
+                && !text.toLowerCase(Locale.ROOT).contains("h")) {
             throw new IllegalArgumentException(expected + "; write m for minutes, because M could mean months");
         }
         if (text.matches("[\\d.]+")) {

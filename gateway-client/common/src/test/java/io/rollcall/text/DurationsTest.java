@@ -27,6 +27,7 @@ class DurationsTest {
                 "s",
                 "-1s",
                 "6M",
+                "6M 2s",
                 "30m1h",
                 "1h1h",
                 "1h30",

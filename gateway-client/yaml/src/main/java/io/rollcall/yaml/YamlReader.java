@@ -12,6 +12,7 @@ import io.rollcall.text.Printable;
 import java.io.CharConversionException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,11 +50,18 @@ public final class YamlReader {
 
     private static final Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");
     private static final int MAX_QUOTED_KEY_LENGTH = 64;
+    private static final String NO_BREAK_SPACES =
+            "the file has no-break spaces, as after copying from a web page; use ordinary spaces";
 
     private final Parser parser;
     private final Map<String, JsonNode> anchors = new HashMap<>();
+    private final Set<String> usedAnchors = new HashSet<>();
+    private final List<Template> templates = new ArrayList<>();
     private int values;
     private int aliasedChars;
+
+    /** A top-level map with an anchor. */
+    private record Template(String key, String anchor, JsonNode value, Mark at) {}
 
     private YamlReader(String text) {
         LoaderOptions options = new LoaderOptions();
@@ -64,7 +72,7 @@ public final class YamlReader {
 
     /**
      * Returns the top-level keys of all documents in the file. The documents' {@code namespaces} are combined. Any other
-     * top-level map with an anchor is only a template for merge keys, and is omitted.
+     * top-level map that an alias refers to is only a template, and is omitted.
      *
      * @param content at most {@link #LIMIT} bytes
      */
@@ -79,6 +87,8 @@ public final class YamlReader {
             return new YamlReader(text).documents();
         } catch (MarkedYAMLException e) {
             throw problem(e.getProblemMark(), explain(String.valueOf(e.getProblem()), text));
+        } catch (NumberFormatException e) { // SnakeYAML 2.5 does not check the range of an eight-digit escape.
+            throw new YamlException(explain("escape", text));
         } catch (ReaderException e) {
             throw new YamlException(String.format("the file has the control character U+%04X", e.getCodePoint()));
         }
@@ -93,7 +103,7 @@ public final class YamlReader {
             return "a backslash starts an escape in double quotes; use single quotes";
         }
         if (text.contains(":\u00A0") || text.contains("\n\u00A0")) {
-            return "invalid YAML; the file has no-break spaces, as after copying from a web page; use ordinary spaces";
+            return NO_BREAK_SPACES;
         }
         return "invalid YAML; check the indentation, and put a value in single quotes if it ends with a colon,"
                 + " contains ': ' or starts with a punctuation mark";
@@ -110,8 +120,10 @@ public final class YamlReader {
                 throw problem(start, "expected a YAML mapping with lines of the form 'key: value'");
             }
             for (Map.Entry<String, JsonNode> entry : document.properties()) {
-                if (entry.getKey().equals(NAMESPACES)
-                        && entry.getValue().isObject()
+                if (entry.getKey().equals(NAMESPACES) && root.path(NAMESPACES).isNull()) {
+                    root.set(NAMESPACES, entry.getValue());
+                } else if (entry.getKey().equals(NAMESPACES)
+                        && (entry.getValue().isObject() || entry.getValue().isNull())
                         && root.get(NAMESPACES) instanceof ObjectNode earlier) {
                     for (Map.Entry<String, JsonNode> namespace :
                             entry.getValue().properties()) {
@@ -120,6 +132,11 @@ public final class YamlReader {
                 } else {
                     put(root, entry.getKey(), entry.getValue(), start);
                 }
+            }
+        }
+        for (Template template : templates) {
+            if (!usedAnchors.contains(template.anchor())) {
+                put(root, template.key(), template.value(), template.at());
             }
         }
         return root;
@@ -133,6 +150,7 @@ public final class YamlReader {
             if (original == null) {
                 throw problem(at, "no anchor comes before this alias; put a value that starts with * in quotes");
             }
+            usedAnchors.add(event.getAnchor());
             countAll(original, depth, at);
             return original.deepCopy();
         }
@@ -172,19 +190,27 @@ public final class YamlReader {
             if (!(event instanceof ScalarEvent key)) {
                 throw problem(at, "expected a key that is a single word");
             }
-            boolean isTemplate = depth == 1
-                    && !key.getValue().equals(NAMESPACES)
-                    && parser.checkEvent(Event.ID.MappingStart)
-                    && ((NodeEvent) parser.peekEvent()).getAnchor() != null;
+            if (key.isPlain() && key.getValue().contains("\u00A0")) {
+                throw problem(at, NO_BREAK_SPACES);
+            }
+            String templateAnchor =
+                    depth == 1 && !key.getValue().equals(NAMESPACES) && parser.checkEvent(Event.ID.MappingStart)
+                            ? ((NodeEvent) parser.peekEvent()).getAnchor()
+                            : null;
             JsonNode value = value(depth + 1);
             if (key.isPlain() && key.getValue().equals("<<")) {
+                if (!merged.isEmpty()) {
+                    throw problem(at, "duplicate key '<<'; list the maps after one key, as in <<: [*first, *second]");
+                }
                 for (JsonNode source : value.isArray() ? value : List.of(value)) {
                     if (!source.isObject()) {
                         throw problem(at, "expected a map or a list of maps after <<");
                     }
                     merged.add(source);
                 }
-            } else if (!isTemplate) {
+            } else if (templateAnchor != null) {
+                templates.add(new Template(key.getValue(), templateAnchor, value, at));
+            } else {
                 put(map, key.getValue(), value, at);
             }
         }

@@ -37,6 +37,8 @@ class YamlReaderTest {
                 arguments("\uFEFFa: 1\r\n---\r\n\uFEFFb: 2 # \u00fc\r\n", "{'a':'1','b':'2'}"),
                 arguments("007: !!str 1\nno: x", "{'007':'1','no':'x'}"),
                 arguments("a: x" + "\uD83D\uDE00".repeat(2_000), "{'a':'x" + "\uD83D\uDE00".repeat(2_000) + "'}"),
+                arguments("unused: &u {x: 1}", "{'unused':{'x':'1'}}"),
+                arguments("namespaces:\n---\nnamespaces: {a: {}}\n---\nnamespaces:\n", "{'namespaces':{'a':{}}}"),
                 arguments("# nothing", "{}"));
     }
 
@@ -54,6 +56,9 @@ class YamlReaderTest {
                 arguments("a: \"C:\\secret\\dir\"", "a backslash"),
                 arguments("a: 1\nb: 2\na: secret", "line 3, column 1: duplicate key 'a'"),
                 arguments("namespaces: {a: {}}\n---\nnamespaces: {a: {}}", "duplicate key 'a'"),
+                arguments("a:\n  b: 1\n\u00A0\u00A0c: secret", "line 3, column 1: the file has no-break spaces"),
+                arguments("a: \"secret\\UFFFFFFFF\"", "a backslash"),
+                arguments("a: {<<: {x: 1}, <<: {x: secret}}", "duplicate key '<<'"),
                 arguments("a: *secret", "no anchor comes before this alias"),
                 arguments("a: &x [*x]", "no anchor comes before this alias"),
                 arguments("a: {<<: secret}", "expected a map or a list of maps"),

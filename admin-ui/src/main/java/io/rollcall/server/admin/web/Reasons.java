@@ -12,7 +12,7 @@ public final class Reasons {
 
     /** Returns the message for an invalid reason, or empty if the reason is valid. */
     public static Optional<String> problem(String reason) {
-        if (reason.isEmpty() || reason.length() > MAX_LENGTH) {
+        if (reason.isEmpty() || reason.codePointCount(0, reason.length()) > MAX_LENGTH) {
             return Optional.of("Enter a reason of 1 to " + MAX_LENGTH + " characters for the audit log.");
         }
         if (!reason.codePoints().allMatch(Printable::isPrintable)) {

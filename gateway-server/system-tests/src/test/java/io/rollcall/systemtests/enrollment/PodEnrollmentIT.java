@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.client.GatewayClient;
-import io.rollcall.client.GatewayClientBuilder;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.protocol.JoinToken;
@@ -224,15 +223,15 @@ class PodEnrollmentIT {
         String forPods = new JoinToken(any.addresses(), namespace, any.pin(), Optional.empty()).format();
         Path file = Files.writeString(dir.resolve("token"), "");
         Path credentials = dir.resolve("credentials");
-        CompletableFuture<GatewayClientBuilder> pod =
-                CompletableFuture.supplyAsync(() -> GatewayClient.builder().enroll(forPods, credentials, file));
+        CompletableFuture<GatewayClient> pod = CompletableFuture.supplyAsync(
+                () -> GatewayClient.builder().enroll(forPods, credentials, file).build());
         await().until(() -> pod.isDone() || Files.exists(credentials.resolve("key.pem")));
 
         Files.writeString(file, token);
         keyServer.serve(rotated.keySet());
         try {
             gateway.clock().jump(Duration.ofSeconds(11)); // The gateway fetches keys at most every ten seconds.
-            pod.get();
+            pod.get().close();
         } finally {
             keyServer.serve(CLUSTER.keySet());
         }

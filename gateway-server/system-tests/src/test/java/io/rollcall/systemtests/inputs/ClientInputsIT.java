@@ -82,6 +82,9 @@ class ClientInputsIT {
                 case "cut" -> text.replaceAll("-----END.*", "");
                 case "headless" -> text.replaceAll("-----BEGIN.*", "");
                 case "dashes" -> text.replace("-----BEGIN", "\u2013\u2013-BEGIN");
+                case "nbsp" -> text.replace(' ', '\u00A0');
+                case "lower" -> text.replace("-BEGIN", "-begin").replace("END C", "end C");
+                case "unpadded" -> text.replace("=", "");
                 case "quoted" -> '"' + text.strip() + "\"\n";
                 case "legacy" -> text.replace("CERTIFICATE", "X509 CERTIFICATE");
                 case "trusted" -> text.replace("CERTIFICATE", "TRUSTED CERTIFICATE");

@@ -87,6 +87,8 @@ class GatewayInputsIT {
 
         Files.writeString(file, "namespaces:\n  first: {managed: true}\nthird:\n  managed: true\n");
         cli.assertFails("namespace apply -f " + file, 2, "third: unknown key");
+        Files.writeString(file, "namespaces:\n  first: {managed: true}\nquota-nodes: 7\n");
+        cli.assertFails("namespace apply -f " + file, 2, "quota-nodes: unknown key");
     }
 
     @Test

@@ -49,7 +49,7 @@ public record JoinTokenOptions(
             throw new IllegalArgumentException("an ephemeral join token enrolls only nodes with free ids; give a range"
                     + " of node ids instead of " + identity);
         }
-        if (description.length() > MAX_DESCRIPTION_LENGTH
+        if (description.codePointCount(0, description.length()) > MAX_DESCRIPTION_LENGTH
                 || !Printable.line(description).equals(description)) {
             throw new IllegalArgumentException(
                     "invalid description (expected: at most " + MAX_DESCRIPTION_LENGTH + " printable characters)");

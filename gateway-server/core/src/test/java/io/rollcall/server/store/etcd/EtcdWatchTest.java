@@ -47,6 +47,7 @@ class EtcdWatchTest {
     private static final Metadata.Key<String> LEADER = Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
     private final AtomicInteger watches = new AtomicInteger();
+    private final AtomicInteger resumptions = new AtomicInteger();
     private final List<Long> startRevisions = new CopyOnWriteArrayList<>();
     private final List<String> headers = new CopyOnWriteArrayList<>();
     private final List<String> callbacks = new CopyOnWriteArrayList<>();
@@ -109,6 +110,7 @@ class EtcdWatchTest {
     private final class FakeKvService extends KVGrpc.KVImplBase {
         @Override
         public void range(RangeRequest request, StreamObserver<RangeResponse> out) {
+            resumptions.addAndGet(request.getSerializable() ? 1 : 0);
             out.onNext(RangeResponse.newBuilder().setHeader(at(clusterRevision)).build());
             out.onCompleted();
         }
@@ -277,7 +279,7 @@ class EtcdWatchTest {
         assertThatThrownBy(() -> client.range(RangeRequest.getDefaultInstance()))
                 .hasMessageContaining("belongs to another etcd cluster");
         watch(500);
-        await().until(() -> watches.get() > 1);
+        await().until(() -> watches.get() > 0 && resumptions.get() > 0);
         assertThat(callbacks).isEmpty();
     }
 
