@@ -13,7 +13,7 @@
         <p class="refusal" role="alert">${model.refusal()}</p>
     @endif
     <form class="form" method="post" action="/accounts/${name}/access">
-        <input type="hidden" name="csrf" value="${model.csrf()}">
+        @template.part.form(csrf = model.csrf())
         <input type="hidden" name="version" value="${model.account().editVersion()}">
         @template.part.access(access = model.access(), choices = model.choices())
         <button class="button primary" type="submit" disabled="${model.isLastManager()}">Save</button>
@@ -23,11 +23,7 @@
 <section class="card narrow">
     <h2>Reset password</h2>
     <p>${name} gets a one-time password and is signed out of all sessions. The current password and all personal tokens stop working.</p>
-    <form method="post" action="/accounts/${name}/password">
-        <input type="hidden" name="csrf" value="${model.csrf()}">
-        <input type="hidden" name="version" value="${model.account().editVersion()}">
-        <button class="button" type="submit">Reset password</button>
-    </form>
+    <p><a class="button" href="/accounts/${name}/password">Reset password…</a></p>
 </section>
 <section class="card narrow">
     <h2>Remove account</h2>
@@ -39,10 +35,6 @@
       @template.part.credentials(credentials = model.issued())
     @endif
     <p class="small">Kubernetes rules and external CAs that ${name} added also keep working. Look for them in <a href="/events">Events</a>.</p>
-    <form method="post" action="/accounts/${name}/remove">
-        <input type="hidden" name="csrf" value="${model.csrf()}">
-        <input type="hidden" name="version" value="${model.account().editVersion()}">
-        <button class="button" type="submit" disabled="${model.isLastManager()}">Remove ${name}</button>
-    </form>
+    @if(!model.isLastManager())<p><a class="button" href="/accounts/${name}/remove">Remove ${name}…</a></p>@endif
 </section>
 </div>

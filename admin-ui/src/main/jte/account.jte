@@ -12,9 +12,11 @@
     <h2>Change password</h2>
     @if(!model.refusal().isEmpty())
         <p class="refusal" role="alert">${model.refusal()}</p>
+    @else
+        <p id="saved" role="status">Your password was changed.</p>
     @endif
     <form class="form" method="post" action="/account">
-        <input type="hidden" name="csrf" value="${model.csrf()}">
+        @template.part.form(csrf = model.csrf())
         <input class="sr" name="username" value="${model.user()}" autocomplete="username" tabindex="-1" aria-hidden="true" readonly>
         <label for="password">Current password</label>
         <input id="password" name="password" type="password" autocomplete="current-password" maxlength="200" required>

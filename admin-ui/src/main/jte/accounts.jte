@@ -8,7 +8,7 @@
         <summary class="button">Add an account</summary>
         <form class="form" method="post" action="/accounts">
             @if(!model.refusal().isEmpty())<p class="refusal" role="alert">${model.refusal()}</p>@endif
-            <input type="hidden" name="csrf" value="${model.csrf()}">
+            @template.part.form(csrf = model.csrf())
             <label for="user">Account name</label>
             <input id="user" name="user" value="${model.name()}" autocomplete="off" autocapitalize="none" spellcheck="false" maxlength="64" required>
             @template.part.access(access = model.access(), choices = model.choices())

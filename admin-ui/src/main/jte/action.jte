@@ -6,8 +6,12 @@
     <h1>${form.question()}</h1>
     @if(!model.refusal().isEmpty())<p class="refusal" role="alert">${model.refusal()}</p>@endif
     <ul>@for(var consequence : form.consequences())<li>${consequence}</li>@endfor</ul>
+    @if(!model.obstacle().isEmpty())
+    <p data-testid="obstacle">${model.obstacle()}</p>
+    @else
     <form class="form" method="post">
-        <input type="hidden" name="csrf" value="${model.csrf()}">
+        <input type="hidden" name="namespace_id" value="${model.namespaceId()}">
+        @template.part.form(csrf = model.csrf())
         <input type="hidden" name="version" value="${form.version()}">
         @for(var field : form.fields())
         <label for="${field.name()}">${field.label()}</label>
@@ -19,6 +23,7 @@
         @if(!form.confirmation().isEmpty())<label class="confirm"><input type="checkbox" name="confirmed" value="yes" required> ${form.confirmation()}</label>@endif
         <button class="button primary danger" type="submit">${form.button()}</button>
     </form>
+    @endif
     <p><a href="${form.returnPath()}">Cancel</a></p>
 </section>
 </div>

@@ -66,7 +66,7 @@
         </div>
         ${banner}
     </div>
-    <main id="content" tabindex="-1" data-page="${layout.active()}" data-events="${layout.events()}">
+    <main id="content" tabindex="-1" data-page="${layout.active()}" data-events="${layout.events()}" data-interval-ms="${layout.eventInterval().toMillis()}">
         ${content}
     </main>
 </div>

@@ -10,7 +10,7 @@
     @if(user.signedIn() || user.apiTokens() > 0)
     <p>This user is ${user.signedIn() ? "signed in" : "not signed in"}, and has ${Formats.count(user.apiTokens(), "personal token", "personal tokens")}. Signing the user out ends all sessions and personal tokens. First remove the user at your OIDC provider, or the user can sign in again.</p>
     <form method="post">
-        <input type="hidden" name="csrf" value="${model.csrf()}">
+        @template.part.form(csrf = model.csrf())
         <input type="hidden" name="user" value="${user.user()}">
         <button class="button" type="submit">Sign out</button>
     </form>

@@ -16,7 +16,7 @@
 <details class="opener" id="settings" open="${!model.form().refusal().isEmpty()}">
     <summary class="button">Change settings</summary>
     <form class="form" method="post" action="/teams/${team.name()}">
-        <input type="hidden" name="csrf" value="${model.form().csrf()}">
+        @template.part.form(csrf = model.form().csrf())
         <input type="hidden" name="version" value="${team.id()}">
         @template.part.field(name = "max_namespaces", label = "Maximum namespaces", value = model.form().maximum(), hint = "A team that already has more namespaces keeps them.", isRequired = true)
         <button class="button primary" type="submit">Save settings</button>

@@ -10,7 +10,7 @@
         <summary class="button">New team</summary>
         <form class="form" method="post" action="/teams">
             @if(!form.refusal().isEmpty())<p class="refusal" role="alert">${form.refusal()}</p>@endif
-            <input type="hidden" name="csrf" value="${form.csrf()}">
+            @template.part.form(csrf = form.csrf())
             @template.part.field(name = "name", label = "Name", value = form.name(), hint = "Lowercase letters and digits, without a hyphen", isRequired = true)
             @template.part.field(name = "max_namespaces", label = "Maximum namespaces", value = form.maximum(), isRequired = true)
             <label class="confirm"><input type="checkbox" name="adopt" value="yes" checked="${form.adopt()}" aria-describedby="adopt-hint"> Adopt existing namespaces</label>

@@ -23,7 +23,7 @@
     @if(token.access().canManageAccounts())<p class="small">${ActionWarnings.OF_A_CENTRAL_TOKEN}</p>@endif
     @if(!model.isDone())
     <form class="form" method="post">
-        <input type="hidden" name="csrf" value="${model.csrf()}">
+        @template.part.form(csrf = model.csrf())
         <input type="hidden" name="owner" value="${token.owner().name()}">
         <input type="hidden" name="version" value="${token.id()}">
         @if(!outcome.revoked().isEmpty())<label class="confirm"><input type="checkbox" name="keep_credentials" value="yes"> Keep its join tokens, operators and readers, because the token has not leaked</label>@endif

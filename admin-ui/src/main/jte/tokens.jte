@@ -32,7 +32,7 @@
     <details class="opener" id="new-personal-token" open="${!personal.refusal().isEmpty()}">
         <summary class="button">New personal token</summary>
         <form class="form" method="post" action="/api-tokens/personal">
-            <input type="hidden" name="csrf" value="${model.user().csrf()}">
+            @template.part.form(csrf = model.user().csrf())
             <label for="personal-token">Name, such as laptop</label>
             <input id="personal-token" name="token" value="${personal.name()}" autocomplete="off" autocapitalize="none" spellcheck="false" maxlength="64" required>
             @if(model.personalEnd().isEmpty())
@@ -57,7 +57,7 @@
     <details class="opener" id="new-token" open="${!form.refusal().isEmpty()}">
         <summary class="button">New token</summary>
         <form class="form" method="post" action="${path}">
-            <input type="hidden" name="csrf" value="${model.user().csrf()}">
+            @template.part.form(csrf = model.user().csrf())
             <label for="token">Token name</label>
             <input id="token" name="token" value="${form.name()}" autocomplete="off" autocapitalize="none" spellcheck="false" maxlength="64" required>
             @if(isCentral)

@@ -4,7 +4,7 @@ import functools
 import ssl
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timezone
-from typing import Any, FrozenSet, Optional, Sequence, Tuple
+from typing import Any, Dict, FrozenSet, Optional, Sequence, Tuple
 from urllib.parse import quote
 
 import grpc
@@ -78,7 +78,7 @@ class PeerTls:
         """
         expected = _arguments.node_id("node_id", node_id)
         target = canonical(_arguments.text("address", address), default_port=0)
-        settings = {
+        settings: Dict[str, object] = {
             "grpc.max_reconnect_backoff_ms": 1000,
             # Ignore https_proxy and similar variables. They name the proxy for the gateway, which usually refuses
             # connections to the ports of peers.

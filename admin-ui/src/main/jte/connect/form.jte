@@ -12,7 +12,7 @@
         @if(model.mayCreate())
         <p>A join token lets a node get its own credentials with one command. By default, the token enrolls one node under the next free ID, and expires in an hour.</p>
         <div class="form create-token">
-            <input type="hidden" name="namespace" value="${name}" form="create-token">
+            <input type="hidden" name="namespace" value="${name}" form="create-token" data-mirrors="connect-namespace">
             <details class="options" id="token-options" open="${!fields.isDefault()}" hx-preserve="true">
                 <summary id="token-options-summary">Options</summary>
                 <div class="form">

@@ -2,7 +2,7 @@
 @param PrivateSection model
 <%-- The visible controls of this form are in connect/form.jte. They are part of the refreshed content, because they
      appear or disappear when the user selects another namespace. --%>
-<form id="create-token" method="post" action="/connect" data-location="${model.location()}" hidden><input type="hidden" name="csrf" value="${model.csrf()}"></form>
+<form id="create-token" method="post" action="/connect" data-location="${model.location()}" hidden>@template.part.form(csrf = model.csrf())</form>
 @if(!model.refusal().isEmpty())<p class="refusal" role="alert">${model.refusal()}</p>@endif
 @if(!model.command().isEmpty())
 <section class="card join-command" aria-labelledby="h-command" data-testid="command">

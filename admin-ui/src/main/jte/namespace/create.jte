@@ -11,7 +11,7 @@
     @else
     <p class="muted">A namespace holds the nodes of one cluster. The gateway creates a CA for it, and issues and renews the nodes' credentials.</p>
     <form class="form" method="post">
-        <input type="hidden" name="csrf" value="${model.csrf()}">
+        @template.part.form(csrf = model.csrf())
         @template.part.field(name = "name", label = "Name", value = model.name(), hint = model.nameHint(), isRequired = true)
         @template.namespace.policy(form = form)
         <details class="options" id="more-settings" open="${form.keys().stream().anyMatch(key -> !key.equals(NamespaceKey.BOOTSTRAP_POLICY) && form.isInUse(key))}">

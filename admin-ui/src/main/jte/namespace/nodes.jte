@@ -39,7 +39,7 @@
     !{var columns = model.columns();}
     <table class="table stack nodes">
         <thead><tr>
-            @if(model.mayEvict())<td class="select"><input type="checkbox" id="select-all" aria-label="Select all nodes on this page"></td>@endif
+            @if(model.mayEvict())<td class="select"><input type="checkbox" id="select-all" autocomplete="off" aria-label="Select all nodes on this page"></td>@endif
             @template.part.sorted(query = query, column = NodeOrder.NODE, name = "Node")
             @if(model.isManaged())@template.part.sorted(query = query, column = NodeOrder.NAME, name = "Name")@endif
             @template.part.sorted(query = query, column = NodeOrder.STATE, name = "State")

@@ -10,7 +10,7 @@
     <p data-testid="obstacle">${model.obstacle()}</p>
     @endif
     <form class="form" method="post">
-        <input type="hidden" name="csrf" value="${model.csrf()}">
+        @template.part.form(csrf = model.csrf())
         <input type="hidden" name="version" value="${model.version()}">
         @template.namespace.policy(form = form)
         @template.namespace.fields(form = form)

@@ -10,3 +10,4 @@
 <link rel="stylesheet" href="${sheet}">
 @endfor
 <script src="${assets.path("theme.js")}"></script>
+<script src="${assets.path("forms.js")}"></script>

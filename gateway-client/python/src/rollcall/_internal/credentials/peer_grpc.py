@@ -150,7 +150,8 @@ class PeerChannel(grpc.Channel):
         # grpcio can check neither a server's SPIFFE ID nor its key, but only a DNS name. For a revoked node, require a
         # name that no certificate has, so that every kind of call fails as it does for any other refused server.
         name = node_dns_name(self._files.identity.namespace, self._node_id)
-        options = {**self._options, "grpc.ssl_target_name_override": f"revoked-{name}" if is_revoked else name}
+        options = dict(self._options)
+        options["grpc.ssl_target_name_override"] = f"revoked-{name}" if is_revoked else name
         credentials = grpc.ssl_channel_credentials(material.ca_certificates, material.key, material.certificate)
         return grpc.secure_channel(self._target, credentials, list(options.items()))
 

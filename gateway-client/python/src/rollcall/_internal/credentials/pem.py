@@ -48,7 +48,7 @@ class _Block(NamedTuple):
 
 def certificates(content: bytes) -> List[bytes]:
     """Returns at least one certificate in DER, in file order. The certificates themselves are not validated."""
-    is_der = _is_der(content)
+    is_der = len(content) > 1 and content[0] == _SEQUENCE and content[1] & 0xFC == 0x80  # No UTF-8 text starts so.
     blocks = [] if is_der else _blocks(content)
     objects = _split(content) if is_der else [block.der() for block in blocks if block.label in _CERTIFICATES]
     found = [certificate for der in objects for certificate in _unwrap(der)]
@@ -60,7 +60,7 @@ def certificates(content: bytes) -> List[bytes]:
 
 def private_key(content: bytes) -> PrivateKey:
     """Returns the file's only unencrypted private key."""
-    if _is_der(content):
+    if content[:1] == bytes([_SEQUENCE]) and not content.isascii():
         raise ValueError("is DER, but must be PEM")
     blocks = _blocks(content)
     encrypted = {b for b in blocks if b.label == "ENCRYPTED PRIVATE KEY" or "Proc-Type: 4,ENCRYPTED" in b.body}
@@ -112,10 +112,6 @@ def _require_no_object(text: str, start: int, end: int) -> None:
         raise ValueError(
             f"is damaged: the block around line {line} has no valid BEGIN line; check its hyphens, spaces and capitals"
         )
-
-
-def _is_der(content: bytes) -> bool:
-    return len(content) > 1 and content[0] == _SEQUENCE and content[1] & 0xFC == 0x80  # No UTF-8 text starts so.
 
 
 def _refuse_others(blocks: List[_Block], expected: str) -> None:

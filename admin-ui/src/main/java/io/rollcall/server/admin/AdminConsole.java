@@ -88,6 +88,7 @@ import io.rollcall.server.admin.web.ActionPage;
 import io.rollcall.server.admin.web.Assets;
 import io.rollcall.server.admin.web.AuditedActions;
 import io.rollcall.server.admin.web.ErrorPages;
+import io.rollcall.server.admin.web.FormSubmissions;
 import io.rollcall.server.admin.web.MalformedRequests;
 import io.rollcall.server.admin.web.Pages;
 import io.rollcall.server.admin.web.StaleStateFilter;
@@ -217,7 +218,7 @@ public final class AdminConsole implements AutoCloseable {
         Optional<AttemptCookies> attempts =
                 provider.isPresent() ? Optional.of(new AttemptCookies(store, random, clock)) : Optional.empty();
         broadcaster = new ChangeBroadcaster(freshness, tenants, timing.live(), ticker);
-        Pages pages = new Pages(assets, freshness, isClustered, broadcaster::tick);
+        Pages pages = new Pages(assets, freshness, isClustered, timing.live().pingInterval(), broadcaster::tick);
         AuditedActions actions = new AuditedActions(audit, ticker);
         NodeActions nodeActions = new NodeActions(actions, ticker, clock);
         Creations creations = new Creations(accounts, tokens, clock);
@@ -241,6 +242,7 @@ public final class AdminConsole implements AutoCloseable {
             new StaleStateFilter(freshness, pages, endpoints).register(config.routes);
             new AuthFilter(sessions, tokenAuthenticator, facades, audit, origin, pathsWithoutSession(endpoints))
                     .register(config.routes);
+            new FormSubmissions(pages).register(config.routes);
             assets.register(config.routes);
             new SignInPage(accounts, sessions, new SignInLimiter(ticker), pages, audit, provider.isPresent())
                     .register(config.routes);

@@ -95,7 +95,8 @@ record PemBlock(String label, int line, String body) {
         try {
             return InputText.decode(content);
         } catch (CharConversionException e) {
-            throw new PemException(Der.isDer(content) ? "is DER, but must be PEM" : InputText.NOT_UTF8, e);
+            boolean isDer = content[0] == '0'; // The tag of a sequence
+            throw new PemException(isDer ? "is DER, but must be PEM" : InputText.NOT_UTF8, e);
         }
     }
 

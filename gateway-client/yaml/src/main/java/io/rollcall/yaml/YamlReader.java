@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -90,7 +91,8 @@ public final class YamlReader {
         } catch (NumberFormatException e) { // SnakeYAML 2.5 does not check the range of an eight-digit escape.
             throw new YamlException(explain("escape", text));
         } catch (ReaderException e) {
-            throw new YamlException(String.format("the file has the control character U+%04X", e.getCodePoint()));
+            throw new YamlException(
+                    String.format(Locale.ROOT, "the file has the control character U+%04X", e.getCodePoint()));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.rollcall.server.admin.account;
 
 import io.rollcall.server.access.https.limits.Requester;
+import io.rollcall.server.admin.view.NaturalOrder;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.base.system.Secrets;
@@ -92,7 +93,7 @@ public final class Accounts {
     /** Returns all accounts, sorted by name. */
     public List<Account> all() {
         return accounts.all().stream()
-                .sorted(Comparator.comparing(Account::name))
+                .sorted(Comparator.comparing(Account::name, NaturalOrder::compare))
                 .toList();
     }
 

@@ -37,6 +37,9 @@ public record AccountsPage(AccountOperations operations, OidcUsers oidcUsers, Pa
             List<IssuedCredential> credentials,
             @Nullable IssuedSecret password) {}
 
+    /** The view model of the page that asks before an account is removed, or its password is reset. */
+    public record Confirmation(Account account, String question, String consequence, String button, String csrf) {}
+
     public void register(RoutesConfig routes) {
         routes.before(PATH, operations.actions()::requireAccountManager);
         routes.before(PATH + "/*", operations.actions()::requireAccountManager);
@@ -48,8 +51,29 @@ public record AccountsPage(AccountOperations operations, OidcUsers oidcUsers, Pa
             showAccount(ctx, account, AccessFields.of(access), "");
         });
         routes.post(ACCOUNT_PATH + "/access", this::changeAccess);
+        routes.get(
+                ACCOUNT_PATH + "/password",
+                ctx -> confirm(
+                        ctx,
+                        "Reset the password of ",
+                        "The current password, all sessions and all personal tokens stop working. The next page shows a one-time password.",
+                        "Reset password"));
+        routes.get(
+                ACCOUNT_PATH + "/remove",
+                ctx -> confirm(
+                        ctx,
+                        "Remove the account ",
+                        "The password, all sessions and all personal tokens stop working. This cannot be undone.",
+                        "Remove account"));
         routes.post(ACCOUNT_PATH + "/password", this::resetPassword);
         routes.post(ACCOUNT_PATH + "/remove", this::remove);
+    }
+
+    private void confirm(Context ctx, String action, String consequence, String button) {
+        Account account = requestedAccount(ctx);
+        String csrf = PageUser.of(ctx).orElseThrow().csrf();
+        Confirmation model = new Confirmation(account, action + account.name() + "?", consequence, button, csrf);
+        pages.renderStatic(ctx, button, "users", "account-confirm.jte", model);
     }
 
     private void add(Context ctx) {
@@ -69,8 +93,12 @@ public record AccountsPage(AccountOperations operations, OidcUsers oidcUsers, Pa
     }
 
     private void changeAccess(Context ctx) {
-        Account account = editedAccount(ctx);
+        Account account = requestedAccount(ctx);
         AccessFields fields = AccessFields.from(ctx);
+        if (FormVersion.isStale(ctx, account.editVersion())) {
+            showAccount(ctx.status(HttpStatus.CONFLICT), account, fields, FormVersion.INPUT_KEPT);
+            return;
+        }
         try {
             RoleBindings access = fields.toAccess(Viewer.of(ctx).facade());
             showReduced(ctx, "Changed the roles of ", account, operations.changeAccess(ctx, account, access));

@@ -56,7 +56,7 @@ public record AccountPage(
             return;
         }
         store(ctx, session, newPassword);
-        ctx.redirect(PATH, HttpStatus.SEE_OTHER);
+        ctx.redirect(PATH + "#saved", HttpStatus.SEE_OTHER);
     }
 
     /**

@@ -36,7 +36,8 @@ import java.util.Set;
  *
  * <p>To prevent CSRF, a state-changing browser request must come from the console's own origin. The filter checks the
  * {@code Sec-Fetch-Site} header, or the {@code Origin} header if {@code Sec-Fetch-Site} is absent. If the user is
- * signed in, the request must also carry the session's CSRF token.
+ * signed in, the request must also carry the session's CSRF token. Signing out needs no token, because another tab may
+ * have replaced the session since the page was loaded.
  *
  * @param exemptPaths the paths that need no session, because they are public or check their own credentials
  */
@@ -87,7 +88,9 @@ public record AuthFilter(
         }
         if (session.isEmpty()) {
             redirectOrRefuse(ctx, SIGN_IN, "Sign in first.");
-        } else if (unsafe && !Secrets.isEqual(session.get().csrf(), ctx.formParam("csrf"))) {
+        } else if (unsafe
+                && !ctx.path().equals(SIGN_OUT)
+                && !Secrets.isEqual(session.get().csrf(), ctx.formParam("csrf"))) {
             auditRefusal(ctx, session.get().user(), RefusalReason.CSRF_TOKEN_MISMATCH);
             throw new ForbiddenResponse(
                     "This form is not valid for your current sign-in session. Reload the page and try again.");

@@ -13,7 +13,10 @@ public record DismissGatewayPage(ActionPage page) {
     private static final String PATH = "/gateways/{id}/dismiss";
 
     public void register(RoutesConfig routes) {
-        routes.get(PATH, ctx -> page.show(ctx, form(absentGateway(ctx))));
+        routes.get(PATH, ctx -> {
+            GatewayMemberView absent = absentGateway(ctx);
+            page.show(ctx, form(absent), GatewayOperations.dismissGateway(absent));
+        });
         routes.post(PATH, ctx -> {
             GatewayMemberView absent = absentGateway(ctx);
             page.execute(ctx, form(absent), GatewayOperations.dismissGateway(absent));

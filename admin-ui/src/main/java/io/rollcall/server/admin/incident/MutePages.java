@@ -13,6 +13,7 @@ import io.rollcall.server.admin.web.Parameters;
 import io.rollcall.server.tenant.incident.Mute;
 import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import io.rollcall.text.Durations;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,9 +22,14 @@ public record MutePages(ActionPage page) {
     private static final String DURATION = "duration";
 
     public void register(RoutesConfig routes) {
-        routes.get("/namespaces/{name}/mute", ctx -> page.show(ctx, muteForm(summary(ctx), "1h")));
+        routes.get(
+                "/namespaces/{name}/mute",
+                ctx -> page.show(
+                        ctx, muteForm(summary(ctx), "1h"), MuteOperations.mute(record(ctx), Duration.ofHours(1))));
         routes.post("/namespaces/{name}/mute", this::mute);
-        routes.get("/namespaces/{name}/unmute", ctx -> page.show(ctx, unmuteForm(summary(ctx))));
+        routes.get(
+                "/namespaces/{name}/unmute",
+                ctx -> page.show(ctx, unmuteForm(summary(ctx)), MuteOperations.unmute(record(ctx))));
         routes.post(
                 "/namespaces/{name}/unmute",
                 ctx -> page.execute(ctx, unmuteForm(summary(ctx)), MuteOperations.unmute(record(ctx))));

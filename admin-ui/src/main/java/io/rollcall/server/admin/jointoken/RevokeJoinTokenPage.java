@@ -15,7 +15,10 @@ public record RevokeJoinTokenPage(ActionPage page) {
     private static final String PATH = "/namespaces/{name}/join-tokens/{id}/revoke";
 
     public void register(RoutesConfig routes) {
-        routes.get(PATH, ctx -> page.show(ctx, form(token(ctx))));
+        routes.get(PATH, ctx -> {
+            JoinTokenRecord token = token(ctx);
+            page.show(ctx, form(token), JoinTokenOperations.revoke(token));
+        });
         routes.post(PATH, ctx -> {
             JoinTokenRecord token = token(ctx);
             page.execute(ctx, form(token), JoinTokenOperations.revoke(token));

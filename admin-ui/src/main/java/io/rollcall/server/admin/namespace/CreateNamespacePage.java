@@ -42,6 +42,16 @@ public record CreateNamespacePage(Pages pages, AuditedActions actions) {
     private void submit(Context ctx) {
         String name = Parameters.formValue(ctx, "name");
         NamespaceFacade namespaces = Viewer.of(ctx).facade().namespaces();
+        // The API accepts a repeated creation with the same settings. Here, the user would take the namespace for a new
+        // one.
+        if (Viewer.of(ctx).access().canCreateNamespaces()
+                && Viewer.of(ctx).facade().record(name).isPresent()) {
+            show(
+                    ctx.status(HttpStatus.CONFLICT),
+                    name,
+                    "Nothing was changed: the namespace " + name + " already exists.");
+            return;
+        }
         try {
             NamespaceForm.submit(
                             ctx,

@@ -17,7 +17,10 @@ public record DeleteNamespacePage(ActionPage page) {
     private static final String PATH = "/namespaces/{name}/delete";
 
     public void register(RoutesConfig routes) {
-        routes.get(PATH, ctx -> page.show(ctx, form(ctx)));
+        routes.get(
+                PATH,
+                ctx -> page.show(
+                        ctx, form(ctx), NamespaceOperations.delete(Viewer.of(ctx), ctx.pathParam("name"), false)));
         routes.post(PATH, ctx -> {
             ActionForm form = form(ctx);
             String name = ctx.pathParam("name");

@@ -4,6 +4,7 @@ import static java.util.Comparator.naturalOrder;
 import static java.util.Comparator.nullsLast;
 
 import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.view.NaturalOrder;
 import java.util.Comparator;
 
 /** The sort orders of the namespace list. Ties are broken by name. */
@@ -16,7 +17,7 @@ public enum NamespaceOrder {
     SEVERITY(Comparator.comparing(
                     (NamespaceSummary namespace) -> namespace.worstSeverity().orElse(null), nullsLast(naturalOrder()))
             .thenComparing(NamespaceSummary::health)),
-    NAME(Comparator.comparing(NamespaceSummary::name)),
+    NAME(Comparator.comparing(NamespaceSummary::name, NaturalOrder::compare)),
     /** By node count, descending. */
     NODES(Comparator.comparing(NamespaceSummary::nodes).reversed());
 

@@ -48,7 +48,10 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
 
     private void submit(Context ctx) {
         NamespaceRecord namespace = Viewer.of(ctx).record(ctx.pathParam("name"));
-        FormVersion.requireCurrent(ctx, version(namespace));
+        if (FormVersion.isStale(ctx, version(namespace))) {
+            show(ctx.status(HttpStatus.CONFLICT), FormVersion.INPUT_KEPT);
+            return;
+        }
         NamespaceFacade namespaces = Viewer.of(ctx).facade().namespaces();
         NamespaceForm.submit(
                         ctx,

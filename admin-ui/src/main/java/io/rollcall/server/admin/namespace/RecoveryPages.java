@@ -13,12 +13,21 @@ import io.rollcall.text.ActionWarnings;
 public record RecoveryPages(ActionPage page) {
 
     public void register(RoutesConfig routes) {
-        routes.get("/namespaces/{name}/clear-leader", ctx -> page.show(ctx, clearLeaderForm(namespace(ctx))));
+        routes.get("/namespaces/{name}/clear-leader", ctx -> {
+            NamespaceSummary namespace = namespace(ctx);
+            page.show(ctx, clearLeaderForm(namespace), NamespaceOperations.clearLeader(namespace));
+        });
         routes.post("/namespaces/{name}/clear-leader", ctx -> {
             NamespaceSummary namespace = namespace(ctx);
             page.execute(ctx, clearLeaderForm(namespace), NamespaceOperations.clearLeader(namespace));
         });
-        routes.get("/namespaces/{name}/reset", ctx -> page.show(ctx, resetForm(namespace(ctx))));
+        routes.get("/namespaces/{name}/reset", ctx -> {
+            NamespaceSummary namespace = namespace(ctx);
+            page.show(
+                    ctx,
+                    resetForm(namespace),
+                    NamespaceOperations.resetBootstrap(namespace.name(), namespace.epoch(), false));
+        });
         routes.post("/namespaces/{name}/reset", ctx -> {
             NamespaceSummary namespace = namespace(ctx);
             boolean force = "yes".equals(ctx.formParam("confirmed"));

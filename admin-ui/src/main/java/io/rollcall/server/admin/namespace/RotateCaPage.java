@@ -17,7 +17,12 @@ public record RotateCaPage(ActionPage page, Clock clock) {
     private static final String PATH = "/namespaces/{name}/rotate-ca";
 
     public void register(RoutesConfig routes) {
-        routes.get(PATH, ctx -> page.show(ctx, form(namespace(ctx), clock.instant())));
+        routes.get(
+                PATH,
+                ctx -> page.show(
+                        ctx,
+                        form(namespace(ctx), clock.instant()),
+                        NamespaceOperations.rotateCa(ctx.pathParam("name"), false)));
         routes.post(PATH, ctx -> {
             ManagedNamespace namespace = namespace(ctx);
             Instant now = clock.instant();

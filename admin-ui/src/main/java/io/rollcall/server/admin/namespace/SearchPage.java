@@ -4,13 +4,15 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.rollcall.server.admin.node.Machines;
-import io.rollcall.server.admin.node.Machines.Machine;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.admin.web.ApiEquivalent;
 import io.rollcall.server.admin.web.Pages;
 import io.rollcall.server.admin.web.Parameters;
+import io.rollcall.server.admin.web.Part;
 import io.rollcall.server.admin.web.QueryString;
+import io.rollcall.server.admin.web.View;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -19,7 +21,7 @@ import java.util.regex.Pattern;
 
 /**
  * Serves {@code /search?q=…}, which lists the machines and namespaces that match a text, or all of the user's machines
- * if there is no text. The page does not refresh itself, because each rendering scans all of the user's nodes.
+ * if there is no text.
  *
  * <p>The following texts redirect to another page. A machine may have such a name too, so links to machines use {@code
  * /search?machine=…}, which never redirects.
@@ -48,13 +50,18 @@ public record SearchPage(Pages pages) {
             ctx.redirect(target.get(), HttpStatus.SEE_OTHER);
             return;
         }
-        List<Machine> machines = Machines.matching(facade, text);
-        List<String> namespaces = facade.summaries().stream()
+        pages.renderLive(ctx, () -> view(facade, text, page));
+    }
+
+    private static View view(AdminFacade facade, String text, int page) {
+        List<NamespaceSummary> summaries = facade.summaries();
+        List<String> namespaces = summaries.stream()
                 .map(NamespaceSummary::name)
                 .filter(name -> !text.isEmpty() && name.contains(text))
                 .toList();
-        pages.renderStatic(
-                ctx, "Machines", "machines", "search.jte", new SearchModel(text, namespaces, machines, page));
+        SearchModel model = new SearchModel(text, namespaces, Machines.matching(facade, text), page);
+        ApiEquivalent api = new ApiEquivalent("/api/v1/namespaces" + new QueryString().with("machine", text));
+        return View.ofAll(summaries, "Machines", "machines", api, new Part("page", "search.jte", model));
     }
 
     private static Optional<String> target(AdminFacade facade, String text) {

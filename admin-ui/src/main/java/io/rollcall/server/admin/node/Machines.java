@@ -3,6 +3,7 @@ package io.rollcall.server.admin.node;
 import com.google.common.base.CharMatcher;
 import io.rollcall.net.Host;
 import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.view.NaturalOrder;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.registry.health.NodeHealth;
@@ -80,7 +81,7 @@ public final class Machines {
                 .sorted(Comparator.comparing(
                                 (Machine machine) -> !machine.name().equals(wanted))
                         .thenComparing(machine -> machine.nodes().get(0).health(), NodeOrder.WORST_FIRST)
-                        .thenComparing(Machine::name)
+                        .thenComparing(Machine::name, NaturalOrder::compare)
                         .thenComparing(machine -> machine.nodes().get(0), NODE_ORDER))
                 .toList();
     }

@@ -4,6 +4,7 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.web.ActionPage;
+import io.rollcall.server.admin.web.Operation;
 import java.util.List;
 
 /**
@@ -14,7 +15,13 @@ public record NodeActionPages(ActionPage page, NodeActions actions) {
 
     public void register(RoutesConfig routes) {
         for (NodeAction action : NodeAction.values()) {
-            routes.get(action.route(), ctx -> page.show(ctx, actions.preview(ctx, action, selection(ctx))));
+            routes.get(action.route(), ctx -> {
+                List<NodeRow> rows = selection(ctx);
+                Operation<?>[] operations = rows.stream()
+                        .map(row -> action.on(ctx.pathParam("name"), row))
+                        .toArray(Operation<?>[]::new);
+                page.show(ctx, actions.preview(ctx, action, rows), operations);
+            });
             routes.post(action.route(), ctx -> {
                 List<NodeRow> rows = selection(ctx);
                 actions.requireRole(ctx, action, rows);

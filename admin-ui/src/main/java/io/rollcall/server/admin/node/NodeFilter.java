@@ -76,6 +76,15 @@ public record NodeFilter(Optional<State> state, String capability, String text) 
                         || details.filter(this::hasText).isPresent());
     }
 
+    /** Returns whether the search text is the node's whole ID, name or host. */
+    boolean matchesExactly(NodeRow row) {
+        return row.identity().name().equals(text)
+                || row.name().filter(text::equalsIgnoreCase).isPresent()
+                || row.registration()
+                        .filter(node -> text.equalsIgnoreCase(node.details().host()))
+                        .isPresent();
+    }
+
     private boolean hasText(NodeRow row) {
         return row.identity().name().startsWith(text)
                 || row.identity().toString().equals(text)

@@ -3,6 +3,7 @@ package io.rollcall.server.admin.node;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Ordering;
 import io.rollcall.protocol.NodeState;
+import io.rollcall.server.admin.view.NaturalOrder;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.registry.health.NodeHealth;
@@ -45,10 +46,10 @@ public enum NodeOrder {
     private Comparator<NodeRow> ascending() {
         return switch (this) {
             case NODE -> Comparator.comparing(NodeRow::identity);
-            case NAME -> Comparator.comparing(NodeRow::name, Comparators.emptiesLast(String.CASE_INSENSITIVE_ORDER));
+            case NAME -> Comparator.comparing(NodeRow::name, Comparators.<String>emptiesLast(NaturalOrder::compare));
             case STATE -> Comparator.comparing(NodeRow::health, WORST_FIRST);
             case ADDRESS ->
-                by(node -> node.details().host())
+                by(node -> node.details().host(), NaturalOrder::compare)
                         .thenComparing(by(node -> node.details().port()));
             case HEARTBEAT -> by(NodeView::heartbeatAge);
             case JOINED -> by(node -> node.entry().joinedAt());
@@ -56,7 +57,11 @@ public enum NodeOrder {
     }
 
     private static <T extends Comparable<T>> Comparator<NodeRow> by(Function<NodeView, T> key) {
-        return Comparator.comparing(NodeRow::registration, Comparators.emptiesLast(Comparator.comparing(key)));
+        return by(key, Comparator.<T>naturalOrder());
+    }
+
+    private static <T> Comparator<NodeRow> by(Function<NodeView, T> key, Comparator<T> order) {
+        return Comparator.comparing(NodeRow::registration, Comparators.emptiesLast(Comparator.comparing(key, order)));
     }
 
     Comparator<NodeRow> comparator(boolean descending) {

@@ -1,6 +1,7 @@
 package io.rollcall.server.admin.node;
 
 import io.rollcall.server.admin.view.NodeRow;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -20,11 +21,21 @@ public record NodeSelection(NodeTableQuery query, List<NodeRow> found, List<Node
                 : nodes.stream().filter(query.filter()::matches).toList();
         List<NodeRow> ordered = isAlreadySorted
                 ? found
-                : found.stream()
-                        .sorted(query.order().comparator(query.descending()))
-                        .toList();
+                : found.stream().sorted(comparator(query)).toList();
         int pages = pages(ordered.size(), query.size());
         return new NodeSelection(query.page() > pages ? query.onPage(pages) : query, ordered, nodes);
+    }
+
+    /** In the page's default order, exact matches of the search text come first. */
+    private static Comparator<NodeRow> comparator(NodeTableQuery query) {
+        Comparator<NodeRow> order = query.order().comparator(query.descending());
+        if (query.order() != NodeOrder.STATE
+                || query.descending()
+                || query.filter().text().isEmpty()) {
+            return order;
+        }
+        return Comparator.comparing((NodeRow row) -> !query.filter().matchesExactly(row))
+                .thenComparing(order);
     }
 
     private static int pages(int found, int size) {

@@ -24,10 +24,19 @@ public record BlockPages(ActionPage page) {
     public void register(RoutesConfig routes) {
         routes.get("/certificates/block", ctx -> {
             Parameters parameters = new Parameters(ctx);
-            page.show(ctx, blockForm(parameters.text(MEMBER), parameters.text(SERIAL)));
+            ActionForm form = blockForm(parameters.text(MEMBER), parameters.text(SERIAL));
+            if (Viewer.of(ctx).access().isAdministrator()) {
+                page.show(ctx, form);
+            } else {
+                page.showObstacle(
+                        ctx, form, "This action requires the administrator role in the certificate's namespace.");
+            }
         });
         routes.post("/certificates/block", this::block);
-        routes.get("/certificates/unblock", ctx -> page.show(ctx, unblockForm(requestedBlock(ctx))));
+        routes.get("/certificates/unblock", ctx -> {
+            CertificateBlock block = requestedBlock(ctx);
+            page.show(ctx, unblockForm(block), BlockOperations.unblock(block));
+        });
         routes.post("/certificates/unblock", ctx -> {
             CertificateBlock block = requestedBlock(ctx);
             page.execute(ctx, unblockForm(block), BlockOperations.unblock(block));

@@ -94,7 +94,10 @@ public record TeamPages(TeamOperations operations, ActionPage page) {
 
     private void configure(Context ctx) {
         Team team = managed(ctx);
-        FormVersion.requireCurrent(ctx, team.id());
+        if (FormVersion.isStale(ctx, team.id())) {
+            show(ctx.status(HttpStatus.CONFLICT), FormVersion.INPUT_KEPT);
+            return;
+        }
         submit(ctx, team.name(), maximum -> operations.configure(team, maximum), this::show);
     }
 

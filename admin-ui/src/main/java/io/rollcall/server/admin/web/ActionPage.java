@@ -2,9 +2,13 @@ package io.rollcall.server.admin.web;
 
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
+import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Shows the confirmation form for an action. When the user submits the form, this class records the action and the
@@ -12,11 +16,36 @@ import java.util.Optional;
  */
 public record ActionPage(Pages pages, AuditedActions actions) {
 
-    public void show(Context ctx, ActionForm form) {
-        show(ctx, form, "", "");
+    /** Shows the form. A user who lacks the role for one of its operations sees the missing role instead. */
+    public void show(Context ctx, ActionForm form, Operation<?>... operations) {
+        String obstacle = Stream.of(operations)
+                .filter(operation -> !operation.isPermittedFor(Viewer.of(ctx).access()))
+                .findFirst()
+                .map(operation -> "This action requires the " + operation.role().label() + " role in "
+                        + (operation.scope().equals(NamespaceName.GATEWAY) ? "all namespaces" : operation.scope())
+                        + "." + operation.delegation().hint())
+                .orElse("");
+        render(ctx, form, "", "", obstacle);
+    }
+
+    /** Shows why the user cannot perform the form's action. */
+    public void showObstacle(Context ctx, ActionForm form, String obstacle) {
+        render(ctx, form, "", "", obstacle);
     }
 
     private void show(Context ctx, ActionForm form, String reason, String refusal) {
+        render(ctx, form, reason, refusal, "");
+    }
+
+    /** Returns the ID of the namespace in the path, which differs between namespaces that have had the same name. */
+    private static String namespaceId(Context ctx) {
+        return Optional.ofNullable(ctx.pathParamMap().get("name"))
+                .flatMap(Viewer.of(ctx).facade()::record)
+                .map(NamespaceRecord::id)
+                .orElse("");
+    }
+
+    private void render(Context ctx, ActionForm form, String reason, String refusal, String obstacle) {
         String namespace = ctx.pathParamMap().get("name");
         boolean concernsNamespace =
                 !ctx.path().startsWith("/gateways/") && !ctx.path().startsWith("/teams/");
@@ -28,7 +57,7 @@ public record ActionPage(Pages pages, AuditedActions actions) {
                 form.button(),
                 active,
                 "action.jte",
-                new ActionModel(form, csrf, concernsNamespace, reason, refusal));
+                new ActionModel(form, csrf, namespaceId(ctx), concernsNamespace, reason, refusal, obstacle));
     }
 
     /**
@@ -53,6 +82,16 @@ public record ActionPage(Pages pages, AuditedActions actions) {
         Optional<String> problem = Reasons.problem(reason);
         if (problem.isPresent()) {
             refuse(ctx, form, problem.get());
+            return;
+        }
+        String namespaceId = ctx.formParam("namespace_id");
+        if (namespaceId != null && !namespaceId.equals(namespaceId(ctx))) {
+            show(
+                    ctx.status(HttpStatus.CONFLICT),
+                    form,
+                    reason,
+                    "Nothing was changed, because the form was for an earlier"
+                            + " namespace of this name, which has been deleted. The form below is for the present one.");
             return;
         }
         if (FormVersion.isStale(ctx, form.version())) {

@@ -34,8 +34,8 @@ public final class Assets {
             "connect.css",
             "enrollment.css");
 
-    private static final List<String> SCRIPTS =
-            List.of("theme.js", "keys.js", "live.js", "fleet.js", "copy.js", "filter.js", "select.js", "scopes.js");
+    private static final List<String> SCRIPTS = List.of(
+            "theme.js", "forms.js", "keys.js", "live.js", "fleet.js", "copy.js", "filter.js", "select.js", "scopes.js");
 
     private static final String PATH = "/assets/{version}/{name}";
 

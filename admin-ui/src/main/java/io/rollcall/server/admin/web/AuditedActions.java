@@ -63,8 +63,7 @@ public final class AuditedActions {
      */
     public void requireRole(Context ctx, Operation<?> operation) {
         Viewer viewer = Viewer.of(ctx);
-        if (!viewer.access().allows(operation.role(), operation.scope())
-                && operation.delegation().team() == null) {
+        if (!operation.isPermittedFor(viewer.access())) {
             throw forbidden(
                     ctx,
                     recorded(viewer, operation, ""),

@@ -9,6 +9,9 @@ import io.rollcall.server.store.records.WriteConflictException;
  * loaded. Like HTTP's {@code If-Match} header, the field is optional.
  */
 public final class FormVersion {
+    /** The refusal of a stale form that is shown again with what the user has typed. */
+    public static final String INPUT_KEPT = WriteConflictException.MESSAGE
+            + " The form below has your input, and saving it again replaces the other change.";
 
     private FormVersion() {}
 

@@ -5,6 +5,7 @@ import io.rollcall.server.admin.viewer.Actor;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Delegation;
 import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
 import java.io.IOException;
@@ -23,6 +24,11 @@ public record Operation<T>(UserAction action, Role role, String scope, Delegatio
 
     public Operation(UserAction action, Role role, String scope, Effect<T> effect) {
         this(action, role, scope, Delegation.NONE, effect);
+    }
+
+    /** Returns whether these roles permit the operation, directly or through the namespace's team. */
+    boolean isPermittedFor(RoleBindings access) {
+        return access.allows(role, scope) || delegation.team() != null;
     }
 
     /**

@@ -28,15 +28,23 @@ public final class Pages {
     private final Assets assets;
     private final Freshness freshness;
     private final boolean isClustered;
+    private final Duration eventInterval;
     private final RefreshHandler refreshes;
 
     /**
      * Creates the page renderer.
      *
+     * @param eventInterval the longest time between two events of a page's stream
      * @param tick given a user's roles, returns a counter that increases whenever that user's open pages need to
      *     refresh. Each increase invalidates the pages that are cached for those roles.
      */
-    public Pages(Assets assets, Freshness freshness, boolean isClustered, ToLongFunction<RoleBindings> tick) {
+    public Pages(
+            Assets assets,
+            Freshness freshness,
+            boolean isClustered,
+            Duration eventInterval,
+            ToLongFunction<RoleBindings> tick) {
+        this.eventInterval = eventInterval;
         this.assets = assets;
         this.freshness = freshness;
         this.isClustered = isClustered;
@@ -199,6 +207,7 @@ public final class Pages {
                 user.displayName(),
                 user.csrf(),
                 events,
+                eventInterval,
                 Viewer.of(ctx).facade().gateway().version());
     }
 }

@@ -17,6 +17,19 @@ document.addEventListener('submit', (event) => {
   apply(event.target);
 });
 
+// A download link next to a filter has the filter of the last refresh, which may not include the latest input.
+document.addEventListener('click', ({ target }) => {
+  const link = target.closest('a[download]');
+  const form = link?.parentElement.querySelector('form[data-filter]');
+  if (!form) return;
+  const url = new URL(link.href);
+  for (const [name, value] of new FormData(form)) {
+    if (value) url.searchParams.set(name, value);
+    else url.searchParams.delete(name);
+  }
+  link.href = url;
+});
+
 // Apply any input that was entered before this module loaded.
 for (const form of document.querySelectorAll('form[data-filter]')) {
   if ([...form.elements].some((field) => field.defaultValue !== undefined && field.value !== field.defaultValue)) apply(form);

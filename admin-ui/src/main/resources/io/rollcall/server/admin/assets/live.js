@@ -8,7 +8,9 @@ const pause = document.getElementById('pause');
 
 const RETRY_MS = 5_000;
 const RESPONSE_TIMEOUT_MS = 15_000;
-const SILENCE_TIMEOUT_MS = 35_000; // The gateway sends an event at least every 15 seconds (LiveTimings).
+const MAX_TIMER_MS = 2 ** 31 - 1;
+const SILENCE_TIMEOUT_MS = Math.min(MAX_TIMER_MS, 3 * content.dataset.intervalMs); // Three pings of the gateway
+const INTERACTION_POLL_MS = 100;
 let source;
 let streamTimer; // Detects a silent stream while one is open, and otherwise reconnects.
 let streaming = false; // True if the open stream has delivered an event. A proxy may buffer or stall an open stream.
@@ -19,6 +21,7 @@ let paused = false;
 let fetching = false;
 let refreshPending = false; // True if a refresh was requested but had to wait, for example because updates are paused.
 let filtered = false; // True if the filter has changed since the last refresh. Forces a refresh even while paused.
+let pointerIsDown = false;
 let disconnectedAt; // The time at which the updates failed, or undefined if they have worked since.
 
 const clock = (date) => `${date.toISOString().slice(11, 19)} UTC`;
@@ -35,6 +38,7 @@ function showState() {
   else if (disconnectedAt && !(streaming && paused)) show('lost', `Disconnected since ${clock(disconnectedAt)}`);
   else if (paused) show('paused', 'Paused');
   else if (selecting()) show('held', 'Paused while text is selected');
+  else if (listIsOpen()) show('held', 'Paused while a list is open');
   else if (invalidFilter) show('held', 'Paused while the filter is invalid');
   else if (current) show('live', 'Live');
   else show('connecting', 'Connecting');
@@ -44,6 +48,35 @@ function showState() {
 function selecting() {
   const selection = getSelection();
   return !selection.isCollapsed && content.contains(selection.anchorNode);
+}
+
+// A browser without the selector :open cannot tell whether a list is open. A list there counts as open from a press until
+// it changes or loses the focus.
+let pressedList;
+const listIsOpen = () =>
+  CSS.supports('selector(:open)') ? Boolean(content.querySelector('select:open')) : pressedList === document.activeElement;
+
+// Waits until replacing content disturbs nobody. It would close an open list, and an element that is replaced between the
+// press and the release gets no click. A reload or redirect would cancel a pending form.
+async function interactionEnded() {
+  while (pointerIsDown || document.documentElement.dataset.submitting || listIsOpen()) {
+    showState();
+    await new Promise((resolve) => setTimeout(resolve, INTERACTION_POLL_MS));
+  }
+}
+
+// Replaces the changed parts, and gives the focus to the successor of the element that had it. htmx does so only for
+// elements with an ID.
+function swap(html) {
+  const focused = document.activeElement;
+  const part = focused.closest('[data-hash]')?.id;
+  const alike = () =>
+    [...(document.getElementById(part)?.querySelectorAll(focused.localName) ?? [])].filter(
+      (element) => element.getAttribute('href') === focused.getAttribute('href'),
+    );
+  const position = alike().indexOf(focused);
+  htmx.swap(content, html, { swapStyle: 'none' });
+  if (!focused.isConnected && document.activeElement === document.body) alike()[position]?.focus({ preventScroll: true });
 }
 
 async function refresh() {
@@ -61,7 +94,10 @@ async function refresh() {
       redirect: 'manual',
       signal: request.signal,
     });
-    if (!(await apply(response))) {
+    const html = await response.text();
+    clearTimeout(timeout);
+    await interactionEnded();
+    if (!apply(response, html)) {
       fail();
     } else if (streaming && signaledBy === source) {
       current = true;
@@ -78,13 +114,13 @@ async function refresh() {
 }
 
 // Shows the response to a refresh. Returns false if the page could not be updated.
-async function apply(response) {
+function apply(response, html) {
   const { status, headers } = response;
   const isFromGateway = headers.has('Rollcall-Refresh');
   invalidFilter = isFromGateway && status === 400;
   if (invalidFilter) return true;
   if (isFromGateway && response.ok) {
-    htmx.swap(content, await response.text(), { swapStyle: 'none' });
+    swap(html);
     hasRefreshed = true;
     document.dispatchEvent(new Event('refreshed'));
     return true;
@@ -165,6 +201,19 @@ document.addEventListener('selectionchange', () => {
   showState();
   if (refreshPending && !selecting()) refresh();
 });
+document.addEventListener('pointerdown', (event) => {
+  pressedList = event.target.closest('select') ?? undefined;
+  // A list or a context menu takes the release for itself.
+  pointerIsDown = event.button === 0 && !event.ctrlKey && !pressedList;
+});
+document.addEventListener('change', () => {
+  pressedList = undefined;
+});
+for (const name of ['pointerup', 'pointercancel', 'blur']) {
+  addEventListener(name, () => {
+    pointerIsDown = false;
+  });
+}
 pause.addEventListener('click', () => {
   paused = !paused;
   pause.setAttribute('aria-pressed', String(paused));

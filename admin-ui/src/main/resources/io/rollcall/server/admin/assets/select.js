@@ -1,7 +1,10 @@
 // Keeps the selection of the node table across live updates, which replace the checkboxes. A node that leaves the table
 // is deselected, so that an action never applies to a row that the user cannot see.
+//
+// On Back, browsers restore checkboxes by their position, which may by then belong to other nodes. The checkboxes
+// therefore opt out of that, and the history entry holds the selected IDs.
 const boxes = () => [...document.querySelectorAll('input[form="selection"]')];
-let selected = new Set();
+let selected = new Set(history.state?.selected ?? boxes().filter((box) => box.checked).map((box) => box.value));
 
 function update() {
   selected = new Set(boxes().filter((box) => box.checked).map((box) => box.value));
@@ -12,15 +15,18 @@ function update() {
   document.getElementById('selected').textContent = `${selected.size} selected`;
 }
 
+function restore() {
+  for (const box of boxes()) box.checked = selected.has(box.value);
+  update();
+}
+
 document.addEventListener('change', ({ target }) => {
   if (target.id === 'select-all') {
     for (const box of boxes()) box.checked = target.checked;
   }
-  if (target.type === 'checkbox') update();
-});
-document.body.addEventListener('htmx:oobAfterSwap', () => {
-  for (const box of boxes()) box.checked = selected.has(box.value);
+  if (target.type !== 'checkbox') return;
   update();
+  history.replaceState({ ...history.state, selected: [...selected] }, '');
 });
-// The browser restores the checkboxes when the user navigates back.
-addEventListener('pageshow', update);
+document.body.addEventListener('htmx:oobAfterSwap', restore);
+restore();

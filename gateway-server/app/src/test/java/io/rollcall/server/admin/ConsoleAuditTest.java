@@ -58,11 +58,11 @@ class ConsoleAuditTest extends GatewayConsoleTest {
         Browser browser = fixture.signedIn();
         Map<String, String> form = Map.of("csrf", browser.csrf());
         browser.post("/signout", form, "Sec-Fetch-Site", "cross-site");
-        browser.post("/signout", Map.of("csrf", "x"));
+        browser.post("/account", Map.of("csrf", "x"));
         assertThat(fixture.audit.entries())
                 .endsWith(
                         "action refused:  from " + ADDRESS + ": POST /signout: CROSS_ORIGIN",
-                        "action refused: admin from " + ADDRESS + ": POST /signout: CSRF_TOKEN_MISMATCH");
+                        "action refused: admin from " + ADDRESS + ": POST /account: CSRF_TOKEN_MISMATCH");
     }
 
     @Test

@@ -168,6 +168,15 @@ class SignInTest extends GatewayConsoleTest {
     }
 
     @Test
+    void signingOut_worksFromAPageOfAnEarlierSession() throws IOException {
+        Browser browser = fixture.signedIn();
+
+        assertThat(browser.post("/signout", Map.of("csrf", "x".repeat(43))).statusCode())
+                .isEqualTo(303);
+        assertThat(fixture.audit.entries()).last().asString().startsWith("signed out");
+    }
+
+    @Test
     void crossSiteRequests_areRefused() throws IOException {
         Browser browser = fixture.signedIn();
         String csrf = browser.csrf();
@@ -184,8 +193,8 @@ class SignInTest extends GatewayConsoleTest {
                 .isEqualTo(403);
         assertThat(browser.post("/signout", form, "Accept", "text/html").statusCode())
                 .isEqualTo(403);
-        assertThat(browser.post("/signout", Map.of()).statusCode()).isEqualTo(403);
-        assertThat(browser.post("/signout", Map.of("csrf", "x".repeat(43))).statusCode())
+        assertThat(browser.post("/account", Map.of()).statusCode()).isEqualTo(403);
+        assertThat(browser.post("/account", Map.of("csrf", "x".repeat(43))).statusCode())
                 .isEqualTo(403);
         assertThat(fixture.newBrowser()
                         .signIn(fixture.password(), "Sec-Fetch-Site", "cross-site")

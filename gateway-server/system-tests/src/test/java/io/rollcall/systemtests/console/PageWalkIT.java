@@ -79,6 +79,8 @@ class PageWalkIT extends ChromiumIT {
             "/account",
             "/accounts",
             "/accounts/admin",
+            "/accounts/admin/password",
+            "/accounts/admin/remove",
             "/api-tokens",
             MISSING);
 
@@ -88,8 +90,6 @@ class PageWalkIT extends ChromiumIT {
      */
     private static final Set<String> OTHER_ROUTES = Set.of(
             "/accounts/{user}/access",
-            "/accounts/{user}/password",
-            "/accounts/{user}/remove",
             "/assets/{version}/{name}",
             "/livez",
             "/metrics",

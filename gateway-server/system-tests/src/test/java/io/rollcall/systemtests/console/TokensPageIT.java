@@ -56,8 +56,8 @@ class TokensPageIT extends ChromiumIT {
         page = open(ColorScheme.LIGHT, 1440, "/api-tokens");
         checkLayout("tokens-of-gateway");
         page.navigate(url("/accounts/anna"));
-        click("Remove anna");
-        page.waitForURL(url("/accounts/anna/remove"));
+        page.getByText("Remove anna…").click();
+        click("Remove account");
         assertThat(page.getByTestId("credentials").textContent()).contains("API token team/ml#ci", "Join token");
         checkLayout("account-removed");
         personal.assertFails("namespace list", 4, "under Tokens in the console");

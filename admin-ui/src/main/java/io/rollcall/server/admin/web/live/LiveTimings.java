@@ -12,7 +12,7 @@ import java.time.Duration;
  * @param ageRefreshInterval the interval at which pages refresh without a change, to keep relative times such as "6.2 s
  *     ago" accurate
  * @param pingInterval the interval at which an idle stream is sent a "ping" event, to keep proxy connections open and
- *     detect dead sockets. {@code live.js} replaces a stream that has been silent for 35 seconds.
+ *     detect dead sockets. {@code live.js} replaces a stream that has been silent for three such intervals.
  */
 public record LiveTimings(
         int maxStreams,
@@ -24,6 +24,6 @@ public record LiveTimings(
     /** Returns the limits and intervals used in production. */
     public static LiveTimings defaults() {
         return new LiveTimings(
-                400, Duration.ofMillis(200), Duration.ofMillis(500), Duration.ofSeconds(2), Duration.ofSeconds(15));
+                400, Duration.ofMillis(200), Duration.ofMillis(500), Duration.ofSeconds(2), Duration.ofSeconds(3));
     }
 }

@@ -337,7 +337,7 @@ paths:
       operationId: watchNamespace
       tags: [namespaces]
       summary: Receive a server-sent event when the namespace changes
-      description: The first event is `hello`. An idle stream carries a `ping` event every 15 seconds.
+      description: The first event is `hello`. An idle stream carries a `ping` event every 3 seconds.
       responses:
         "200":
           description: OK
@@ -831,7 +831,7 @@ paths:
       operationId: watchNamespaces
       tags: [gateway]
       summary: Receive a server-sent event when any namespace changes
-      description: The first event is `hello`. An idle stream carries a `ping` event every 15 seconds.
+      description: The first event is `hello`. An idle stream carries a `ping` event every 3 seconds.
       responses:
         "200":
           description: OK

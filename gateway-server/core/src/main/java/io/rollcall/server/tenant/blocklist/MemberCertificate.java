@@ -26,6 +26,7 @@ public record MemberCertificate(String member, String serial) {
             throw new IllegalArgumentException("member: '" + member
                     + "' (expected: a name like alpha/node/7, alpha/operator/ana or alpha/reader/prometheus)");
         }
+        serial = serial.replaceFirst("^serial=", ""); // OpenSSL prints this prefix.
         if (!SERIAL.matcher(serial).matches()) {
             throw new IllegalArgumentException(
                     "serial number: '" + serial + "' (expected: hex digits, as printed by openssl x509 -serial)");

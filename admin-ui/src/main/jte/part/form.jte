@@ -1,0 +1,4 @@
+@import io.rollcall.server.admin.web.FormSubmissions
+@param String csrf
+<%-- The hidden fields of every form that changes something. --%>
+<input type="hidden" name="csrf" value="${csrf}"><input type="hidden" name="form_id" value="${FormSubmissions.newId()}" autocomplete="off">
