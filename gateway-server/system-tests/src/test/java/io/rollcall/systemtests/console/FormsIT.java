@@ -61,6 +61,9 @@ class FormsIT extends ChromiumIT {
     /** Opens a page, and double-clicks a button after filling in pairs of a field's name and its value. */
     private void submit(String path, String button, String... fields) {
         page.navigate(url(path));
+        if (fields.length > 0) {
+            openAllSections();
+        }
         submitHere(button, fields);
     }
 
@@ -109,12 +112,8 @@ class FormsIT extends ChromiumIT {
         submit("/certificates/block", "Block certificate", "member", "alpha/node/1", "serial", "serial=77AA01");
         submit("/certificates/unblock?member=alpha/node/1&serial=77aa01", "Unblock certificate");
         submit("/gateways/" + fixture.gatewayId("stopped") + "/dismiss", "Dismiss gateway");
-        page.navigate(url("/teams"));
-        openAllSections();
-        submitHere("Create team", "name", "ml");
-        page.navigate(url("/teams/ml"));
-        openAllSections();
-        submitHere("Save settings", "max_namespaces", "7");
+        submit("/teams", "Create team", "name", "ml");
+        submit("/teams/ml", "Save settings", "max_namespaces", "7");
         submitTheFormsOfAccess();
         submit("/teams/ml/delete", "Delete team");
 
@@ -202,6 +201,7 @@ class FormsIT extends ChromiumIT {
         enrollment.create("shop");
         enrollment.create("store");
         page.navigate(url("/namespaces/shop/settings"));
+        openAllSections();
         page.fill("[name=quota-nodes]", "9");
         fixture.submit("/namespaces/shop/settings", Map.of("quota-nodes", "8"));
         page.getByText("Save settings").click();
@@ -282,6 +282,7 @@ class FormsIT extends ChromiumIT {
 
         page.fill("#filter-text", "10.");
         assertThat(page.waitForDownload(csv::click).url()).contains("text=10.");
+        assertThat(page.getByTestId("found")).hasText("4 of 4");
 
         page.locator("#node-2").hover();
         page.mouse().down();
