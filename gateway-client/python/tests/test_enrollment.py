@@ -224,7 +224,7 @@ class EnrollmentTest(GatewayCase):
         self.assert_fails(valid[:-43] + SECRET, "join_token_unknown", "join token")
         with mock.patch("rollcall._internal.enrollment.enrollment.time", wraps=time) as clock:
             clock.time = lambda: time.time() + 600
-            with mock.patch("rollcall._internal.enrollment.enrollment.retry_delay", return_value=TIMEOUT):
+            with mock.patch("rollcall._internal.enrollment.enrollment.backoff", return_value=TIMEOUT):
                 self.assertTrue(self.assert_fails(valid, "clock_skew", "clock").is_transient)
         for port, evidence in ((self.gateway.port, "node port"), (self.gateway.console_port, "HTTP status")):
             self.assert_fails(with_addresses(valid, f"localhost:{port}"), "wrong_port", evidence)

@@ -46,7 +46,7 @@ def read_only(directory):
 
 def without_retries():
     """Makes an enrollment give up after one attempt. A timeout of 0 would also limit that attempt to one second."""
-    return mock.patch("rollcall._internal.enrollment.enrollment.retry_delay", return_value=TIMEOUT)
+    return mock.patch("rollcall._internal.enrollment.enrollment.backoff", return_value=TIMEOUT)
 
 
 class FakeEnrollmentCase(unittest.TestCase):

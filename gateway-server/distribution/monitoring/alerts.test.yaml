@@ -421,6 +421,33 @@ tests:
           - labels: '{alertname="RollcallClusterStillForming", severity="warning", namespace="muted-forming"}'
             value: 1
 
+  - name: frequent elections within one epoch, but not a job that restarts, runs again or is muted
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_term{job="rollcall", instance="a", namespace="unstable"}'
+        values: 1+4x24
+      - series: 'rollcall_epoch{job="rollcall", instance="a", namespace="unstable"}'
+        values: 1x24
+      - series: 'rollcall_term{job="rollcall", instance="a", namespace="elastic"}'
+        values: 1x12 2x3 3x3 4x3
+      - series: 'rollcall_epoch{job="rollcall", instance="a", namespace="elastic"}'
+        values: 1x24
+      - series: 'rollcall_term{job="rollcall", instance="a", namespace="rerun"}'
+        values: 1+1x24
+      - series: 'rollcall_epoch{job="rollcall", instance="a", namespace="rerun"}'
+        values: 1+1x24
+      - series: 'rollcall_term{job="rollcall", instance="a", namespace="muted"}'
+        values: 1+4x24
+      - series: 'rollcall_health_muted{job="rollcall", instance="a", namespace="muted"}'
+        values: 1x24
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 24m
+        exp_samples:
+          - labels: '{alertname="RollcallFrequentElections", severity="warning", namespace="unstable"}'
+            value: 1
+
   - name: a muted namespace still raises the alerts that are not about its health
     interval: 1m
     input_series:

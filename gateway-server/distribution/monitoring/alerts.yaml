@@ -188,6 +188,20 @@ groups:
           summary: The cluster {{ $labels.namespace }} is degraded. Run "rollcall status {{ $labels.namespace }}".
           runbook: docs/reference/metrics.md#rollcallclusterdegraded
 
+      # A job that runs again and again starts a new epoch each time, whose terms are no sign of a fault.
+      - alert: RollcallFrequentElections
+        expr: |
+          max by (job, namespace) (
+            changes(rollcall_term{job="rollcall"}[15m]) >= 10
+              unless changes(rollcall_epoch{job="rollcall"}[15m]) > 0
+              unless max_over_time(rollcall_health_muted{job="rollcall"}[15m]) == 1
+          )
+        labels:
+          severity: warning
+        annotations:
+          summary: The cluster {{ $labels.namespace }} keeps electing leaders. Run "rollcall status {{ $labels.namespace }}".
+          runbook: docs/reference/metrics.md#rollcallfrequentelections
+
       - alert: RollcallClusterStillForming
         expr: max by (job, namespace) (rollcall_health{job="rollcall", health="forming"})
         for: 1h

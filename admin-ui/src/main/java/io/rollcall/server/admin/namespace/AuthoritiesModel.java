@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.namespace;
 
+import io.rollcall.server.admin.view.IdentityRow;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
@@ -19,6 +20,7 @@ import java.util.List;
  */
 public record AuthoritiesModel(
         ManagedNamespace namespace, List<NodeRow> nodes, RoleBindings access, boolean mayDelete, Instant now) {
+    private static final int MAX_NAMED_HOLDERS = 5;
 
     public String name() {
         return namespace.name();
@@ -30,6 +32,18 @@ public record AuthoritiesModel(
 
     public boolean isRotating() {
         return namespace.isRotating(now);
+    }
+
+    /** Names the first few identities that hold up a rotation, or returns an empty string if there are none. */
+    public String rotationHolders() {
+        List<String> labels = nodes.stream()
+                .filter(row -> row.hasEnrollment(IdentityRow::isOutdated))
+                .map(NodeRow::label)
+                .toList();
+        String named = String.join(", ", labels.subList(0, Math.min(labels.size(), MAX_NAMED_HOLDERS)));
+        return labels.size() > MAX_NAMED_HOLDERS
+                ? named + " and " + (labels.size() - MAX_NAMED_HOLDERS) + " more"
+                : named;
     }
 
     /** Returns the scheduled changes for one of the CAs that the namespace trusts, in chronological order. */

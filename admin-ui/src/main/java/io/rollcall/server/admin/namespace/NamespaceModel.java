@@ -90,7 +90,7 @@ public record NamespaceModel(
      * when it is half an interval late, so that small delays do not make the count flicker.
      */
     public long missedHeartbeats(NodeView node) {
-        long interval = detail.heartbeatInterval().toMillis();
+        long interval = node.entry().timing().heartbeatInterval().toMillis();
         long overdue = node.heartbeatAge().toMillis() - interval / 2;
         return interval <= 0 || overdue < 0 || node.status() == NodeStatus.FAILED ? 0 : overdue / interval;
     }

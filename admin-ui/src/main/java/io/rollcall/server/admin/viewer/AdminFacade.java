@@ -285,9 +285,7 @@ public final class AdminFacade {
                 summary,
                 state.nodes().values().stream()
                         .map(node -> backend.views().of(namespace.name(), state, node))
-                        .toList(),
-                backend.views().settings().timing(namespace.name()).heartbeatInterval(),
-                backend.views().settings().timing(namespace.name()).nodeTimeout());
+                        .toList());
     }
 
     private NamespaceSummary summary(NamespaceRegistry namespace) {

@@ -9,9 +9,10 @@ import io.javalin.http.Header;
 import io.javalin.http.HttpStatus;
 import io.rollcall.server.access.https.Problem;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.system.Secrets;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.UUID;
 
 /**
  * Makes a form act only once. Each rendered form has a random ID, which this gateway remembers when the form is
@@ -21,7 +22,8 @@ import java.util.UUID;
 public final class FormSubmissions {
     private static final String FIELD = "form_id";
     private static final String CLAIMED = "rollcall.form";
-    private static final int ID_LENGTH = 36;
+    private static final SecureRandom RANDOM = new SecureRandom();
+    private static final int ID_LENGTH = newId().length();
 
     private final Pages pages;
 
@@ -47,7 +49,7 @@ public final class FormSubmissions {
 
     /** Returns the ID for a form that is being rendered. */
     public static String newId() {
-        return UUID.randomUUID().toString();
+        return Secrets.generate(RANDOM);
     }
 
     /** Register this filter after the authentication, so that only signed-in users can fill its memory. */

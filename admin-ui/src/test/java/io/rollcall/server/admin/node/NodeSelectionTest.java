@@ -43,7 +43,7 @@ class NodeSelectionTest {
         assertThat(ids(filter(null, "gp", ""))).isEmpty();
         assertThat(ids(filter(null, "", "ZONE=north"))).containsExactly(3);
         assertThat(ids(filter(null, "", "10.0.0.8"))).containsExactly(7);
-        assertThat(ids(filter(null, "", "3"))).containsExactly(30, 3);
+        assertThat(ids(filter(null, "", "3"))).as("the exact match is first").containsExactly(3, 30);
         assertThat(ids(filter(NodeFilter.State.FAILED, "gpu", "north"))).isEmpty();
     }
 

@@ -268,7 +268,11 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
                 enrollment.enroll(token, "node/8", MINUTE).revoked(new Revocation("ana", Instant.now(), "lost")));
 
         assertThat(admin.get(SETTINGS).body())
-                .contains("8 identities lack the current addresses or CAs", "Retires")
+                .contains(
+                        "8 identities lack the current addresses or CAs",
+                        "It waits for node/",
+                        " and 3 more",
+                        "Retires")
                 .doesNotContain("Rotate CA");
         assertThat(admin.get(PAGE).body()).contains("?page=2").hasSizeLessThan(150_000);
         assertThat(listed("")).hasSize(100).startsWith("node/1", "node/0");

@@ -39,6 +39,7 @@ import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.RegisterNode;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.ReportLeader;
+import io.rollcall.server.registry.ReportReady;
 import io.rollcall.server.store.audit.ConsoleRecords;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.records.StoredRecords;
@@ -93,6 +94,7 @@ public final class GatewayFixture implements AutoCloseable {
     private final LeaseTiming leaseTiming;
     private final List<ManagedChannel> channels = new ArrayList<>();
     private long incarnation;
+    boolean nodesHaveDisks;
 
     /** Starts a gateway with the namespaces alpha and beta, whose administrator has already chosen a password. */
     public GatewayFixture(Path directory, LiveTimings timings) throws IOException, GeneralSecurityException {
@@ -178,13 +180,19 @@ public final class GatewayFixture implements AutoCloseable {
                             node.role(),
                             BootstrapPolicy.ONCE,
                             leaseTiming,
-                            false,
+                            nodesHaveDisks,
                             false)))
                     .toList()
                     .forEach(CompletableFuture::join);
             List<LeaseVerdict> expired = new ArrayList<>();
             for (TestNode node : batch) {
                 NodeId id = NodeId.of(node.id());
+                if (nodesHaveDisks) {
+                    long epoch = namespace.state().bootstrap().epoch();
+                    namespace
+                            .submit(new ReportReady(id, incarnation, epoch, false, true, false, gateway.clock.instant()))
+                            .join();
+                }
                 if (node.isLeader()) {
                     namespace
                             .submit(new ReportLeader(id, incarnation, id, term, gateway.clock.instant(), false))

@@ -91,6 +91,15 @@ class MuteTest extends GatewayConsoleTest {
     }
 
     @Test
+    void aThrowawayClusterWithADisk_needsAttentionWhenItIsDown() throws IOException {
+        setup.call("POST", "/namespaces", "{'name': 'ci', 'document': {'delete-when-idle': '1h'}}");
+        fixture.nodesHaveDisks = true;
+        fixture.register("ci", 1, List.of(TestNode.failed(1)));
+
+        assertThat(setup.admin.get("/namespaces?show=attention").body()).contains("ns-ci");
+    }
+
+    @Test
     void anAlarm_stillNeedsAttention() {
         setup.call("POST", "/namespaces/alpha/mute", FOR_AN_HOUR);
 

@@ -267,7 +267,8 @@ class TenantIsolationTest extends GatewayConsoleTest {
     }
 
     private static String withoutTimes(HttpResponse<String> response) {
-        return response.statusCode() + TIME_DEPENDENT.matcher(response.body()).replaceAll("");
+        String body = response.body().replaceAll("\"form_id\" value=\"[^\"]+", ""); // Each form has a random ID.
+        return response.statusCode() + TIME_DEPENDENT.matcher(body).replaceAll("");
     }
 
     @Test

@@ -135,7 +135,7 @@ final class EtcdMaintenance {
                 etcd.isFull(),
                 AlarmType.ETCD_SPACE,
                 "etcd has no space left",
-                "writes are refused and no gateway can start, but reads and heartbeats continue",
+                "writes are refused and no gateway can start, but reads continue, and so do heartbeats unless a gateway loses its etcd lease",
                 FREE_SPACE + ", and do not restart the gateways before that");
     }
 

@@ -615,6 +615,24 @@ class ClusterHealthTest extends HealthHistory {
                 .doesNotContain("when-empty");
     }
 
+    @Test
+    void aNodeThatFailsAgain_isSilentSinceItsLatestHeartbeat() {
+        alpha.register(1, 11);
+        alpha.register(2, 21);
+        alpha.expire(2);
+        alpha.now = alpha.now.plusSeconds(10);
+        alpha.register(2, 22);
+        alpha.now = alpha.now.plusSeconds(120);
+        Instant lastHeartbeat = alpha.now;
+        alpha.now = alpha.now.plusSeconds(30);
+        alpha.expire(2);
+
+        assertThat(issues(BootstrapPolicy.ONCE, lastHeartbeat, alpha.now))
+                .filteredOn(issue -> issue.cause().equals("no_heartbeats"))
+                .singleElement()
+                .satisfies(issue -> assertThat(issue.since()).isAfterOrEqualTo(lastHeartbeat));
+    }
+
     private List<Issue> issues() {
         return issues(BootstrapPolicy.ONCE, alpha.now, alpha.now);
     }

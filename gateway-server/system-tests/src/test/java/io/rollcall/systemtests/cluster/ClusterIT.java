@@ -19,7 +19,6 @@ import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.app.command.CommandResult;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;
-import io.rollcall.systemtests.harness.ConsoleProbes;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.InProcessGateway;
@@ -82,7 +81,7 @@ class ClusterIT {
                 await().until(() -> health(standbyChannel, service) == ServingStatus.SERVING);
             }
             assertThat(health(standbyChannel, "")).isEqualTo(ServingStatus.SERVING);
-            assertThat(new ConsoleProbes(standby).ready()).isEqualTo("200 ok");
+            standby.awaitReadiness(200);
         }
     }
 

@@ -12,6 +12,7 @@ import java.security.PrivateKey;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Reads PEM files. Every error message includes the file's purpose, its path and the expected content. */
 public final class PemFile {
@@ -85,10 +86,11 @@ public final class PemFile {
     }
 
     /** See {@link Pem#withoutRepeats}. */
-    static InputFile withoutRepeats(String purpose, InputFile file, boolean holdsRevocationLists, byte[] other) {
+    static InputFile withoutRepeats(
+            String purpose, InputFile file, boolean holdsRevocationLists, Supplier<byte[]> other) {
         int maxBytes = holdsRevocationLists ? MAX_CRL_BYTES : MAX_BYTES;
-        byte[] rest =
-                read(purpose, file, maxBytes, content -> Pem.withoutRepeats(content, holdsRevocationLists, other));
+        byte[] rest = read(
+                purpose, file, maxBytes, content -> Pem.withoutRepeats(content, holdsRevocationLists, other.get()));
         return new InputFile(file.toString(), () -> rest);
     }
 

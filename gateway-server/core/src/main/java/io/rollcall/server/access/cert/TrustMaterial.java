@@ -56,8 +56,8 @@ public record TrustMaterial(TrustBundle bundle, RevocationList revocations) {
 
     private record Source(String purpose, InputFile file) {
         InputFile withoutRepeatsOf(Source other, boolean holdsRevocationLists) {
-            byte[] otherContent = other.file.read(other.purpose, PemFile.MAX_CRL_BYTES);
-            return PemFile.withoutRepeats(purpose, file, holdsRevocationLists, otherContent);
+            return PemFile.withoutRepeats(
+                    purpose, file, holdsRevocationLists, () -> other.file.read(other.purpose, PemFile.MAX_CRL_BYTES));
         }
     }
 

@@ -31,14 +31,13 @@ public record Readiness(
      * peers}.
      */
     public boolean isReady() {
-        return isConnected()
+        return isServing()
+                && forwarding.hasJoinedPeers()
+                && !cluster.isIsolated()
+                && !isBehind()
                 && !cluster.isStoreFull()
                 && registry.storeHealth().isWritable()
                 && cluster.audit().isWritable();
-    }
-
-    private boolean isConnected() {
-        return isServing() && !cluster.isIsolated() && !isBehind() && forwarding.hasJoinedPeers();
     }
 
     /**
@@ -48,8 +47,8 @@ public record Readiness(
      * when the nodes also need the gateways for their heartbeats.
      */
     public boolean servesStaleReads() {
-        return (isServing() && isStale() && !isBehind() && !cluster.isOutdated())
-                || (isConnected() && cluster.isStoreFull());
+        boolean isEtcdUnusable = isStale() || (cluster.isStoreFull() && forwarding.hasJoinedPeers());
+        return isServing() && isEtcdUnusable && !isBehind() && !cluster.isOutdated();
     }
 
     /** Returns whether this gateway can apply the namespace's writes, or can forward them to the owner. */

@@ -257,7 +257,8 @@ public final class SlotClaimer implements CommitFence, KeyListener {
             }
             handedOver = -1;
         }
-        if (now - nextRebalanceAt >= 0) {
+        // While etcd is full, no gateway could claim the slot, so its nodes' heartbeats would fail.
+        if (now - nextRebalanceAt >= 0 && !etcd.isFull()) {
             IntStream.range(0, slots.size())
                     .filter(slot -> token(slot) != 0 && assignment.shouldRebalance(slot))
                     .findFirst()

@@ -1,5 +1,6 @@
 package io.rollcall.server.registry.advice;
 
+import com.google.common.collect.Comparators;
 import io.rollcall.protocol.NodeState;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
@@ -168,7 +169,7 @@ public record ClusterIssues(
                 severity(),
                 reason.code(),
                 summary + (cluster.hasLostQuorum() ? ", and the cluster has lost its quorum" : ""),
-                earliest(nodes),
+                reason == Reason.NO_HEARTBEATS ? startOfSilence(nodes) : earliest(nodes),
                 consequence(reason, ids.size()),
                 advice.remedy(reason)
                         + (reason == Reason.REPORTED_FAILURE ? warningAboutRestart() : "")
@@ -177,6 +178,18 @@ public record ClusterIssues(
                 (mayPredateRecovery(reason) ? advice.forOutdatedMember() + "; " : "") + lastResort(reason, advice),
                 cited.stream().map(NodeHealth::id).toList(),
                 cited.get(0).message());
+    }
+
+    /** A node's fault can include earlier failures, but the issue speaks of its present silence. */
+    private Instant startOfSilence(List<NodeHealth> nodes) {
+        return nodes.stream()
+                .map(node -> cluster.state()
+                        .node(NodeId.of(node.id()))
+                        .map(listed -> Comparators.max(
+                                node.since(), Comparators.min(lastSeen.apply(listed), listed.statusSince())))
+                        .orElse(node.since()))
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
     }
 
     private NodeAdvice adviceFor(List<Integer> ids) {

@@ -1,6 +1,7 @@
 package io.rollcall.server.registry.liveness;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.collect.Comparators;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Change;
@@ -155,7 +156,9 @@ public final class Leases implements RegistryListener {
         NamespaceLeases owned = namespaces.get(namespace);
         Lease lease = owned == null ? null : owned.byNode().get(node.id());
         if (lease != null && lease.session().equals(node.session())) {
-            return now.minusNanos(lease.heartbeatAge(ticker.read()));
+            Instant renewal = now.minusNanos(lease.heartbeatAge(ticker.read()));
+            // Heartbeats are not stored (D1), so after a restart or a failover, every lease dates from that moment.
+            return node.isLive() ? renewal : Comparators.min(renewal, node.statusSince());
         }
         Optional<Duration> remoteAge = owned == null ? remoteAges.heartbeatAge(namespace, node.id()) : Optional.empty();
         if (remoteAge.isPresent() && node.isLive()) {

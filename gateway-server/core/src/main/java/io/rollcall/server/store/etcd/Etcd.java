@@ -49,6 +49,14 @@ public interface Etcd extends AutoCloseable {
     /** Compacts the key history, discarding values that were superseded before the given revision. */
     void compact(long revision) throws EtcdException;
 
+    /**
+     * Returns whether etcd has refused a write for lack of space, and has stored none since. A running gateway writes
+     * its membership record every few seconds, which keeps the result current. Never blocks.
+     */
+    default boolean isFull() {
+        return false;
+    }
+
     /** Grants a lease with the given TTL and returns the lease's id. When the lease expires, its keys are deleted. */
     long grant(long seconds) throws EtcdException;
 

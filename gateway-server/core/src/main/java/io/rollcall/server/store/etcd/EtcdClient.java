@@ -274,10 +274,7 @@ public final class EtcdClient implements Etcd {
         return response;
     }
 
-    /**
-     * Returns whether etcd has refused a write for lack of space, and has stored none since. A running gateway writes
-     * its membership record every few seconds, which keeps the result current.
-     */
+    @Override
     public boolean isFull() {
         return isFull;
     }

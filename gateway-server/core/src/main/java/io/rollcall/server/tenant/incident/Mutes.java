@@ -2,6 +2,7 @@ package io.rollcall.server.tenant.incident;
 
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.health.ClusterHealth;
+import io.rollcall.server.registry.health.Health;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.StoredRecords;
@@ -65,10 +66,14 @@ public final class Mutes {
     /**
      * Returns whether the cluster needs no attention even if it is degraded or down. The console, the alert rules and
      * {@code rollcall status --check} all use this result. Planned work or a canceled job explains missing nodes and a
-     * missing leader, but never two leaders. Reads only memory, and never blocks.
+     * missing leader, but never two leaders. A throwaway cluster that is down with members on disks is never deleted, so
+     * it needs attention too. Reads only memory, and never blocks.
      */
     public boolean hidesFaults(NamespaceName name, ClusterHealth cluster) {
-        return (active(name).isPresent() || isThrowaway(name)) && !cluster.hasTwoLeaders();
+        boolean isDisposable = isThrowaway(name)
+                && (cluster.health() != Health.DOWN
+                        || cluster.membersWithDisks().isEmpty());
+        return (active(name).isPresent() || isDisposable) && !cluster.hasTwoLeaders();
     }
 
     /**

@@ -168,6 +168,22 @@ class SlotClaimerTest {
     }
 
     @Test
+    void whileEtcdIsFull_noSlotIsHandedOver() throws IOException {
+        Gateway first = new Gateway("a", "a:1");
+        advance(MOMENT);
+        Gateway second = new Gateway("b", "b:1");
+        advance(MOMENT);
+
+        etcd.reportsFull = true;
+        advance(RULES.rebalanceDelay().multipliedBy(2));
+        assertThat(first.owned).hasSize(8);
+
+        etcd.reportsFull = false;
+        advance(RULES.rebalanceDelay());
+        assertThat(second.owned).isNotEmpty();
+    }
+
+    @Test
     void aGatewayThatCannotRenewItsLease_stopsCountingItsSlots_withoutAnEventFromEtcd() throws IOException {
         Gateway gateway = new Gateway("a", "a:1");
         gateway.step();

@@ -117,6 +117,14 @@ class LeasesTest {
     }
 
     @Test
+    void lastSeen_ofANodeThatFailedBeforeARestart_isNotLaterThanItsFailure() {
+        Node failed = alpha.state().node(NODE_2).orElseThrow();
+
+        assertThat(leases.lastSeen(ALPHA, failed, failed.statusSince().plusSeconds(100)))
+                .isEqualTo(failed.statusSince());
+    }
+
+    @Test
     void lastSeen_onAStandby_comesFromTheStatusOrTheOwnersReport() {
         Node active = alpha.state().node(NODE_1).orElseThrow();
         Instant now = active.joinedAt().plusSeconds(100);

@@ -19,7 +19,13 @@ public class ReliableEtcd implements Etcd {
     final List<Listener> listeners = new ArrayList<>();
     final List<Long> compactions = new ArrayList<>();
     boolean deniesCompaction;
+    public boolean reportsFull;
     public long now;
+
+    @Override
+    public boolean isFull() {
+        return reportsFull;
+    }
 
     public void advance(Duration time) {
         now += time.toNanos();
