@@ -190,7 +190,7 @@ public final class GatewayFixture implements AutoCloseable {
                 if (nodesHaveDisks) {
                     long epoch = namespace.state().bootstrap().epoch();
                     namespace
-                            .submit(new ReportReady(id, incarnation, epoch, false, true, false, gateway.clock.instant()))
+                            .submit(new ReportReady(id, incarnation, epoch, true, true, false, gateway.clock.instant()))
                             .join();
                 }
                 if (node.isLeader()) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -94,7 +95,7 @@ class MuteTest extends GatewayConsoleTest {
     void aThrowawayClusterWithADisk_needsAttentionWhenItIsDown() throws IOException {
         setup.call("POST", "/namespaces", "{'name': 'ci', 'document': {'delete-when-idle': '1h'}}");
         fixture.nodesHaveDisks = true;
-        fixture.register("ci", 1, List.of(TestNode.failed(1)));
+        fixture.register("ci", 1, List.of(new TestNode(1, TestNode.node(1).details(), NodeRole.JOINING, false, true)));
 
         assertThat(setup.admin.get("/namespaces?show=attention").body()).contains("ns-ci");
     }
