@@ -60,7 +60,7 @@ public final class InputText {
 
     /**
      * Like {@link #trim}, but also removes one pair of quotation marks, as for a token. Programs such as
-     * {@code docker run --env-file} and {@code jq} pass them on as a part of the value.
+     * {@code docker run --env-file} and {@code jq} keep them as a part of the value.
      */
     public static String unquote(String text) {
         String value = trim(text);

@@ -130,7 +130,7 @@ class SetupPagesIT {
         String port = Integer.toString(TestPorts.reserve());
         String run = page.locator("#in-run pre").textContent().replace("8000", port);
         // The script's arguments are the command that starts the packaged program.
-        String script = "cd " + dir + "\n" + enroll.replaceFirst("^rollcall", "\"\\$@\"") + "\n"
+        String script = "cd " + dir + "\n" + enroll.replace(" rollcall enroll", " \"$@\" enroll") + "\n"
                 + run.replace("\nrollcall", "\nexec \"$@\"");
 
         ChildProcess node = ChildProcess.rollcall(List.of("sh", "-ec", script, "sh"), List.of(), Map.of());

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>To serve a watch from a past revision, etcd reads every later version of every key, while it holds the lock that
  * all writes need (etcd issue 22264). It delivers 1,000 revisions, and then reads the rest again. A watch that is more
- * than {@link #MAX_BACKLOG} revisions behind therefore ends instead of resuming, and its listener reads the keys anew.
+ * than {@link #MAX_BACKLOG} revisions behind therefore ends instead of resuming, and its listener reloads the keys.
  *
  * <p>A hung member keeps its connection open but sends nothing. To detect this, the watch sends a progress request
  * four times per second, and fails over if the member does not respond.
