@@ -1,6 +1,5 @@
 package io.rollcall.protocol;
 
-import com.google.protobuf.ByteString;
 import io.rollcall.text.InputText;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -23,14 +22,13 @@ public final class RevocationList {
 
     private final String text;
     private final Set<String> lines;
-    private final ByteString sha256;
+    private final byte[] sha256;
 
     private RevocationList(String text) {
         this.text = text;
         lines = text.lines().map(InputText::trim).collect(Collectors.toUnmodifiableSet());
         try {
-            sha256 = ByteString.copyFrom(
-                    MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+            sha256 = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JDK supports SHA-256", e);
         }
@@ -65,7 +63,7 @@ public final class RevocationList {
     }
 
     /** Returns the hash by which a client tells the gateway which list it has. */
-    public ByteString sha256() {
-        return sha256;
+    public byte[] sha256() {
+        return sha256.clone();
     }
 }

@@ -10,17 +10,24 @@ import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.NodeSession;
 import io.rollcall.client.Stats;
-import io.rollcall.client.internal.credentials.CredentialFile;
 import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.client.internal.enrollment.EnrollmentState;
 import io.rollcall.client.internal.enrollment.RevocationFile;
+import io.rollcall.file.FileErrors;
+import io.rollcall.file.InputLimit;
 import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import io.rollcall.net.LocalMachine;
 import io.rollcall.net.Route;
+import io.rollcall.pem.Pem;
+import io.rollcall.pem.PemException;
+import io.rollcall.text.InputText;
+import java.io.CharConversionException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -116,13 +123,15 @@ final class Diagnostics implements AutoCloseable {
         try {
             // The file may list the certificate chain in any order. Find the client's own certificate, which is the
             // only one that is not a CA certificate.
-            List<X509Certificate> chain = CredentialFile.certificates(file);
+            List<X509Certificate> chain = Pem.certificates(read(file));
             certificate = chain.stream()
                     .filter(it -> it.getBasicConstraints() < 0)
                     .findFirst()
                     .orElse(chain.get(0));
-        } catch (CredentialsException e) {
-            return Finding.failure("certificate", String.valueOf(e.getMessage()));
+        } catch (PemException e) {
+            return Finding.failure("certificate", file + " " + e.getMessage());
+        } catch (IOException e) {
+            return Finding.failure("certificate", "cannot read " + file + ": " + FileErrors.reason(e));
         }
         try {
             new RevocationFile(file.toAbsolutePath().resolveSibling("")).read();
@@ -145,16 +154,28 @@ final class Diagnostics implements AutoCloseable {
                 : Finding.ok("certificate", "valid for another " + Formats.duration(remaining));
     }
 
+    private static byte[] read(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return InputLimit.ofMib(1).read(in);
+        }
+    }
+
     private Finding token() {
         Path file = files.token();
+        String token;
+        try {
+            token = InputText.unquote(InputText.decode(read(file)));
+        } catch (CharConversionException e) {
+            return Finding.failure("token", file + " " + e.getMessage());
+        } catch (IOException e) {
+            return Finding.failure("token", "cannot read " + file + ": " + FileErrors.reason(e));
+        }
         JsonNode claims;
         try {
-            String[] parts = CredentialFile.token(file).split("\\.", -1);
+            String[] parts = token.split("\\.", -1);
             claims = Json.parse(Base64.getUrlDecoder().decode(parts[1]));
         } catch (IOException | IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
             return Finding.failure("token", file + " does not contain a JWT (expected: three parts separated by dots)");
-        } catch (CredentialsException e) {
-            return Finding.failure("token", String.valueOf(e.getMessage()));
         }
         Instant expiresAt = Instant.ofEpochSecond(claims.path("exp").asLong());
         Duration remaining = Duration.between(Instant.now(), expiresAt);

@@ -38,6 +38,7 @@ class ArchitectureTest {
                     "io.rollcall.protocol",
                     "io.rollcall.text",
                     "io.rollcall.tls",
+                    "io.rollcall.yaml", // the reader that the gateway also uses
                     "io.rollcall.cli..",
                     "io.rollcall.process",
                     "picocli..",

@@ -106,7 +106,7 @@ class HelpTest {
             String command = option.command().qualifiedName().replace("rollcall ", "");
             assertThat(option.paramLabel()).isEqualTo("DURATION");
             assertThat(usageError((command + " " + option.longestName() + "=30").split(" ")))
-                    .contains("expected a duration such as");
+                    .contains("expected a duration", "add a unit");
         });
     }
 

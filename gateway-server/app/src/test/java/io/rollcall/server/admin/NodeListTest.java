@@ -90,7 +90,9 @@ class NodeListTest extends GatewayConsoleTest {
         assertThat(listed("")).containsExactly("node/1", "node/9", "node/2", "node/3", "node/10", "reader/prom");
         assertThat(listed("?order=node"))
                 .containsExactly("node/1", "node/2", "node/3", "node/9", "node/10", "reader/prom");
-        assertThat(listed("?order=name")).startsWith("node/1", "node/10").endsWith("node/9");
+        assertThat(listed("?order=name"))
+                .startsWith("node/1", "node/2", "node/3", "node/10")
+                .endsWith("node/9");
         assertThat(listed("?state=offline")).containsExactly("node/2", "node/3", "node/10");
         assertThat(listed("?state=ephemeral")).containsExactly("node/10").isEqualTo(listed("?text=spot00000000"));
         assertThat(listed("?text=HOST-2")).containsExactly("node/2");

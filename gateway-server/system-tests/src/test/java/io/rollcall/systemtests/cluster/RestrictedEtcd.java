@@ -16,10 +16,9 @@ import io.grpc.Status;
 import io.rollcall.etcd.WatchGrpc;
 import io.rollcall.etcd.WatchRequest;
 import io.rollcall.server.testing.EtcdProcess;
+import io.rollcall.systemtests.harness.AnyCall;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,22 +42,6 @@ final class RestrictedEtcd implements AutoCloseable {
     private final ManagedChannel etcd;
     private final Server server;
 
-    private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
-        @Override
-        public InputStream stream(byte[] value) {
-            return new ByteArrayInputStream(value);
-        }
-
-        @Override
-        public byte[] parse(InputStream stream) {
-            try {
-                return stream.readAllBytes();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-    }
-
     RestrictedEtcd(EtcdProcess member) throws IOException {
         denied.addAll(List.of("Status", "Compact"));
         etcd = Grpc.newChannelBuilder(member.endpoints(), InsecureChannelCredentials.create())
@@ -67,7 +50,7 @@ final class RestrictedEtcd implements AutoCloseable {
                 .fallbackHandlerRegistry(new HandlerRegistry() {
                     @Override
                     public ServerMethodDefinition<?, ?> lookupMethod(String name, String authority) {
-                        var method = MethodDescriptor.newBuilder(new Bytes(), new Bytes())
+                        var method = MethodDescriptor.newBuilder(AnyCall.BYTES, AnyCall.BYTES)
                                 .setFullMethodName(name)
                                 .setType(MethodDescriptor.MethodType.UNKNOWN)
                                 .build();

@@ -239,9 +239,9 @@ class RolloutIT {
         admin.revoke(namespace, IdentityName.node(2));
         String list = "key " + stolen + "\nnode 2\n";
         Map<ByteString, Optional<String>> answers = Map.of(
-                RevocationList.EMPTY.sha256(),
+                ByteString.copyFrom(RevocationList.EMPTY.sha256()),
                 Optional.of(list),
-                RevocationList.parse(list).sha256(),
+                ByteString.copyFrom(RevocationList.parse(list).sha256()),
                 Optional.empty(),
                 ByteString.EMPTY,
                 Optional.empty());

@@ -42,7 +42,7 @@ public record RevocationFile(Path directory) {
     /** Returns the hash for an update check. If the file is unreadable, the hash makes the gateway send its list. */
     ByteString sha256() {
         try {
-            return read().sha256();
+            return ByteString.copyFrom(read().sha256());
         } catch (CredentialsException e) {
             log.warn("Fetching the list of revoked keys again: {}", e.getMessage());
             return MATCHES_NO_LIST;
@@ -72,7 +72,7 @@ public record RevocationFile(Path directory) {
 
     /** Replaces the list atomically and durably, unless it is unchanged. */
     void store(String text) {
-        if (!RevocationList.parse(text).sha256().equals(sha256())) {
+        if (!ByteString.copyFrom(RevocationList.parse(text).sha256()).equals(sha256())) {
             new EnrollmentWriter(directory).replaceFile(NAME, text);
         }
     }

@@ -125,10 +125,11 @@ public final class SeenRevision {
         }
         Path embedded = file.resolveSibling(SqliteStore.FILE);
         if (Files.exists(embedded)) {
+            String dataDir = ShellWords.quote(String.valueOf(file.getParent()));
             throw new IOException(
                     "etcd has no registry under " + prefix + ", but this gateway has one in " + embedded
                             + "; copy that registry to etcd with 'rollcall-gateway backup --data-dir "
-                            + ShellWords.quote(String.valueOf(file.getParent()))
+                            + dataDir
                             + " FILE' and 'rollcall-gateway restore'. To start with an empty registry, move the file to another directory");
         }
     }

@@ -115,7 +115,7 @@ public final class Rollout {
         return state.namespaces()
                 .find(caller.namespace().value())
                 .flatMap(namespace -> revocations(namespace)
-                        .filter(list -> !sha256.isEmpty() && !sha256.equals(list.sha256()))
+                        .filter(list -> !sha256.isEmpty() && !sha256.equals(ByteString.copyFrom(list.sha256())))
                         .filter(list -> limits.maySendRevocations(namespace.ref(), caller)))
                 .map(RevocationList::text);
     }
