@@ -57,11 +57,11 @@ public final class StartupRetry {
     }
 
     private void awaitStore(Exception firstFailure) throws IOException {
-        report(firstFailure);
         StartupProbes probes = new StartupProbes(
                 config, () -> upgradeStep.isEmpty() ? "not ready" : "not ready: waiting for older gateways to stop");
         try (probes;
                 StoreAvailability store = new StoreAvailability(config, ticker)) {
+            report(firstFailure); // Whoever reads this line can rely on the probes.
             while (true) {
                 pause();
                 try {
