@@ -85,7 +85,7 @@ public final class FormSubmissions {
         }
         String redirect = ctx.res().getHeader(Header.LOCATION);
         if (ctx.status().isClientError()) {
-            submitted.invalidate(key); // The form was refused, so a repeat is its first chance to act.
+            submitted.invalidate(key); // The form was refused, so the user may submit it again.
         } else if (redirect != null) {
             submitted.put(key, redirect.replaceFirst("#.*", "")); // A fragment would repeat a message of success.
         }
