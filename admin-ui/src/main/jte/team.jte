@@ -1,5 +1,6 @@
 @import io.rollcall.server.admin.team.TeamPages
 @import io.rollcall.server.admin.web.Formats
+@import io.rollcall.server.tenant.change.Creator
 @import java.util.Map
 @param TeamPages.Model model
 !{var team = model.team();}
@@ -50,6 +51,24 @@
     @endif
 </section>
 @endif
+@if(!model.creations().isEmpty())
+<section class="card" aria-labelledby="h-creations" data-testid="creations">
+    <h2 id="h-creations">Latest creations</h2>
+    <table class="table stack">
+        <thead><tr><th scope="col">Name</th><th scope="col">Kind</th><th scope="col">Created by</th><th scope="col">Time</th></tr></thead>
+        <tbody>
+        @for(var creation : model.creations())
+            <tr>
+                <th scope="row" class="wrap">${creation.name()}</th>
+                <td data-label="Kind">${creation.kind()}</td>
+                <td data-label="Created by" class="wrap">${creation.by()}</td>
+                <td data-label="Time" class="num">${Formats.timestamp(creation.at())}</td>
+            </tr>
+        @endfor
+        </tbody>
+    </table>
+</section>
+@endif
 @if(!model.deletions().isEmpty() || !model.deleted().isEmpty())
 <section class="card" aria-labelledby="h-deletions" data-testid="deletions">
     <h2 id="h-deletions">Latest deletions</h2>
@@ -67,7 +86,7 @@
         @for(var deletion : model.deletions())
             <tr>
                 <th scope="row" class="wrap">${deletion.namespace()}</th>
-                <td data-label="Deleted by" class="wrap">@if(deletion.displayName() == null)${deletion.by()}@else${deletion.displayName()} (${deletion.by()})@endif@if(deletion.tokenCreator() != null), a token created by ${deletion.tokenCreator()}@endif</td>
+                <td data-label="Deleted by" class="wrap">${Creator.label(deletion.by(), deletion.displayName())}@if(deletion.tokenCreator() != null), a token created by ${deletion.tokenCreator()}@endif</td>
                 <td data-label="Time" class="num">${Formats.timestamp(deletion.at())}</td>
             </tr>
         @endfor

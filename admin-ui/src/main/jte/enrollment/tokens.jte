@@ -28,7 +28,7 @@
 <td data-label="Enrolls" class="wrap">${token.options().describe()}</td>
 <td data-label="Uses" class="num nowrap"><a id="nodes-${token.id()}" href="/namespaces/${model.name()}?text=${token.id()}" title="Show the enrolled nodes">${Formats.number(token.uses())} of ${Formats.number(token.options().maxUses())}</a></td>
 <td data-label="Expiry">@template.part.when(time = token.expiresAt(), now = model.now())</td>
-<td data-label="Created by" class="wrap">${token.createdBy().name()}</td>
+<td data-label="Created by" class="wrap">${token.createdBy().label()}</td>
 <td class="row-actions">@if(model.mayAdminister() && state == State.USABLE)<a class="button copy" id="revoke-${token.id()}" href="${EnrollmentLinks.revoke(token)}">Revoke…<span class="sr"> join token ${token.id()}</span></a>@endif</td>
         </tr>
         @endfor

@@ -4,6 +4,13 @@
 !{var summary = model.summary();}
 <div class="column">
     @if(model.enrollment().isPresent())@template.enrollment.namespace(model = model.enrollment().get())@endif
+    @if(model.enrollment().isPresent())
+    !{var issuance = model.enrollment().get().namespace().issuance();}
+    <section class="card" aria-labelledby="h-creation">
+        <h2 id="h-creation">Creation</h2>
+        <p class="small">${issuance.creatorLabel()} created the namespace at ${Formats.timestamp(issuance.createdAt())}.</p>
+    </section>
+    @endif
     <section class="card" aria-labelledby="h-recovery">
         <h2 id="h-recovery">Recovery</h2>
         <p class="small">The cluster is in @template.part.word(word = "epoch", id = "epoch", content = @`epoch ${Formats.number(summary.epoch())}`). Reset it to start a new one. Clear the leader if a wrong @template.part.word(word = "term", id = "term", content = @`term`) blocks the real leader's reports.</p>

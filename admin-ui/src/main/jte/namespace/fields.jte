@@ -7,7 +7,7 @@
 <%-- All fields but the bootstrap policy, which each form places itself. --%>
 !{var quotas = form.keys().stream().filter(key -> key.isQuota()).toList();}
 @for(var key : form.keys())
-    @if(key.parts().isEmpty() && !key.isQuota() && !key.equals(NamespaceKey.BOOTSTRAP_POLICY))@template.namespace.setting(form = form, key = key)@endif
+    @if(key.parts().isEmpty() && !key.isQuota() && !key.equals(NamespaceKey.BOOTSTRAP_POLICY))@template.namespace.setting(form = form, key = key, isNew = isNew)@endif
 @endfor
 @for(var key : form.keys())
     @if(!key.parts().isEmpty())

@@ -2,7 +2,7 @@
 @import io.rollcall.server.base.config.NamespaceKey
 @param NamespaceForm form
 !{var key = NamespaceKey.BOOTSTRAP_POLICY;}
-!{var selected = form.value(key).isEmpty() ? form.defaultText(key) : form.value(key);}
+!{var selected = form.value(key).isEmpty() ? form.placeholder(key) : form.value(key);}
 <fieldset class="choice" disabled="${!form.editable().test(key)}">
     <legend>Bootstrap policy <code>bootstrap-policy</code></legend>
     <label class="confirm"><input type="radio" name="bootstrap-policy" value="once" checked="${selected.equals("once")}" aria-describedby="once-hint"> <span>Cluster with disks <code>once</code></span></label>

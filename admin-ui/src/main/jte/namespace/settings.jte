@@ -3,7 +3,7 @@
 !{var form = model.form();}
 <section class="card" id="settings-form" aria-labelledby="h-settings">
     <h2 id="h-settings">Settings</h2>
-    @if(form.refusal().isEmpty())<p id="saved" role="status">The settings were saved.</p>@else<p class="refusal" role="alert">${form.refusal()}</p>@endif
+    @if(form.refusal().isEmpty())<p id="saved" role="status">The settings were saved.${model.delay()}</p>@else<p class="refusal" role="alert">${form.refusal()}</p>@endif
     @if(model.obstacle().isEmpty())
     <p class="small">An empty field selects the default. A field is disabled if your role does not allow you to change it.</p>
     @else

@@ -16,7 +16,7 @@
         <tr data-token="${token.qualifiedName()}">
             <th scope="row" class="wrap">${token.name()}
                 @if(!owner.isPerson())
-                    <span class="small">${owner.displayName()}, created by ${token.createdBy().name()}</span>
+                    <span class="small">${owner.displayName()}, created by ${token.createdBy().label()}</span>
                 @elseif(!owner.name().equals(model.user().user()))
                     <span class="small">${owner.displayName()}@if(!owner.displayName().equals(owner.name())) (${owner.name()})@endif</span>
                 @endif

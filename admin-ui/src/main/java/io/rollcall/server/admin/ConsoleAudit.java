@@ -1,5 +1,7 @@
 package io.rollcall.server.admin;
 
+import com.google.common.base.Strings;
+import com.google.common.collect.Comparators;
 import com.google.common.primitives.Ints;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
@@ -11,17 +13,18 @@ import io.rollcall.server.store.audit.AuditRateLimiter;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes console sign-ins and user actions to the audit log. Thread-safe. Only {@link #recordAction} may block or
- * throw.
- *
- * <p>In all methods, {@code user} is the name of an existing user, or empty. An unknown user name is not recorded,
- * because it may be a password typed into the wrong field. {@code address} is the client's IP address, taken from the
- * socket and never from a header.
+ * Writes console sign-ins and user actions to the audit log. Thread-safe. Only {@link #recordAction} throws, and only
+ * it and the methods of its result block.
  */
 public record ConsoleAudit(Audit audit, Clock clock) {
+    /** How far after an action's record its outcome is looked for. Timeouts end every action long before that. */
+    public static final Duration MAX_RUN_TIME = Duration.ofMinutes(5);
+
     private static final AuditRateLimiter.Budget REFUSAL_BUDGET = new AuditRateLimiter.Budget(10, 10);
 
     /**
@@ -30,6 +33,20 @@ public record ConsoleAudit(Audit audit, Clock clock) {
      */
     private static final AuditRateLimiter.Budget USER_BUDGET =
             new AuditRateLimiter.Budget(30, 1.0 / 60, Duration.ofMinutes(1));
+
+    /**
+     * The sender of a request.
+     *
+     * @param user the name of an existing user, or empty. An unknown user name is not recorded, because it may be a
+     *     password typed into the wrong field.
+     * @param displayName the readable name of an OIDC user, whose {@code user} is an opaque ID, or else null
+     * @param address the client's IP address, taken from the socket and never from a header
+     */
+    public record Sender(String user, @Nullable String displayName, String address) {
+        public Sender(String user, String address) {
+            this(user, null, address);
+        }
+    }
 
     /**
      * An action that a console user requests.
@@ -51,6 +68,9 @@ public record ConsoleAudit(Audit audit, Clock clock) {
             @Nullable String team) {
         /** A change of the user's own password. */
         public static final UserAction CHANGE_PASSWORD = new UserAction("change-password", "");
+
+        /** The name of the action that creates a namespace. */
+        public static final String CREATE_NAMESPACE = "create-namespace";
 
         /** Creates a gateway-wide action, which does not belong to any namespace. */
         public UserAction(String name, String details) {
@@ -95,57 +115,99 @@ public record ConsoleAudit(Audit audit, Clock clock) {
         FORBIDDEN,
         /** The user has repeated the action too often. */
         TOO_MANY_ACTIONS,
-        /** The action was permitted and written to the audit log, but its execution then failed. */
+        /** The action was permitted and written to the audit log, but its execution then failed, or was not confirmed. */
         FAILED
     }
 
-    public void signedIn(String user, String address) {
-        enqueueAccepted(user, event(Kind.SIGN_IN, user, address));
+    /** Why an action has {@linkplain RefusalReason#FAILED failed}. The constant names are written to the audit log. */
+    public enum FailureCause {
+        /** The gateway refused the change, and the record's message says why. */
+        REFUSED,
+        /** The change was not confirmed, and may have been applied. */
+        OUTCOME_UNKNOWN,
+        /** The action ended with an unexpected exception, which the gateway has logged. */
+        INTERNAL_ERROR
     }
 
-    /**
-     * Records a sign-in through OIDC. The record includes the user's display name, because {@code user} contains the
-     * OIDC subject, which is usually an opaque ID.
-     */
-    public void signedInWithOidc(String user, String displayName, String address) {
-        enqueueAccepted(user, event(Kind.SIGN_IN, user, address).with("display_name", displayName));
+    public void signedIn(Sender sender) {
+        enqueueAccepted(sender, Kind.SIGN_IN);
     }
 
-    public void signInRefused(String user, String address, RefusalReason reason) {
+    public void signInRefused(Sender sender, RefusalReason reason) {
         if (audit.limiter().tryAcquire(Kind.SIGN_IN, null, reason.name(), REFUSAL_BUDGET)) {
-            audit.trail().enqueue(event(Kind.SIGN_IN, user, address).refused(reason.name()));
+            audit.trail().enqueue(event(Kind.SIGN_IN, null, sender).refused(reason.name()));
         }
     }
 
-    public void signedOut(String user, String address) {
-        enqueueAccepted(user, event(Kind.SIGN_OUT, user, address));
+    public void signedOut(Sender sender) {
+        enqueueAccepted(sender, Kind.SIGN_OUT);
     }
 
     /**
-     * Records an action. The caller may execute the action only after this method returns.
+     * Records an action. The caller may execute the action only after this method returns, and must then close the
+     * result.
      *
      * @throws IOException if the action could not be recorded; it must then not be executed
      */
-    public void recordAction(String user, String address, UserAction action) throws IOException {
-        audit.trail().record(permitted(user, address, action).accepted());
+    public RunningAction recordAction(Sender sender, UserAction action) throws IOException {
+        return new RunningAction(sender, action);
     }
 
-    /** Records that an action was refused or failed. */
-    public void actionRefused(String user, String address, UserAction action, RefusalReason reason) {
-        AuditRateLimiter.Budget budget = user.isEmpty() ? REFUSAL_BUDGET : USER_BUDGET;
-        if (reason == RefusalReason.FAILED) {
-            // The audit log already shows this action as accepted, and would be misleading without a record of the
-            // failure. That record therefore bypasses the rate limit for audit records. It cannot flood the log,
-            // because the console limits the rate of the actions themselves.
-            audit.trail().enqueue(permitted(user, address, action).refused(reason.name()));
-        } else if (audit.limiter()
-                .tryAcquire(
-                        Kind.CONSOLE_ACTION,
-                        namespace(action),
-                        reason.name(),
-                        caller(CallerNames.principal(user)),
-                        budget)) {
-            audit.trail().enqueue(event(user, address, action).refused(reason.name()));
+    /**
+     * An action that has been recorded, and is being executed. The console lists it once it is closed. Unless a further
+     * record with the same {@code action_id} reports another outcome by then, it has succeeded. Not thread-safe.
+     */
+    public final class RunningAction implements AutoCloseable {
+        private final String id = UUID.randomUUID().toString();
+        private final Instant start = clock.instant();
+        private final Sender sender;
+        private final UserAction action;
+        private final Runnable end;
+
+        private RunningAction(Sender sender, UserAction action) throws IOException {
+            this.sender = sender;
+            this.action = action;
+            this.end = audit.trail()
+                    .recordAction(
+                            id, permitted(sender, action).with("action_id", id).accepted());
+        }
+
+        /** @param message the explanation that the user has received */
+        public void failed(FailureCause cause, String message) {
+            recordOutcome(permitted(sender, action)
+                    .refused(RefusalReason.FAILED.name())
+                    .with("cause", cause.name())
+                    .with("message", message));
+        }
+
+        /** Begins the history of the namespace that this action has created. */
+        public void created(NamespaceName namespace) {
+            // Only their times order the records of different namespaces, and the outcome must follow its action.
+            Instant time = Comparators.max(clock.instant(), start.plusMillis(1));
+            recordOutcome(describe(event(time, Kind.NAMESPACE_CREATED, namespace, sender), action));
+        }
+
+        /** The log is misleading without the outcome, so no rate limit applies. The actions themselves have one. */
+        private void recordOutcome(AuditEvent outcome) {
+            try {
+                audit.trail().record(outcome.with("action_id", id));
+            } catch (IOException e) {
+                audit.trail().enqueue(outcome); // The trail has raised an alarm, and writes the queue when it can.
+            }
+        }
+
+        @Override
+        public void close() {
+            end.run();
+        }
+    }
+
+    /** Records that an action was not permitted. */
+    public void actionRefused(Sender sender, UserAction action, RefusalReason reason) {
+        AuditRateLimiter.Budget budget = sender.user().isEmpty() ? REFUSAL_BUDGET : USER_BUDGET;
+        String principal = caller(CallerNames.principal(sender.user()));
+        if (audit.limiter().tryAcquire(Kind.CONSOLE_ACTION, namespace(action), reason.name(), principal, budget)) {
+            audit.trail().enqueue(event(sender, action).refused(reason.name()));
         }
     }
 
@@ -157,8 +219,8 @@ public record ConsoleAudit(Audit audit, Clock clock) {
      * <p>The records of refused requests never go into these two chains. The log drops old records to limit its size,
      * so any user could otherwise erase those chains' history by sending many requests that are refused.
      */
-    private AuditEvent permitted(String user, String address, UserAction action) {
-        AuditEvent event = event(user, address, action);
+    private AuditEvent permitted(Sender sender, UserAction action) {
+        AuditEvent event = event(sender, action);
         if (AccountChange.includes(action.name())) {
             return event.inAccounts();
         }
@@ -166,9 +228,9 @@ public record ConsoleAudit(Audit audit, Clock clock) {
         return team == null || namespace(action) != null ? event : event.inTeam(team);
     }
 
-    private void enqueueAccepted(String user, AuditEvent event) {
-        if (audit.limiter().tryAcquire(event.kind(), null, "ACCEPTED", caller(user), USER_BUDGET)) {
-            audit.trail().enqueue(event.accepted());
+    private void enqueueAccepted(Sender sender, Kind kind) {
+        if (audit.limiter().tryAcquire(kind, null, "ACCEPTED", caller(sender.user()), USER_BUDGET)) {
+            audit.trail().enqueue(event(kind, null, sender).accepted());
         }
     }
 
@@ -176,10 +238,12 @@ public record ConsoleAudit(Audit audit, Clock clock) {
         return user.isEmpty() ? "" : "console/" + user;
     }
 
-    private AuditEvent event(String user, String address, UserAction action) {
-        AuditEvent event = event(Kind.CONSOLE_ACTION, namespace(action), user, address)
-                .with("method", action.name())
-                .with("details", action.details());
+    private AuditEvent event(Sender sender, UserAction action) {
+        return describe(event(Kind.CONSOLE_ACTION, namespace(action), sender), action);
+    }
+
+    private static AuditEvent describe(AuditEvent event, UserAction action) {
+        event.with("method", action.name()).with("details", action.details());
         Integer node = Ints.tryParse(action.node());
         return node == null ? event : event.with("node", node);
     }
@@ -188,14 +252,15 @@ public record ConsoleAudit(Audit audit, Clock clock) {
         return NamespaceName.parse(action.namespace()).orElse(null);
     }
 
-    private AuditEvent event(Kind kind, String user, String address) {
-        return event(kind, null, user, address);
+    private AuditEvent event(Kind kind, @Nullable NamespaceName namespace, Sender sender) {
+        return event(clock.instant(), kind, namespace, sender);
     }
 
-    private AuditEvent event(Kind kind, @Nullable NamespaceName namespace, String user, String address) {
-        return AuditEvent.of(clock.instant(), kind)
+    private static AuditEvent event(Instant time, Kind kind, @Nullable NamespaceName namespace, Sender sender) {
+        return AuditEvent.of(time, kind)
                 .in(namespace)
-                .with("caller", caller(user))
-                .with("from", address);
+                .with("caller", caller(sender.user()))
+                .with("from", sender.address())
+                .with("display_name", Strings.nullToEmpty(sender.displayName()));
     }
 }

@@ -178,11 +178,11 @@ final class StatusCommand extends EitherPortCommand.OnCluster {
         return ExitCode.OK;
     }
 
-    /** Returns the query for the kinds of events that the console lists by default. */
+    /** Returns the query for the kinds of events that the console lists by default. JSON has every record. */
     private String eventsPath(int size) {
         return "/audit?kind=activity&namespace="
                 + NamespacedCommand.segment(namespace().orElseThrow()) + (node == null ? "" : "&node=" + node)
-                + "&size=" + size;
+                + "&size=" + size + (output.isJson() ? "" : "&view=history");
     }
 
     private int listIncidents(Duration period) {

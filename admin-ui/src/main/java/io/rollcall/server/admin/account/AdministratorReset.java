@@ -5,7 +5,9 @@ import static io.rollcall.server.admin.account.FirstAdministrator.USER;
 
 import io.rollcall.server.admin.AccountChange;
 import io.rollcall.server.admin.ConsoleAudit;
-import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
+import io.rollcall.server.admin.ConsoleAudit.FailureCause;
+import io.rollcall.server.admin.ConsoleAudit.RunningAction;
+import io.rollcall.server.admin.ConsoleAudit.Sender;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import java.io.IOException;
 import java.util.Optional;
@@ -65,11 +67,16 @@ public final class AdministratorReset {
         if (!OneTimePassword.isHash(hash)) {
             return Optional.of("the request is damaged; run the command again");
         }
-        try {
-            audit.recordAction(REQUESTER, "", ACTION);
+        try (RunningAction running = audit.recordAction(new Sender(REQUESTER, ""), ACTION)) {
+            Optional<String> failure = store(hash);
+            failure.ifPresent(message -> running.failed(FailureCause.OUTCOME_UNKNOWN, message));
+            return failure;
         } catch (IOException e) {
             return Optional.of("the audit log cannot be written: " + e.getMessage());
         }
+    }
+
+    private Optional<String> store(String hash) {
         try {
             Optional<Account> admin = accounts.find(USER);
             if (admin.isPresent()) {
@@ -79,7 +86,6 @@ public final class AdministratorReset {
             }
             return Optional.empty();
         } catch (IOException e) {
-            audit.actionRefused(REQUESTER, "", ACTION, RefusalReason.FAILED);
             return Optional.of("the store did not confirm the change (" + e.getMessage() + "); run the command again");
         }
     }

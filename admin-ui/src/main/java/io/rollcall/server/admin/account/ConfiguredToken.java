@@ -2,7 +2,9 @@ package io.rollcall.server.admin.account;
 
 import io.rollcall.server.admin.AccountChange;
 import io.rollcall.server.admin.ConsoleAudit;
-import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
+import io.rollcall.server.admin.ConsoleAudit.FailureCause;
+import io.rollcall.server.admin.ConsoleAudit.RunningAction;
+import io.rollcall.server.admin.ConsoleAudit.Sender;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.store.records.WriteConflictException;
@@ -51,18 +53,22 @@ public final class ConfiguredToken {
         RoleBindings access = FirstAdministrator.FULL_ACCESS;
         UserAction action = AccountChange.CREATE_API_TOKEN.action(name + ": " + access.describe() + " for "
                 + LIFETIME.toDays() + " days, replacing any earlier configured token");
-        audit.recordAction(CREATOR, "", action);
-        try {
-            tokens.importToken(
-                    fingerprint,
-                    new ApiToken(name, TokenOwner.GATEWAY, access, new Creator(CREATOR), now, now.plus(LIFETIME)));
-            log.info("Imported the API token {}, which is valid for {} days", name, LIFETIME.toDays());
-        } catch (IOException e) {
-            audit.actionRefused(CREATOR, "", action, RefusalReason.FAILED);
-            if (!(e instanceof WriteConflictException) || !tokens.wasImported(fingerprint)) {
-                throw e;
+        try (RunningAction running = audit.recordAction(new Sender(CREATOR, ""), action)) {
+            try {
+                tokens.importToken(
+                        fingerprint,
+                        new ApiToken(name, TokenOwner.GATEWAY, access, new Creator(CREATOR), now, now.plus(LIFETIME)));
+                log.info("Imported the API token {}, which is valid for {} days", name, LIFETIME.toDays());
+            } catch (IOException e) {
+                boolean isConflict = e instanceof WriteConflictException;
+                running.failed(
+                        isConflict ? FailureCause.REFUSED : FailureCause.OUTCOME_UNKNOWN,
+                        String.valueOf(e.getMessage()));
+                if (!isConflict || !tokens.wasImported(fingerprint)) {
+                    throw e;
+                }
+                log.info("Another gateway has just imported the API token {}", name);
             }
-            log.info("Another gateway has just imported the API token {}", name);
         }
     }
 }

@@ -10,6 +10,7 @@ import io.rollcall.server.admin.CallerNames;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.AuditedActions;
 import io.rollcall.server.store.records.RecordStore.Change;
+import io.rollcall.server.tenant.change.Creator;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +67,12 @@ public record OidcUsers(SignIns signIns, Creations creations, AuditedActions act
         // A user who signs out itself invalidates its own write conditions with the first step.
         boolean isSelf = user.equals(CallerNames.principal(viewer.name()));
         List<Change> conditions = isSelf ? List.of() : viewer.administrator().conditions();
-        actions.execute(ctx, AccountChange.SIGN_OUT_USER.action(user), () -> {
+        String label = list(viewer).stream()
+                .filter(entry -> entry.user().equals(user))
+                .map(entry -> Creator.label(user, entry.displayName()))
+                .findAny()
+                .orElse(user);
+        actions.execute(ctx, AccountChange.SIGN_OUT_USER.action(label), () -> {
             // A session or a token that another gateway has just created must not be missed. The sessions go first,
             // because a token can be created only from a session.
             requireCaughtUp(viewer);

@@ -63,7 +63,7 @@ public record TokenOwner(Type type, String name, String version, String displayN
     }
 
     /** Returns whether the viewer may see and revoke this owner's tokens. */
-    boolean isManagedBy(Viewer viewer) {
+    public boolean isManagedBy(Viewer viewer) {
         return viewer.access().canManageAccounts()
                 || (isPerson() && name.equals(viewer.name()))
                 || (type == Type.TEAM && viewer.access().allowsInTeam(Role.ADMINISTRATOR, version));

@@ -64,18 +64,17 @@ public record AccountPage(
      * account. Returns an error message, or empty if the password is correct.
      */
     private Optional<String> checkCurrentPassword(Context ctx, BrowserSession session) {
-        String address = ctx.req().getRemoteAddr();
         // Limit the password attempts per session. An attacker with a stolen session could bypass a limit per IP
         // address by using many addresses. The same attacker could exhaust a limit per account, and thereby prevent the
         // real user from changing the password.
         Optional<Duration> wait = failures.attempt(session.id());
         if (wait.isPresent()) {
-            audit.actionRefused(session.user(), address, UserAction.CHANGE_PASSWORD, RefusalReason.TOO_MANY_ATTEMPTS);
+            audit.actionRefused(session.asSender(ctx), UserAction.CHANGE_PASSWORD, RefusalReason.TOO_MANY_ATTEMPTS);
             return Optional.of("Too many wrong passwords. Try again in " + Formats.duration(wait.get()) + ".");
         }
         String current = Objects.requireNonNullElse(ctx.formParam("password"), "");
         if (accounts.verify(session.user(), current, true).isEmpty()) {
-            audit.actionRefused(session.user(), address, UserAction.CHANGE_PASSWORD, RefusalReason.WRONG_PASSWORD);
+            audit.actionRefused(session.asSender(ctx), UserAction.CHANGE_PASSWORD, RefusalReason.WRONG_PASSWORD);
             return Optional.of("The current password is wrong.");
         }
         failures.refund(session.id(), 1);
@@ -133,7 +132,7 @@ public record AccountPage(
     private void store(Context ctx, BrowserSession session, NewPassword newPassword) {
         Account changed = actions.execute(
                 ctx,
-                session.user(),
+                session.asSender(ctx),
                 UserAction.CHANGE_PASSWORD,
                 () -> accounts.choosePassword(session.user(), session.version(), newPassword.text()));
         sessions.begin(changed).ifPresent(cookie -> SessionCookie.set(ctx, cookie, changed));

@@ -9,6 +9,7 @@ import io.rollcall.server.access.https.ClientNetwork;
 import io.rollcall.server.access.https.Problem;
 import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
+import io.rollcall.server.admin.ConsoleAudit.Sender;
 import io.rollcall.server.admin.account.ApiToken;
 import io.rollcall.server.admin.account.ApiTokens;
 import io.rollcall.server.admin.viewer.AdminFacade;
@@ -98,10 +99,10 @@ public final class ApiTokenAuthenticator {
         String address = ctx.req().getRemoteAddr();
         Optional<Duration> wait = failures.attempt(ClientNetwork.of(address));
         if (wait.isEmpty()) {
-            audit.signInRefused("", address, RefusalReason.UNKNOWN_TOKEN);
+            audit.signInRefused(new Sender("", address), RefusalReason.UNKNOWN_TOKEN);
             return HttpStatus.UNAUTHORIZED;
         }
-        audit.signInRefused("", address, RefusalReason.TOO_MANY_ATTEMPTS);
+        audit.signInRefused(new Sender("", address), RefusalReason.TOO_MANY_ATTEMPTS);
         ctx.header("Retry-After", Long.toString(FailureCounter.seconds(wait.get())));
         return HttpStatus.TOO_MANY_REQUESTS;
     }

@@ -11,6 +11,7 @@ import io.rollcall.server.access.https.BearerHeader;
 import io.rollcall.server.access.https.Problem;
 import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
+import io.rollcall.server.admin.ConsoleAudit.Sender;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.account.ApiTokens;
 import io.rollcall.server.admin.viewer.AdminFacade;
@@ -78,7 +79,7 @@ public record AuthFilter(
                     "A change through the API requires an API token. Send it in the header 'Authorization: Bearer TOKEN'.");
         }
         if (unsafe && !isSameOrigin(ctx)) {
-            auditRefusal(ctx, "", RefusalReason.CROSS_ORIGIN);
+            auditRefusal(ctx, new Sender("", ctx.req().getRemoteAddr()), RefusalReason.CROSS_ORIGIN);
             throw new ForbiddenResponse("Request refused: changes must be submitted from the console's own pages.");
         }
         Optional<BrowserSession> session = isBackgroundRequest(ctx) ? sessions.peek(cookie) : sessions.use(cookie);
@@ -91,7 +92,7 @@ public record AuthFilter(
         } else if (unsafe
                 && !ctx.path().equals(SIGN_OUT)
                 && !Secrets.isEqual(session.get().csrf(), ctx.formParam("csrf"))) {
-            auditRefusal(ctx, session.get().user(), RefusalReason.CSRF_TOKEN_MISMATCH);
+            auditRefusal(ctx, session.get().asSender(ctx), RefusalReason.CSRF_TOKEN_MISMATCH);
             throw new ForbiddenResponse(
                     "This form is not valid for your current sign-in session. Reload the page and try again.");
         } else if (session.get().isPasswordDue() && !ONE_TIME_PASSWORD_PATHS.contains(ctx.path())) {
@@ -116,9 +117,9 @@ public record AuthFilter(
         }
     }
 
-    private void auditRefusal(Context ctx, String user, RefusalReason reason) {
+    private void auditRefusal(Context ctx, Sender sender, RefusalReason reason) {
         UserAction action = new UserAction(ctx.method() + " " + ctx.path(), "");
-        audit.actionRefused(user, ctx.req().getRemoteAddr(), action, reason);
+        audit.actionRefused(sender, action, reason);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.rollcall.server.admin.auth;
 
 import io.javalin.http.Context;
 import io.rollcall.server.access.https.limits.Requester;
+import io.rollcall.server.admin.ConsoleAudit.Sender;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.base.identity.Tenants;
 import java.util.Objects;
@@ -55,6 +56,11 @@ public record BrowserSession(
     /** Returns whether the user signs in with a console password instead of through the OIDC provider. */
     boolean hasPassword() {
         return !user.startsWith(Sessions.OIDC_USER_PREFIX);
+    }
+
+    /** Returns this session's user as the sender of a request, for the audit log. */
+    Sender asSender(Context ctx) {
+        return new Sender(user, hasPassword() ? null : displayName(), ctx.req().getRemoteAddr());
     }
 
     /** Returns the name to show to the user. Only {@link #user} identifies the user. */

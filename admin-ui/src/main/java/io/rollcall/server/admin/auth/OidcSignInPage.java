@@ -7,6 +7,7 @@ import io.javalin.http.HttpStatus;
 import io.rollcall.server.access.https.ClientNetwork;
 import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
+import io.rollcall.server.admin.ConsoleAudit.Sender;
 import io.rollcall.server.admin.auth.oidc.GroupRoles;
 import io.rollcall.server.admin.auth.oidc.OidcClient;
 import io.rollcall.server.admin.auth.oidc.OidcClient.RedirectUris;
@@ -108,7 +109,7 @@ public final class OidcSignInPage {
     private void handleCallback(Context ctx) {
         Optional<SignInAttempt> attempt = attempts.find(ctx);
         if (attempt.isEmpty()) {
-            audit.signInRefused("", ctx.req().getRemoteAddr(), RefusalReason.OIDC_REFUSED);
+            audit.signInRefused(new Sender("", ctx.req().getRemoteAddr()), RefusalReason.OIDC_REFUSED);
             refuse(
                     ctx.status(HttpStatus.BAD_REQUEST),
                     "/",
@@ -135,7 +136,7 @@ public final class OidcSignInPage {
                             name,
                             user.displayName(),
                             user.groups().diagnosis());
-            audit.signInRefused(name, address, RefusalReason.NO_ROLE);
+            audit.signInRefused(new Sender(name, user.displayName(), address), RefusalReason.NO_ROLE);
             refuse(
                     ctx.status(HttpStatus.FORBIDDEN),
                     attempt.next(),
@@ -145,7 +146,7 @@ public final class OidcSignInPage {
         limiter.signedIn(network(ctx));
         SessionCookie.set(ctx, sessions.begin(user, access.get(), attempt.browser()));
         log.info("{} (\"{}\") signed in to the console from {}", name, user.displayName(), address);
-        audit.signedInWithOidc(name, user.displayName(), address);
+        audit.signedIn(new Sender(name, user.displayName(), address));
         ctx.redirect(attempt.next(), HttpStatus.SEE_OTHER);
     }
 
@@ -170,7 +171,7 @@ public final class OidcSignInPage {
             if (limiter.tryAcquire(network(ctx))) {
                 step.run();
             } else {
-                audit.signInRefused("", address, RefusalReason.TOO_MANY_ATTEMPTS);
+                audit.signInRefused(new Sender("", address), RefusalReason.TOO_MANY_ATTEMPTS);
                 ctx.header("Retry-After", "1");
                 refuse(
                         ctx.status(HttpStatus.TOO_MANY_REQUESTS),
@@ -185,7 +186,7 @@ public final class OidcSignInPage {
                             settings.issuer(),
                             address,
                             e.getMessage());
-            audit.signInRefused("", address, RefusalReason.OIDC_REFUSED);
+            audit.signInRefused(new Sender("", address), RefusalReason.OIDC_REFUSED);
             refuse(
                     ctx.status(HttpStatus.UNAUTHORIZED),
                     next,

@@ -6,6 +6,7 @@ import io.javalin.http.HttpStatus;
 import io.rollcall.server.access.https.ClientNetwork;
 import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
+import io.rollcall.server.admin.ConsoleAudit.Sender;
 import io.rollcall.server.admin.account.Account;
 import io.rollcall.server.admin.account.Accounts;
 import io.rollcall.server.admin.account.PasswordHasher;
@@ -65,7 +66,7 @@ public record SignInPage(
                 && accounts.find(user).filter(accounts::isPasswordExpired).isEmpty();
         Optional<Duration> wait = hasOneTimePassword ? Optional.empty() : limiter.attempt(client);
         if (wait.isPresent()) {
-            audit.signInRefused(nameForAudit(user), address, RefusalReason.TOO_MANY_ATTEMPTS);
+            audit.signInRefused(new Sender(nameForAudit(user), address), RefusalReason.TOO_MANY_ATTEMPTS);
             long seconds = FailureCounter.seconds(wait.get());
             ctx.status(HttpStatus.TOO_MANY_REQUESTS).header("Retry-After", Long.toString(seconds));
             String delay = Formats.duration(Duration.ofSeconds(seconds));
@@ -83,13 +84,13 @@ public record SignInPage(
             if (!hasOneTimePassword) {
                 limiter.refund(client);
             }
-            audit.signInRefused(nameForAudit(user), address, RefusalReason.TOO_BUSY);
+            audit.signInRefused(new Sender(nameForAudit(user), address), RefusalReason.TOO_BUSY);
             ctx.status(HttpStatus.SERVICE_UNAVAILABLE).header("Retry-After", "5");
             show(ctx, next, user, "Too many sign-ins are in progress. Try again in a few seconds.");
             return;
         }
         if (account.filter(accounts::isPasswordExpired).isPresent()) {
-            audit.signInRefused(user, address, RefusalReason.PASSWORD_EXPIRED);
+            audit.signInRefused(new Sender(user, address), RefusalReason.PASSWORD_EXPIRED);
             show(ctx.status(HttpStatus.UNAUTHORIZED), next, user, PASSWORD_EXPIRED);
             return;
         }
@@ -98,7 +99,7 @@ public record SignInPage(
             log.atWarn()
                     .addKeyValue("reason", RefusalReason.WRONG_PASSWORD)
                     .log("Refused a console sign-in from {}: wrong user name or password", address);
-            audit.signInRefused(nameForAudit(user), address, RefusalReason.WRONG_PASSWORD);
+            audit.signInRefused(new Sender(nameForAudit(user), address), RefusalReason.WRONG_PASSWORD);
             show(ctx.status(HttpStatus.UNAUTHORIZED), next, user, "Account name or password is wrong.");
             return;
         }
@@ -106,7 +107,7 @@ public record SignInPage(
         sessions.peek(SessionCookie.read(ctx)).ifPresent(sessions::end);
         SessionCookie.set(ctx, cookie.get(), account.get());
         log.info("{} signed in to the console from {}", user, address);
-        audit.signedIn(user, address);
+        audit.signedIn(new Sender(user, address));
         ctx.redirect(
                 account.get().hasOneTimePassword() ? NextPage.withNext(AccountPage.PASSWORD_PATH, next) : next,
                 HttpStatus.SEE_OTHER);
@@ -115,7 +116,7 @@ public record SignInPage(
     private void signOut(Context ctx) {
         BrowserSession session = BrowserSession.of(ctx);
         sessions.end(session);
-        audit.signedOut(session.user(), ctx.req().getRemoteAddr());
+        audit.signedOut(session.asSender(ctx));
         SessionCookie.clear(ctx);
         // Show a link to the OIDC provider's sign-out page instead of redirecting to it, because the user may want to
         // stay signed in to other applications. The browser would also block the redirect: it would follow a form

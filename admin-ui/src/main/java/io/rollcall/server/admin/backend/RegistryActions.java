@@ -67,15 +67,15 @@ public record RegistryActions(
                 throw new ChangeRefusedException(refused.refusal().name(), String.valueOf(refused.getMessage()));
             }
             if (e.getCause() instanceof TimeoutException) {
-                throw ChangeRefusedException.withMessage("outcome_unknown", TIMEOUT_MESSAGE);
+                throw ChangeRefusedException.withMessage(ChangeRefusedException.OUTCOME_UNKNOWN, TIMEOUT_MESSAGE);
             }
             throw new IllegalStateException(e.getCause());
         } catch (TimeoutException e) {
-            throw ChangeRefusedException.withMessage("outcome_unknown", TIMEOUT_MESSAGE);
+            throw ChangeRefusedException.withMessage(ChangeRefusedException.OUTCOME_UNKNOWN, TIMEOUT_MESSAGE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw ChangeRefusedException.withMessage(
-                    "outcome_unknown",
+                    ChangeRefusedException.OUTCOME_UNKNOWN,
                     "The gateway is shutting down. After it restarts, check whether the change was applied.");
         }
     }

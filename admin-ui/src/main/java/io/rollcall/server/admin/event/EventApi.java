@@ -5,6 +5,7 @@ import io.javalin.http.BadRequestResponse;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventPage;
 import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.EventView;
 import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.Parameters;
@@ -14,7 +15,7 @@ import java.util.List;
 
 /**
  * Serves {@code /api/v1/audit}, which accepts the same filters as the Events page, and {@code /api/v1/audit/{event}}.
- * Unlike the page, it lists all kinds by default and does not combine repeated events, so that a program misses no
+ * Unlike the page, it lists every record by default and does not combine repeated events, so that a program misses no
  * event.
  */
 public final class EventApi {
@@ -26,7 +27,8 @@ public final class EventApi {
     public void register(RoutesConfig routes) {
         routes.get("/api/v1/audit", ctx -> {
             EventFacade log = Viewer.of(ctx).facade().events();
-            EventQuery query = EventRequests.query(ctx, EventKind.ALL, MAX_EVENTS, MAX_EVENTS);
+            EventQuery query = EventRequests.query(ctx, EventKind.ALL, MAX_EVENTS, MAX_EVENTS)
+                    .as(new Parameters(ctx).enumValue("view", EventView.class).orElse(EventView.RECORDS));
             if (query.period().isReversed()) {
                 throw new BadRequestResponse("to: " + query.period().to().orElseThrow()
                         + " (expected: a time that is not earlier than from)");
@@ -63,6 +65,7 @@ public final class EventApi {
                 .put("cause", event.cause())
                 .put("message", event.message())
                 .put("remedy", event.remedy())
+                .put("action_id", event.actionId())
                 .put("nodes", event.nodes())
                 .put("origin", Parameters.enumValue(event.origin()));
     }

@@ -56,7 +56,8 @@ public final class EventFacade {
         EventQuery changes = EventQuery.newest(MAX_EPOCH_CHANGES)
                 .inNamespace(query.namespace().orElseThrow())
                 .ofKind(EventKind.CHANGE)
-                .olderThan(query.end());
+                .olderThan(query.end())
+                .as(query.view());
         EventQuery visible = access.canViewAll()
                 ? changes
                 : changes.within(access.namespaces().keySet());

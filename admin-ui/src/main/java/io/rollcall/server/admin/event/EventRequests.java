@@ -4,10 +4,12 @@ import com.google.common.collect.ImmutableBiMap;
 import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
+import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.admin.view.EventId;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventPeriod;
 import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.EventView;
 import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.Parameters;
@@ -52,7 +54,8 @@ final class EventRequests {
                 parameters.text("text"),
                 new EventPeriod(parameters.instant("from"), parameters.instant("to")),
                 before(parameters.text("before")),
-                parameters.number("size", defaultSize, 1, maxSize));
+                parameters.number("size", defaultSize, 1, maxSize),
+                EventView.RECORDS);
     }
 
     private static Optional<EventId> before(String text) {
@@ -74,6 +77,22 @@ final class EventRequests {
                 .flatMap(id -> find(log, id))
                 .orElseThrow(() -> new NotFoundResponse(
                         "This event is not in this gateway's audit log. Retention may have deleted it."));
+    }
+
+    /** Like {@link #event}, but returns the later record of an action's outcome if there is one. */
+    static GatewayEvent outcome(Context ctx) {
+        GatewayEvent event = event(ctx);
+        if (event.actionId().isEmpty() || !event.reason().isEmpty()) {
+            return event;
+        }
+        EventQuery sameAction = EventQuery.newest(1)
+                .inNamespace(event.id().namespace())
+                .ofKind(EventKind.ACTION)
+                .withText(event.actionId())
+                .olderThan(new EventId("", event.id().number() + ConsoleAudit.MAX_RUN_TIME.toMillis() * 1_000));
+        return Viewer.of(ctx).facade().events().find(sameAction).events().stream()
+                .findFirst()
+                .orElse(event);
     }
 
     private static Optional<GatewayEvent> find(EventFacade log, EventId id) {

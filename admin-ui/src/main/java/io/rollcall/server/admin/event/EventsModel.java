@@ -6,7 +6,9 @@ import io.rollcall.server.admin.view.EventPeriod;
 import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.FoldedEvents;
 import io.rollcall.server.admin.view.GatewayEvent;
+import io.rollcall.server.admin.web.ApiEquivalent;
 import io.rollcall.server.admin.web.Formats;
+import io.rollcall.server.admin.web.Parameters;
 import io.rollcall.server.admin.web.QueryString;
 import java.time.Instant;
 import java.util.List;
@@ -76,9 +78,9 @@ public record EventsModel(
         return page.since().filter(since -> query.period().from().stream().allMatch(since::isAfter));
     }
 
-    /** Returns the URL query string that selects the current page of events. */
-    public String queryString() {
-        return queryString(kind(), query.period(), query.before());
+    ApiEquivalent api() {
+        return new ApiEquivalent("/api/v1/audit" + queryString(kind(), query.period(), query.before()) + "&view="
+                + Parameters.enumValue(query.view()));
     }
 
     public String newestQueryString() {

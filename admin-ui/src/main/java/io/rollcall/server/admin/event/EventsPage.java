@@ -3,6 +3,7 @@ package io.rollcall.server.admin.event;
 import io.javalin.config.RoutesConfig;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.EventView;
 import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.AdminFacade;
@@ -25,7 +26,7 @@ public record EventsPage(Pages pages, Clock clock) {
     public void register(RoutesConfig routes) {
         routes.get("/events", ctx -> {
             EventQuery query = EventRequests.query(ctx, EventKind.ACTIVITY, PAGE_SIZE, MAX_PAGE_SIZE);
-            pages.renderLive(ctx, () -> listView(Viewer.of(ctx).facade(), query));
+            pages.renderLive(ctx, () -> listView(Viewer.of(ctx).facade(), query.as(EventView.OUTCOMES)));
         });
         routes.get("/namespaces/{name}/events", ctx -> {
             EventQuery query = EventRequests.query(ctx, EventKind.ACTIVITY, PAGE_SIZE, MAX_PAGE_SIZE);
@@ -33,7 +34,7 @@ public record EventsPage(Pages pages, Clock clock) {
         });
         routes.get(
                 "/events/{event}",
-                ctx -> pages.renderLive(ctx, () -> detailView(Viewer.of(ctx).facade(), EventRequests.event(ctx))));
+                ctx -> pages.renderLive(ctx, () -> detailView(Viewer.of(ctx).facade(), EventRequests.outcome(ctx))));
     }
 
     private View listView(AdminFacade facade, EventQuery query) {
@@ -44,20 +45,20 @@ public record EventsPage(Pages pages, Clock clock) {
                 facade.events().auditHead(),
                 false,
                 facade.gateways().dataDirArgument());
-        ApiEquivalent api = new ApiEquivalent("/api/v1/audit" + model.queryString());
+        ApiEquivalent api = model.api();
         return View.ofAll(namespaces, "Events", "events", api, new Part("page", "events.jte", model));
     }
 
     private static View tabView(Viewer viewer, String name, EventQuery filter) {
         NamespaceSummary summary = viewer.summary(name);
-        EventQuery query = filter.inNamespace(name);
+        EventQuery query = filter.inNamespace(name).as(EventView.HISTORY);
         EventsModel model = new EventsModel(
                 query,
                 viewer.facade().events().foldedWithEpochs(query),
                 Optional.empty(),
                 true,
                 viewer.facade().gateways().dataDirArgument());
-        ApiEquivalent api = new ApiEquivalent("/api/v1/audit" + model.queryString());
+        ApiEquivalent api = model.api();
         return NamespaceTabs.view(viewer, summary, "Events", api, new Part("page", "events.jte", model));
     }
 

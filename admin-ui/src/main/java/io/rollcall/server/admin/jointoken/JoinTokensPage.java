@@ -82,7 +82,7 @@ public record JoinTokensPage(Pages pages, Clock clock) {
                         token.id(),
                         options.description(),
                         options.describe(),
-                        token.createdBy().name())
+                        token.createdBy().label())
                 .toLowerCase(Locale.ROOT);
     }
 }

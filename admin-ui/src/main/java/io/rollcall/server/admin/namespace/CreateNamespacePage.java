@@ -93,6 +93,7 @@ public record CreateNamespacePage(Pages pages, AuditedActions actions) {
                 key -> true,
                 NamespaceForm.submitted(ctx, NamespaceSettings.NONE),
                 viewer.facade().namespaces().defaults(NamespaceKind.MANAGED),
+                viewer.facade().namespaces().derivedTimeouts(NamespaceKind.MANAGED),
                 List.of(),
                 refusal);
         List<String> teams = isCentral ? List.of() : viewer.access().teamsWith(Role.ADMINISTRATOR);

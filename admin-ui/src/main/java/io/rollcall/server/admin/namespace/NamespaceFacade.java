@@ -37,6 +37,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +68,11 @@ public final class NamespaceFacade {
     /** See {@link NamespaceEditor#defaults}. */
     public NamespaceSettings defaults(NamespaceKind kind) {
         return backend.tenants().editor().defaults(kind);
+    }
+
+    /** See {@link NamespaceEditor#derivedTimeouts}. */
+    public Set<NamespaceKey<?>> derivedTimeouts(NamespaceKind kind) {
+        return backend.tenants().editor().derivedTimeouts(kind);
     }
 
     /** See {@link NamespaceEditor#effectiveSettings}. */

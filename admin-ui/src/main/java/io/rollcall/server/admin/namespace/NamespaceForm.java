@@ -16,6 +16,7 @@ import io.rollcall.server.tenant.change.ChangeRefusedException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -26,6 +27,7 @@ import java.util.function.Predicate;
  * @param keys the keys to show
  * @param editable the keys that the user may change
  * @param values the text of the fields, in the shape of a document
+ * @param derived the timeouts whose default depends on the other timeout
  * @param quotas the namespace's usage of its quotas; empty for a new namespace
  * @param refusal the error message for a refused submission, or empty
  */
@@ -34,6 +36,7 @@ public record NamespaceForm(
         Predicate<NamespaceKey<?>> editable,
         JsonNode values,
         NamespaceSettings defaults,
+        Set<NamespaceKey<?>> derived,
         List<QuotaReport> quotas,
         String refusal) {
 
@@ -45,7 +48,23 @@ public record NamespaceForm(
         return values.path(key.name()).path(part.name()).asText();
     }
 
-    public String defaultText(NamespaceKey<?> key) {
+    /** Returns the value that an empty field stands for, which for the two timeouts may depend on the other one. */
+    public String placeholder(NamespaceKey<?> key) {
+        return derived.contains(key) ? "automatic" : defaultText(key);
+    }
+
+    /** Explains what an empty field stands for. See {@link NamespaceSettings#withInitialTimeouts}. */
+    public String defaultHint(NamespaceKey<?> key) {
+        if (!derived.contains(key)) {
+            return "Default: " + defaultText(key) + ".";
+        }
+        return "If both timeouts are empty, it is " + defaultText(key) + ". If only this one is, it is "
+                + (key.equals(NamespaceKey.NODE_TIMEOUT)
+                        ? "six intervals, but at least 30s."
+                        : "a sixth of the timeout, from 1s to 5s.");
+    }
+
+    private String defaultText(NamespaceKey<?> key) {
         return defaults.find(key).isPresent() ? defaults.text(key) : "not set";
     }
 

@@ -65,7 +65,7 @@ final class NamespaceOperations {
     private static UserAction action(NamespaceChange change, boolean isNew, String details) {
         String name = change.document().name().value();
         return new UserAction(
-                isNew ? "create-namespace" : "configure-namespace",
+                isNew ? UserAction.CREATE_NAMESPACE : "configure-namespace",
                 name,
                 name + (details.isEmpty() ? "" : ": " + details));
     }

@@ -6,6 +6,7 @@ import io.rollcall.server.admin.node.NodeSelection;
 import io.rollcall.server.admin.node.NodeTableQuery;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.EventView;
 import io.rollcall.server.admin.view.GatewayView;
 import io.rollcall.server.admin.view.NamespaceDetail;
 import io.rollcall.server.admin.viewer.AdminFacade;
@@ -54,7 +55,10 @@ public record NamespacePage(Pages pages, Clock clock) {
                 NodeSelection.of(facade.nodes().rows(detail), query),
                 facade.namespaces().quotas(name),
                 facade.events()
-                        .folded(EventQuery.newest(MAX_CHANGES).inNamespace(name).ofKinds(EventKind.ACTIVITY)),
+                        .folded(EventQuery.newest(MAX_CHANGES)
+                                .inNamespace(name)
+                                .ofKinds(EventKind.ACTIVITY)
+                                .as(EventView.HISTORY)),
                 FleetMap.of(
                         RingDiagram.fits(detail.summary().cluster()) ? List.of() : List.of(detail.summary()), charts),
                 facade.incidents().of(name, Instant.MIN, MAX_PERIODS).orElseThrow(() -> viewer.notServed(name)),

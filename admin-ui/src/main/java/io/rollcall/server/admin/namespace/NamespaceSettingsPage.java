@@ -18,16 +18,23 @@ import io.rollcall.server.admin.web.Pages;
 import io.rollcall.server.admin.web.Part;
 import io.rollcall.server.admin.web.View;
 import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
+import io.rollcall.text.Durations;
 import java.time.Clock;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.Optional;
 
 /** Serves a namespace's Settings tab, whose form has one field for each setting. */
 public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock clock) {
     private static final String PATH = "/namespaces/{name}/settings";
 
-    /** @param obstacle explains why nobody can use the form, or is empty */
-    public record Model(NamespaceForm form, String version, String csrf, String obstacle) {}
+    /**
+     * @param obstacle explains why nobody can use the form, or is empty
+     * @param delay explains that running nodes still have a longer timeout than the saved one (T1), or is empty
+     */
+    public record Model(NamespaceForm form, String version, String csrf, String obstacle, String delay) {}
 
     /** The model of the cards beside the form. Unlike the form, they are refreshed while the page is open. */
     public record Cards(NamespaceSummary summary, Optional<AuthoritiesModel> enrollment, boolean mayReset) {}
@@ -78,6 +85,7 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
                 key -> !isImported && !key.isFixed() && namespaces.maySet(namespace, key),
                 namespace.settings().toJson().setAll(NamespaceForm.submitted(ctx, namespace.settings())),
                 namespaces.defaults(namespace.kind()),
+                namespaces.derivedTimeouts(namespace.kind()),
                 namespaces.quotas(namespace.name()),
                 refusal);
         String obstacle = isImported
@@ -85,8 +93,26 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
                         + namespaces.howToChangeImported() + "."
                 : "";
         Model model = new Model(
-                form, version(namespace), PageUser.of(ctx).orElseThrow().csrf(), obstacle);
+                form, version(namespace), PageUser.of(ctx).orElseThrow().csrf(), obstacle, delay(viewer, namespace));
         pages.renderLive(ctx, () -> view(viewer, namespace.name()), "namespace/settings.jte", model);
+    }
+
+    private static String delay(Viewer viewer, NamespaceRecord namespace) {
+        Duration saved = viewer.facade()
+                .namespaces()
+                .defaults(namespace.kind())
+                .withAll(namespace.settings())
+                .get(NamespaceKey.NODE_TIMEOUT);
+        return viewer.facade().namespace(namespace.name()).stream()
+                .flatMap(detail -> detail.nodes().stream())
+                .filter(node -> node.status() != NodeStatus.FAILED)
+                .map(node -> Duration.ofMillis(node.entry().timing().timeoutMillis()))
+                .max(Comparator.naturalOrder())
+                .filter(longest -> longest.compareTo(saved) > 0)
+                .map(longest -> " The node timeout of " + Durations.format(saved) + " applies to new nodes at once."
+                        + " Running nodes keep theirs for up to " + Durations.format(longest) + " more, and legacy"
+                        + " clients never get less than the gateway's own timeout.")
+                .orElse("");
     }
 
     private View view(Viewer viewer, String name) {

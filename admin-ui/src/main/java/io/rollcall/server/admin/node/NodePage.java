@@ -7,6 +7,7 @@ import io.rollcall.server.admin.view.Diagnosis;
 import io.rollcall.server.admin.view.Diagnosis.Problem;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.EventView;
 import io.rollcall.server.admin.view.FoldedEvents;
 import io.rollcall.server.admin.view.NodeReport;
 import io.rollcall.server.admin.view.NodeRow;
@@ -51,8 +52,10 @@ public record NodePage(Pages pages, boolean isClustered, Clock clock) {
 
     private View view(Viewer viewer, String namespace, int id) {
         AdminFacade facade = viewer.facade();
-        EventQuery nodeEvents =
-                EventQuery.newest(MAX_EVENTS).inNamespace(namespace).aboutNode(id);
+        EventQuery nodeEvents = EventQuery.newest(MAX_EVENTS)
+                .inNamespace(namespace)
+                .aboutNode(id)
+                .as(EventView.HISTORY);
         FoldedEvents events = facade.events().foldedWithEpochs(nodeEvents.ofKinds(EventKind.ACTIVITY));
         Optional<NodeReport> report = facade.nodes().report(namespace, id);
         Optional<ManagedNamespace> managed = facade.managed(namespace);

@@ -25,11 +25,14 @@ public record BlockPages(ActionPage page) {
         routes.get("/certificates/block", ctx -> {
             Parameters parameters = new Parameters(ctx);
             ActionForm form = blockForm(parameters.text(MEMBER), parameters.text(SERIAL));
-            if (Viewer.of(ctx).access().isAdministrator()) {
+            if (!Viewer.of(ctx).facade().security().blockable().isEmpty()) {
                 page.show(ctx, form);
             } else {
                 page.showObstacle(
-                        ctx, form, "This action requires the administrator role in the certificate's namespace.");
+                        ctx,
+                        form,
+                        "This action requires the administrator role in a namespace with an external CA. In a managed"
+                                + " namespace, revoke the identity on the Nodes tab instead.");
             }
         });
         routes.post("/certificates/block", this::block);

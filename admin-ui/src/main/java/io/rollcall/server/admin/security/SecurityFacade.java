@@ -8,6 +8,7 @@ import io.rollcall.server.admin.viewer.Actor;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.base.config.NamespaceKind;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.WriteConflictException;
@@ -15,10 +16,13 @@ import io.rollcall.server.tenant.blocklist.CertificateBlock;
 import io.rollcall.server.tenant.blocklist.CertificateBlocklist;
 import io.rollcall.server.tenant.blocklist.MemberCertificate;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
+import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -84,6 +88,15 @@ public final class SecurityFacade {
         return blocklist().all().stream()
                 .filter(block -> access.canView(block.certificate().namespace()))
                 .toList();
+    }
+
+    /** Returns the namespaces in which the user can block certificates: those with an external CA. */
+    public Set<String> blockable() {
+        return backend.tenants().namespaces().all().stream()
+                .filter(namespace -> namespace.kind() == NamespaceKind.EXTERNAL)
+                .map(NamespaceRecord::name)
+                .filter(name -> access.allows(Role.ADMINISTRATOR, name))
+                .collect(Collectors.toSet());
     }
 
     /**

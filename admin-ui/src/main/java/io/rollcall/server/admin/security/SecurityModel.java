@@ -7,7 +7,6 @@ import io.rollcall.server.admin.view.CertificateValidity;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.GatewayEvent;
-import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.tenant.blocklist.CertificateBlock;
@@ -16,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The model of the Security page.
@@ -23,6 +23,7 @@ import java.util.Optional;
  * @param credentials the certificates of the gateway and of the CAs, ordered by expiry time
  * @param blocks the blocked certificates, most recently blocked first
  * @param access the signed-in user's roles
+ * @param blockable the namespaces in which the user can block certificates
  * @param reloads the reloads of configuration, certificate and key files, newest first
  * @param backup the last backup, or empty if the user may not see it
  * @param now the time of rendering
@@ -31,6 +32,7 @@ public record SecurityModel(
         List<CertificateValidity> credentials,
         List<CertificateBlock> blocks,
         RoleBindings access,
+        Set<String> blockable,
         List<GatewayEvent> reloads,
         List<RefusedCallers> refused,
         Optional<BackupView> backup,
@@ -53,6 +55,7 @@ public record SecurityModel(
                 credentials,
                 blocks,
                 viewer.access(),
+                viewer.facade().security().blockable(),
                 reloads,
                 refused,
                 viewer.facade().gateways().backup(),
@@ -72,19 +75,19 @@ public record SecurityModel(
 
     /** Returns whether the signed-in user may block certificates in at least one namespace. */
     public boolean mayBlock() {
-        return access.isAdministrator();
+        return !blockable.isEmpty();
     }
 
     /**
      * Returns whether to show a "Block certificate" link for a refused caller. The caller's certificate must have been
-     * verified and must not be blocked yet. In addition, the signed-in user must be an administrator of the caller's
-     * namespace.
+     * verified and must not be blocked yet.
      */
     public boolean mayBlock(GatewayEvent refused) {
         return refused.caller().startsWith("spiffe://")
                 && !refused.certificate().isEmpty()
                 && !refused.isCallerUnverified()
-                && access.allows(Role.ADMINISTRATOR, refused.namespace())
+                && blockable.contains(refused.namespace())
+                && !refused.isOfDeletedNamespace()
                 && blocks.stream()
                         .map(CertificateBlock::certificate)
                         .noneMatch(blocked -> blocked.serial().equals(refused.certificate())

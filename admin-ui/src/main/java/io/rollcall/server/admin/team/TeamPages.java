@@ -2,6 +2,7 @@ package io.rollcall.server.admin.team;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.primitives.Ints;
@@ -25,15 +26,19 @@ import io.rollcall.server.tenant.change.ChangeRefusedException;
 import io.rollcall.server.tenant.deletion.NamespaceDeletion;
 import io.rollcall.server.tenant.team.Team;
 import io.rollcall.text.ActionWarnings;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /** Serves {@code /teams}, each team's page, and the forms that create, configure and delete a team. */
 public record TeamPages(TeamOperations operations, ActionPage page) {
     private static final String MAXIMUM = "max_namespaces";
+    private static final int MAX_CREATIONS = 10;
 
     /** @param refusal the error message for a refused submission, or empty */
     public record Form(String name, String maximum, boolean adopt, String csrf, String refusal) {}
@@ -48,6 +53,9 @@ public record TeamPages(TeamOperations operations, ActionPage page) {
 
     public record ListModel(List<Row> rows, boolean mayManage, Form form) {}
 
+    /** A namespace or an API token of a team, with its creator. */
+    public record Creation(String kind, String name, String by, Instant at) {}
+
     /**
      * The model of a team's page.
      *
@@ -60,6 +68,7 @@ public record TeamPages(TeamOperations operations, ActionPage page) {
             int namespaces,
             NamespacesModel clusters,
             Optional<List<RoleHolders.RoleHolder>> roles,
+            List<Creation> creations,
             List<NamespaceDeletion.Entry> deletions,
             String deleted,
             boolean mayManage,
@@ -152,11 +161,30 @@ public record TeamPages(TeamOperations operations, ActionPage page) {
                 teams.namespaces(team).size(),
                 NamespacesModel.of("/teams/" + team.name(), query, clusters(facade, team), facade),
                 operations.roleHolders().visibleTo(Viewer.of(ctx), team),
+                latestCreations(Viewer.of(ctx), team),
                 teams.deletions(team, deleted),
                 deleted,
                 Viewer.isGlobalAdministrator(ctx),
                 form(ctx, team.maxNamespaces(), refusal));
         page.pages().renderStatic(ctx, "Team " + team.name(), "teams", "team.jte", model);
+    }
+
+    private List<Creation> latestCreations(Viewer viewer, Team team) {
+        Stream<Creation> namespaces = viewer.facade().teams().namespaces(team).stream()
+                .flatMap(name -> viewer.facade().managed(name).stream())
+                .map(namespace -> new Creation(
+                        "namespace",
+                        namespace.name(),
+                        namespace.issuance().creatorLabel(),
+                        namespace.issuance().createdAt()));
+        Stream<Creation> tokens = operations.roleHolders().tokens().all().stream()
+                .filter(token ->
+                        token.owner().isManagedBy(viewer) && !token.owner().isPerson())
+                .filter(token -> token.access().roleInTeam(team.id()).isPresent())
+                .map(token -> new Creation(
+                        "API token", token.userName(), token.createdBy().label(), token.createdAt()));
+        return Stream.concat(namespaces, tokens)
+                .collect(Comparators.greatest(MAX_CREATIONS, Comparator.comparing(Creation::at)));
     }
 
     private static Form form(Context ctx, int maximum, String refusal) {

@@ -31,7 +31,8 @@ public record EventQuery(
         String text,
         EventPeriod period,
         Optional<EventId> before,
-        int limit) {
+        int limit,
+        EventView view) {
 
     /** Returns the query for the newest events of all kinds. */
     public static EventQuery newest(int limit) {
@@ -44,7 +45,8 @@ public record EventQuery(
                 "",
                 EventPeriod.ALWAYS,
                 Optional.empty(),
-                limit);
+                limit,
+                EventView.RECORDS);
     }
 
     /**
@@ -53,11 +55,11 @@ public record EventQuery(
      */
     public EventQuery within(Set<String> namespaces) {
         return new EventQuery(
-                Optional.of(Set.copyOf(namespaces)), namespace, kinds, node, reason, text, period, before, limit);
+                Optional.of(Set.copyOf(namespaces)), namespace, kinds, node, reason, text, period, before, limit, view);
     }
 
     public EventQuery inNamespace(String name) {
-        return new EventQuery(visible, Optional.of(name), kinds, node, reason, text, period, before, limit);
+        return new EventQuery(visible, Optional.of(name), kinds, node, reason, text, period, before, limit, view);
     }
 
     public EventQuery ofKind(EventKind eventKind) {
@@ -65,19 +67,38 @@ public record EventQuery(
     }
 
     public EventQuery ofKinds(Set<EventKind> eventKinds) {
-        return new EventQuery(visible, namespace, eventKinds, node, reason, text, period, before, limit);
+        return new EventQuery(visible, namespace, eventKinds, node, reason, text, period, before, limit, view);
     }
 
     public EventQuery aboutNode(int nodeId) {
-        return new EventQuery(visible, namespace, kinds, OptionalInt.of(nodeId), reason, text, period, before, limit);
+        return new EventQuery(
+                visible, namespace, kinds, OptionalInt.of(nodeId), reason, text, period, before, limit, view);
     }
 
     public EventQuery olderThan(EventId id) {
-        return new EventQuery(visible, namespace, kinds, node, reason, text, period, Optional.of(id), limit);
+        return new EventQuery(visible, namespace, kinds, node, reason, text, period, Optional.of(id), limit, view);
+    }
+
+    public EventQuery withText(String searched) {
+        return new EventQuery(visible, namespace, kinds, node, reason, searched, period, before, limit, view);
+    }
+
+    public EventQuery as(EventView other) {
+        return new EventQuery(visible, namespace, kinds, node, reason, text, period, before, limit, other);
+    }
+
+    /** Returns whether the query may select some events of a kind. */
+    public boolean mayMatch(EventKind kind) {
+        return kinds.contains(kind)
+                || (selectsAllRefusals() && (kind == EventKind.ACTION || kind == EventKind.CONSOLE));
+    }
+
+    private boolean selectsAllRefusals() {
+        return view != EventView.RECORDS && kinds.contains(EventKind.REFUSAL);
     }
 
     EventQuery limitedTo(int maxEvents) {
-        return new EventQuery(visible, namespace, kinds, node, reason, text, period, before, maxEvents);
+        return new EventQuery(visible, namespace, kinds, node, reason, text, period, before, maxEvents, view);
     }
 
     /** Returns the event ID at which the search starts, going back in time. All matching events have lower IDs. */
@@ -99,7 +120,7 @@ public record EventQuery(
                 && event.id().compareTo(end()) < 0
                 && event.id().number() >= period.firstNumber()
                 && (namespace.isEmpty() || namespace.get().equals(event.id().namespace()))
-                && kinds.contains(event.kind())
+                && (kinds.contains(event.kind()) || (mayMatch(event.kind()) && event.isRefused()))
                 && (node.isEmpty() || event.nodes().contains(node.getAsInt()))
                 && (reason.isEmpty() || reason.equals(event.reason()))
                 && (text.isEmpty() || hasText(visible.isEmpty() ? event : event.redacted()));
@@ -108,7 +129,8 @@ public record EventQuery(
     private boolean hasText(GatewayEvent event) {
         Stream<String> request = Stream.of(event.caller(), event.address(), event.certificate(), event.method());
         Stream<String> outcome = Stream.of(event.summary(), event.reason(), event.message());
-        return Streams.concat(request, outcome, event.descriptions().stream())
-                .anyMatch(value -> value.toLowerCase(Locale.ROOT).contains(text.toLowerCase(Locale.ROOT)));
+        return text.equals(event.actionId())
+                || Streams.concat(request, outcome, event.descriptions().stream())
+                        .anyMatch(value -> value.toLowerCase(Locale.ROOT).contains(text.toLowerCase(Locale.ROOT)));
     }
 }

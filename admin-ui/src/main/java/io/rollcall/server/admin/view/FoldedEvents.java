@@ -116,6 +116,7 @@ public record FoldedEvents(List<Row> rows, Optional<EventId> next, Optional<Inst
         return List.of(
                 epoch,
                 event.namespace(),
+                event.isOfDeletedNamespace(),
                 event.summary(),
                 event.nodes(),
                 event.caller(),

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.view;
 
+import io.rollcall.server.admin.ConsoleAudit.FailureCause;
 import io.rollcall.server.registry.advice.Severity;
 import java.time.Instant;
 import java.util.List;
@@ -30,6 +31,8 @@ import java.util.regex.Pattern;
  * @param nodes the IDs of all nodes that the event concerns, in ascending order
  * @param severity how serious the event is, or empty if it is routine
  * @param epoch the epoch of a change to the registry, or empty for any other event
+ * @param actionId the ID that the records of one user action share, or empty
+ * @param isOfDeletedNamespace whether the event's namespace has been deleted. Another one may have its name now.
  */
 public record GatewayEvent(
         EventId id,
@@ -50,7 +53,9 @@ public record GatewayEvent(
         List<Integer> nodes,
         EventOrigin origin,
         Optional<Severity> severity,
-        Optional<EpochMark> epoch) {
+        Optional<EpochMark> epoch,
+        String actionId,
+        boolean isOfDeletedNamespace) {
     private static final Pattern HOST_AND_PORT = Pattern.compile("^(\\[.*]|[^:]*):\\d+$");
 
     /**
@@ -92,7 +97,14 @@ public record GatewayEvent(
                 nodes,
                 origin,
                 severity,
-                epoch);
+                epoch,
+                actionId,
+                isOfDeletedNamespace);
+    }
+
+    /** Returns whether the gateway refused the request. An action whose outcome is unknown was not refused. */
+    public boolean isRefused() {
+        return !reason.isEmpty() && !cause.equals(FailureCause.OUTCOME_UNKNOWN.name());
     }
 
     /** Returns the path of the event's page. */

@@ -42,7 +42,7 @@ public record IncidentReport(List<Period> periods, boolean hasOlder, Instant rec
                     incident.start(),
                     Optional.ofNullable(incident.end()),
                     incident.cause().code(),
-                    incident.cause().summary(),
+                    incident.summary(),
                     Optional.ofNullable(incident.cause().quotation()),
                     Optional.ofNullable(incident.muteReason()));
         }

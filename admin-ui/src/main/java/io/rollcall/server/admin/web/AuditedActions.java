@@ -6,18 +6,25 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.http.ConflictResponse;
 import io.javalin.http.Context;
 import io.javalin.http.ForbiddenResponse;
+import io.javalin.http.HttpResponseException;
 import io.javalin.http.HttpStatus;
 import io.javalin.http.ServiceUnavailableResponse;
 import io.rollcall.server.access.https.limits.LimitExceededException;
 import io.rollcall.server.admin.CallerNames;
 import io.rollcall.server.admin.ConsoleAudit;
+import io.rollcall.server.admin.ConsoleAudit.FailureCause;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
+import io.rollcall.server.admin.ConsoleAudit.RunningAction;
+import io.rollcall.server.admin.ConsoleAudit.Sender;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.viewer.Actor;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.logging.GatewayLog;
+import io.rollcall.server.store.records.StoreFullException;
 import io.rollcall.server.store.records.WriteConflictException;
+import io.rollcall.server.tenant.change.Administrator;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
 import io.rollcall.server.tenant.team.Team;
 import java.io.IOException;
@@ -47,6 +54,12 @@ public final class AuditedActions {
     private static final int MAX_ACTIONS = 100;
 
     private static final Duration WINDOW = Duration.ofMinutes(10);
+
+    private static final String SEE_LOG = "For the cause, read " + GatewayLog.LOCATION + ".";
+    private static final String UNCONFIRMED = "The gateway's store did not confirm the change, but it may have been"
+            + " applied anyway. Check the current state. " + SEE_LOG;
+    private static final String STORE_FULL =
+            "The change was refused, because etcd has no space left. The gateway's alarm has the next step.";
 
     private final ConsoleAudit audit;
     private final LoadingCache<String, AtomicLong> counts;
@@ -85,10 +98,10 @@ public final class AuditedActions {
             // Limit the rate for the whole team as well as for the user. A team can create and delete namespaces, and
             // each deletion leaves a record in the store. With only a limit per user, a team could add users to produce
             // those records faster.
-            limitRate(ctx, viewer.name(), recorded(viewer, operation, reason), "team " + team.id(), "your team has");
+            limitRate(ctx, sender(ctx), recorded(viewer, operation, reason), "team " + team.id(), "your team has");
         }
         UserAction charged = recorded(viewer, operation, reason).chargedTo(team == null ? mainTeam(viewer) : team.id());
-        return execute(ctx, viewer.name(), charged, () -> {
+        return execute(ctx, sender(ctx), charged, operation.action(), () -> {
             // Check the session or API token again, because it may have been revoked while the audit record was being
             // written. A write to the RecordStore is conditional on the user's account or token being unchanged, so it
             // would fail by itself. A change to the registry has no such condition, and would succeed.
@@ -148,7 +161,7 @@ public final class AuditedActions {
     }
 
     private ForbiddenResponse forbidden(Context ctx, UserAction action, String message) {
-        audit.actionRefused(Viewer.of(ctx).name(), ctx.req().getRemoteAddr(), action, RefusalReason.FORBIDDEN);
+        audit.actionRefused(sender(ctx), action, RefusalReason.FORBIDDEN);
         return new ForbiddenResponse(message);
     }
 
@@ -161,7 +174,12 @@ public final class AuditedActions {
     /** Records and executes an action on behalf of the user who sent the request. */
     public <T, E extends Exception> T execute(Context ctx, UserAction userAction, Action<T, E> action) throws E {
         Viewer viewer = Viewer.of(ctx);
-        return execute(ctx, viewer.name(), userAction.chargedTo(mainTeam(viewer)), action);
+        return execute(ctx, sender(ctx), userAction.chargedTo(mainTeam(viewer)), action);
+    }
+
+    private static Sender sender(Context ctx) {
+        Administrator user = Viewer.of(ctx).administrator();
+        return new Sender(user.name(), user.displayName(), ctx.req().getRemoteAddr());
     }
 
     /**
@@ -187,10 +205,15 @@ public final class AuditedActions {
      * @throws ConflictResponse if another request changed the same records first
      * @throws E if the action is refused; the refusal is recorded as well
      */
-    public <T, E extends Exception> T execute(Context ctx, String user, UserAction userAction, Action<T, E> action)
+    public <T, E extends Exception> T execute(Context ctx, Sender sender, UserAction userAction, Action<T, E> action)
             throws E {
-        limitRate(ctx, user, userAction, CallerNames.principal(user), "you have");
-        return recordAndExecute(ctx, user, userAction, action);
+        return execute(ctx, sender, userAction, userAction, action);
+    }
+
+    private <T, E extends Exception> T execute(
+            Context ctx, Sender sender, UserAction recorded, UserAction requested, Action<T, E> action) throws E {
+        limitRate(ctx, sender, recorded, CallerNames.principal(sender.user()), "you have");
+        return recordAndExecute(sender, recorded, requested, action);
     }
 
     /**
@@ -203,44 +226,64 @@ public final class AuditedActions {
         Viewer viewer = Viewer.of(ctx);
         UserAction action = recorded(viewer, operation, reason).chargedTo(mainTeam(viewer));
         return recordAndExecute(
-                ctx, viewer.name(), action, () -> operation.effect().apply(viewer.facade(), actor, reason));
+                sender(ctx), action, action, () -> operation.effect().apply(viewer.facade(), actor, reason));
     }
 
+    /** @param requested the action as it was requested, whose namespace may not exist yet */
     private <T, E extends Exception> T recordAndExecute(
-            Context ctx, String user, UserAction userAction, Action<T, E> action) throws E {
-        String address = ctx.req().getRemoteAddr();
+            Sender sender, UserAction recorded, UserAction requested, Action<T, E> action) throws E {
+        try (RunningAction running = record(sender, recorded)) {
+            try {
+                T result = action.execute();
+                if (requested.name().equals(UserAction.CREATE_NAMESPACE)) {
+                    running.created(new NamespaceName(requested.namespace()));
+                }
+                String details = recorded.details().isEmpty() ? "" : ": " + recorded.details();
+                withFields(log.atInfo(), recorded)
+                        .log("User {} performed {}{}", sender.user(), recorded.name(), details);
+                return result;
+            } catch (WriteConflictException e) {
+                running.failed(FailureCause.REFUSED, WriteConflictException.MESSAGE);
+                throw new ConflictResponse(WriteConflictException.MESSAGE);
+            } catch (StoreFullException e) {
+                running.failed(FailureCause.REFUSED, STORE_FULL);
+                throw new ServiceUnavailableResponse(STORE_FULL);
+            } catch (IOException e) {
+                withFields(log.atError(), recorded)
+                        .setCause(e)
+                        .log("The store did not confirm the action {} of user {}", recorded.name(), sender.user());
+                running.failed(FailureCause.OUTCOME_UNKNOWN, UNCONFIRMED);
+                throw new ServiceUnavailableResponse(UNCONFIRMED);
+            } catch (Exception e) {
+                FailureCause cause = causeOf(e);
+                running.failed(cause, cause == FailureCause.INTERNAL_ERROR ? SEE_LOG : String.valueOf(e.getMessage()));
+                throw e;
+            }
+        }
+    }
+
+    private static FailureCause causeOf(Exception failure) {
+        if (failure instanceof ChangeRefusedException refusal) {
+            return refusal.reason().equals(ChangeRefusedException.OUTCOME_UNKNOWN)
+                    ? FailureCause.OUTCOME_UNKNOWN
+                    : FailureCause.REFUSED;
+        }
+        return failure instanceof HttpResponseException || failure instanceof IllegalArgumentException
+                ? FailureCause.REFUSED
+                : FailureCause.INTERNAL_ERROR;
+    }
+
+    private RunningAction record(Sender sender, UserAction action) {
         try {
-            audit.recordAction(user, address, userAction);
+            return audit.recordAction(sender, action);
         } catch (IOException e) {
-            withFields(log.atError(), userAction)
+            withFields(log.atError(), action)
                     .setCause(e)
                     .log(
                             "User {} could not perform {} because the audit log cannot be written",
-                            user,
-                            userAction.name());
-            throw new ServiceUnavailableResponse("Nothing was changed: the audit log cannot be written."
-                    + " For the cause, read " + GatewayLog.LOCATION + ".");
-        }
-        boolean isDone = false;
-        try {
-            T result = action.execute();
-            isDone = true;
-            String details = userAction.details().isEmpty() ? "" : ": " + userAction.details();
-            withFields(log.atInfo(), userAction).log("User {} performed {}{}", user, userAction.name(), details);
-            return result;
-        } catch (WriteConflictException e) {
-            throw new ConflictResponse(WriteConflictException.MESSAGE);
-        } catch (IOException e) {
-            withFields(log.atError(), userAction)
-                    .setCause(e)
-                    .log("The store did not confirm the action {} of user {}", userAction.name(), user);
-            throw new ServiceUnavailableResponse(
-                    "The gateway's store did not confirm the change, but it may have been applied anyway."
-                            + " Check the current state. For the cause, read " + GatewayLog.LOCATION + ".");
-        } finally {
-            if (!isDone) {
-                audit.actionRefused(user, address, userAction, RefusalReason.FAILED);
-            }
+                            sender.user(),
+                            action.name());
+            throw new ServiceUnavailableResponse("Nothing was changed: the audit log cannot be written. " + SEE_LOG);
         }
     }
 
@@ -249,10 +292,10 @@ public final class AuditedActions {
      *
      * @param party the user or team whose actions are counted
      */
-    private void limitRate(Context ctx, String user, UserAction action, String party, String subject) {
+    private void limitRate(Context ctx, Sender sender, UserAction action, String party, String subject) {
         String key = action.name() + " " + party;
         if (!Viewer.isGlobalAdministrator(ctx) && counts.get(key).incrementAndGet() > MAX_ACTIONS) {
-            audit.actionRefused(user, ctx.req().getRemoteAddr(), action, RefusalReason.TOO_MANY_ACTIONS);
+            audit.actionRefused(sender, action, RefusalReason.TOO_MANY_ACTIONS);
             // The window began with its first action. Refused actions do not prolong it.
             Duration age =
                     counts.policy().expireAfterWrite().orElseThrow().ageOf(key).orElse(WINDOW);

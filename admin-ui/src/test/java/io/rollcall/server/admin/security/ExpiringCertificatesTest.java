@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -22,6 +23,7 @@ class ExpiringCertificatesTest {
                 List.of(certificate),
                 List.of(),
                 RoleBindings.NONE,
+                Set.of(),
                 List.of(),
                 List.of(),
                 Optional.empty(),

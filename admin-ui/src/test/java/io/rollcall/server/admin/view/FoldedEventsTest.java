@@ -50,7 +50,9 @@ class FoldedEventsTest {
                 List.of(),
                 EventOrigin.AUDIT_LOG,
                 Optional.empty(),
-                epoch));
+                epoch,
+                "",
+                false));
     }
 
     private void add(int minutesAgo, String summary) {

@@ -32,7 +32,9 @@ public final class SampleEvents {
                 List.of(node),
                 EventOrigin.AUDIT_LOG,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                "",
+                false);
     }
 
     /**
@@ -69,7 +71,9 @@ public final class SampleEvents {
                 namespace.isEmpty() ? List.of() : List.of(Integer.parseInt(claim.substring(claim.indexOf('/') + 1))),
                 EventOrigin.AUDIT_LOG,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                "",
+                false);
     }
 
     private static String spiffeId(String namespace, String claim) {

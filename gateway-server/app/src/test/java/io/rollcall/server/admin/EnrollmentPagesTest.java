@@ -388,4 +388,15 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
 
         actions.forEach(path -> assertResponse(submit(tenant, path), path.equals("/connect") ? 200 : 303));
     }
+
+    @Test
+    void anAdministratorOfOnlyManagedNamespaces_isNotOfferedABlock() throws IOException {
+        Browser managed = fixture.signedIn("mona", "administrator", "alpha");
+        Browser external = fixture.signedIn("eric", "administrator", "files");
+
+        assertThat(managed.get("/security").body()).doesNotContain("/certificates/block");
+        assertThat(managed.get("/certificates/block").body()).doesNotContain("name=\"serial\"");
+        assertThat(external.get("/security").body()).contains("/certificates/block");
+        assertThat(external.get("/certificates/block").body()).contains("name=\"serial\"");
+    }
 }

@@ -75,6 +75,9 @@ public final class GatewayFixture implements AutoCloseable {
     /** An option with which the namespaces are applied instead of imported, so that the console can change them. */
     public static final String APPLIED = "applied";
 
+    /** The value of an option that removes the fixture's own value, so that the gateway's default applies. */
+    static final String UNSET = "(unset)";
+
     /** An option that names a configuration file to read instead of the generated one. */
     static final String CONFIGURATION = "configuration";
 
@@ -135,6 +138,7 @@ public final class GatewayFixture implements AutoCloseable {
                 settings.remove(APPLIED) != null || settings.get("store").equals("etcd");
         Path generated =
                 isApplied || namespaces.isEmpty() ? certs.dir().resolve("no-namespaces.yaml") : certs.configuration();
+        settings.values().removeIf(UNSET::equals);
         String ownFile = settings.remove(CONFIGURATION);
         GatewayConfig config = ConfigReader.read(ownFile == null ? generated : Path.of(ownFile), settings);
         leaseTiming = LeaseTiming.of(config.get(Setting.HEARTBEAT_INTERVAL), config.get(Setting.NODE_TIMEOUT));

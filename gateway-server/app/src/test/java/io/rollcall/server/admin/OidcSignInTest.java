@@ -189,7 +189,9 @@ class OidcSignInTest {
         Browser user = fixture.newBrowser();
         signIn(user);
         GatewayFixture.issue(user, "/api-tokens", Map.of("token", "job", "lifetime", "1d"), "viewer");
-        assertThat(fixture.audit.entries()).last().asString().startsWith("action: oidc/4711 from");
+        assertThat(fixture.audit.entries()).last().asString().startsWith("action: oidc/4711 (admin) from");
+        assertThat(user.get("/events?text=admin+(oidc").body()).contains("admin (oidc/4711) created the API token");
+        assertThat(user.get("/api-tokens").body()).contains("created by admin (oidc/4711)");
         assertThat(user.get("/api/v1/api-tokens").body())
                 .as("the token's creator")
                 .contains("\"oidc/4711\"");
@@ -258,6 +260,7 @@ class OidcSignInTest {
         assertThat(colleague.get("/api-tokens").statusCode()).isEqualTo(200);
         assertThat(namespacesOf(job).statusCode()).isEqualTo(200);
         assertThat(admin.get(page).body()).contains("anna", "signed-out", "rollcall api-token revoke job");
+        assertThat(admin.get("/events?text=anna").body()).contains("admin signed out anna (oidc/4711)");
         fixture.submit("/api-tokens/job/revoke", Map.of());
         assertThat(admin.get("/accounts").body()).doesNotContain(page);
     }
@@ -301,7 +304,9 @@ class OidcSignInTest {
         assertThat(response.statusCode()).isEqualTo(403);
         assertThat(response.body()).contains("None of your groups");
         assertThat(anna.get("/").statusCode()).isEqualTo(303);
-        assertThat(fixture.audit.entries()).last().isEqualTo("sign-in refused: oidc/4711 from 127.0.0.1: NO_ROLE");
+        assertThat(fixture.audit.entries())
+                .last()
+                .isEqualTo("sign-in refused: oidc/4711 (anna) from 127.0.0.1: NO_ROLE");
         assertThat(logLines())
                 .last()
                 .asString()

@@ -258,7 +258,9 @@ class RecordFixturesTest {
     private static boolean isAdded(Sample sample, JsonPointer field) throws IOException {
         for (Sample older : ALL_FORMATS) {
             if (older.kind() == sample.kind() && older.key().equals(sample.key())) {
-                JsonNode parent = JSON.readTree(older.json()).at(field.head());
+                // An incident's worst cause has the same type as its first one.
+                JsonNode parent =
+                        JSON.readTree(older.json()).at(field.head().toString().replace("/worst", "/cause"));
                 if (parent.isObject() && !parent.has(field.last().getMatchingProperty())) {
                     return true;
                 }

@@ -163,6 +163,7 @@ class TeamPagesTest {
         assertThat(wanda.get("/teams/web").body()).contains("team/web#ci, a token created by wanda");
         assertThat(fixture.audit.records())
                 .filteredOn(record -> record.path("caller").asText().equals("console/wanda")
+                        && record.path("event").asText().equals("console-action")
                         && record.path("method").asText().startsWith("create-"))
                 .hasSize(5)
                 .allMatch(record -> record.path("chain").asText().startsWith("_team-"));

@@ -12,9 +12,11 @@ import com.microsoft.playwright.options.ColorScheme;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.systemtests.console.PageChecks.Display;
+import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayJvm;
+import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.MemberNode;
 import io.rollcall.systemtests.harness.Relay;
 import io.rollcall.systemtests.harness.RunningGateway;
@@ -105,6 +107,21 @@ class ConsoleBrowserIT {
         if (gateway != null) {
             gateway.close();
         }
+    }
+
+    @Test
+    @Tag("long")
+    void aFrozenGateway_isNotShownAsLive() throws Exception {
+        page.navigate(gateway.consoleUrl() + "/namespaces/one");
+        assertThat(page.getByTestId("live")).hasText("Live");
+        ChildProcess process = ((GatewayProcess) gateway).process();
+        process.pause();
+        try {
+            assertThat(page.getByTestId("live")).containsText("Disconnected since");
+        } finally {
+            process.resume();
+        }
+        assertThat(page.getByTestId("live")).hasText("Live");
     }
 
     private static MemberNode join(String namespace, int id, Map<String, String> metadata) {

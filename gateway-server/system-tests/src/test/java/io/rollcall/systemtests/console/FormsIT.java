@@ -1,4 +1,5 @@
 package io.rollcall.systemtests.console;
+import io.rollcall.server.tenant.change.Creator;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -117,9 +118,8 @@ class FormsIT extends ChromiumIT {
         submitTheFormsOfAccess();
         submit("/teams/ml/delete", "Delete team");
 
-        // A sign-out of an OIDC user needs a provider. OidcSignInTest submits that form.
         assertThat(ConsoleEndpoints.routes(fixture.console))
-                .filteredOn(route -> route.matches("POST /(?!api/|oidc-users/).*"))
+                .filteredOn(route -> route.matches("POST /(?!api/).*"))
                 .allSatisfy(route -> assertThat(submittedPaths)
                         .as(route)
                         .anyMatch(path ->
@@ -148,6 +148,8 @@ class FormsIT extends ChromiumIT {
         submit("/namespaces/shop/remove-nodes?node=4", "Remove");
         submit("/namespaces/shop/reset", "Reset cluster");
         submit("/namespaces/shop/rotate-ca", "Rotate CA");
+        enrollment.addToken("shop", "ofoidcuser00", 5, Duration.ZERO, Creator.ofUser("oidc/4711", "Anna", Stream.empty()));
+        submit("/oidc-users/sign-out?user=oidc/4711", "Sign out");
         submit("/namespaces/shop/delete", "Delete namespace", "confirm", "shop");
     }
 

@@ -326,7 +326,8 @@ class DeclaredNamespacesIT {
 
         cli.ok(change.formatted("2s", "9s"));
         String form = "/namespaces/" + name + "/settings";
-        assertThat(console.page(form)).contains("placeholder=\"" + interval + "\"");
+        assertThat(console.page(form))
+                .containsAnyOf("Default: " + interval + ".", "If both timeouts are empty, it is " + interval + ".");
         console.submit(form, Map.of("heartbeat-interval", "", "node-timeout", "default"));
         assertThat(timeouts(name)).isEqualTo(interval + " 10m");
     }

@@ -251,7 +251,7 @@ public final class RefusalAdvice {
             case FORBIDDEN -> "if the user should have access, grant a higher role on the Accounts page";
             case TOO_MANY_ACTIONS ->
                 "wait ten minutes; if the user did not make these requests, reset the password on the Accounts page";
-            case FAILED -> "for the cause, read " + GatewayLog.LOCATION;
+            case FAILED -> ""; // The record of the failure has the explanation.
         };
     }
 }

@@ -2,6 +2,7 @@ package io.rollcall.server.admin.backend.events;
 
 import static java.util.Map.entry;
 
+import io.rollcall.server.admin.ConsoleAudit.FailureCause;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
 import java.util.Map;
 
@@ -58,13 +59,19 @@ record ActionDescriber(String name, String namespace, String details) {
     /**
      * @param user the user's name, or an empty string if the request was not authenticated
      * @param refusal the name of a {@link RefusalReason}, or an empty string if the action was permitted
+     * @param cause the name of a {@link FailureCause}, or an empty string
      */
-    String sentence(String user, String refusal) {
+    String sentence(String user, String refusal, String cause) {
         Phrase phrase = PHRASES.getOrDefault(name, new Phrase("request", "requested", name));
+        String subject = user.isEmpty() ? "an unknown caller" : user;
+        String object = objectAndDetails(phrase.object());
+        if (cause.equals(FailureCause.OUTCOME_UNKNOWN.name())) {
+            return subject + " tried to " + phrase.verb() + " " + object + " (outcome unknown)";
+        }
         String verb = refusal.isEmpty()
                 ? phrase.pastTense()
                 : (refusal.equals(RefusalReason.FAILED.name()) ? "failed to " : "was not allowed to ") + phrase.verb();
-        return (user.isEmpty() ? "an unknown caller" : user) + " " + verb + " " + objectAndDetails(phrase.object());
+        return subject + " " + verb + " " + object;
     }
 
     private String objectAndDetails(String object) {

@@ -5,6 +5,7 @@ import io.rollcall.server.admin.backend.advice.RefusalAdvice;
 import io.rollcall.server.admin.view.EventId;
 import io.rollcall.server.admin.view.EventPage;
 import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.EventView;
 import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.admin.view.RefusalCount;
 import io.rollcall.server.base.error.Refusal;
@@ -80,7 +81,7 @@ public record AuditEvents(
     public List<GatewayEvent> findEpochChanges(EventQuery query) {
         List<GatewayEvent> found = new ArrayList<>(replicated.find(query, names, ReplicatedEvent::isEpochChange));
         try {
-            Scopes scopes = Scopes.of(query, audit.reader(), namespaceIds);
+            Scopes scopes = new Scopes(query, audit.reader(), namespaceIds);
             scan(query, scopes, Set.of(Category.CHANGE), MAX_SEARCHED, EventDescriber::mayChangeEpoch, found);
         } catch (IOException e) {
             // The page must still open while the disk is failing; see findLogged.
@@ -101,9 +102,9 @@ public record AuditEvents(
     }
 
     private EventPage search(EventQuery query) throws IOException {
-        Scopes scopes = Scopes.of(query, audit.reader(), namespaceIds);
+        Scopes scopes = new Scopes(query, audit.reader(), namespaceIds);
         Set<Category> categories = EnumSet.allOf(Category.class);
-        categories.removeIf(category -> !query.kinds().contains(EventDescriber.kind(category)));
+        categories.removeIf(category -> !query.mayMatch(EventDescriber.kind(category)));
         long since = Math.max(scopes.oldest(), query.period().firstNumber());
         List<GatewayEvent> found = new ArrayList<>();
         boolean hasOlder = false;
@@ -143,6 +144,9 @@ public record AuditEvents(
             List<GatewayEvent> found)
             throws IOException {
         EventId position = query.end();
+        Predicate<ListedRecord> isListed = query.view() == EventView.RECORDS
+                ? record -> true
+                : new ActionOutcomes(audit.trail(), scopes, position)::isListed;
         int records = 0;
         int matches = 0;
         long bytes = 0;
@@ -154,8 +158,11 @@ public record AuditEvents(
                 }
                 position = new EventId(record.scope(), record.number());
                 bytes += record.text().length();
-                if (mayMatch.test(record.text()) && !audit.trail().isUncommitted(record)) {
-                    GatewayEvent event = EventDescriber.of(record, replicated.isInCluster(), names, query.node());
+                if (isListed.test(record)
+                        && mayMatch.test(record.text())
+                        && !audit.trail().isUncommitted(record)) {
+                    GatewayEvent event = EventDescriber.of(
+                            record, replicated.isInCluster(), names, query.node(), scopes.isOfDeletedNamespace(record));
                     if (query.matches(event) && found.add(event) && ++matches > query.limit()) {
                         return OptionalLong.empty();
                     }

@@ -2,6 +2,7 @@ package io.rollcall.server.admin.backend.events;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.base.Strings;
 import com.google.common.primitives.Ints;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
 import io.rollcall.server.admin.backend.advice.RefusalAdvice;
@@ -14,6 +15,7 @@ import io.rollcall.server.store.audit.AuditEvent;
 import io.rollcall.server.store.audit.AuditEvent.Category;
 import io.rollcall.server.store.audit.AuditEvent.Kind;
 import io.rollcall.server.store.audit.AuditReader.ListedRecord;
+import io.rollcall.server.tenant.change.Creator;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Arrays;
@@ -72,7 +74,12 @@ final class EventDescriber {
      *
      * @param focus if the user is viewing the events of a single node, that node's ID
      */
-    static GatewayEvent of(ListedRecord record, boolean isInCluster, MachineNames names, OptionalInt focus) {
+    static GatewayEvent of(
+            ListedRecord record,
+            boolean isInCluster,
+            MachineNames names,
+            OptionalInt focus,
+            boolean isOfDeletedNamespace) {
         EventDescriber describer = new EventDescriber(record, isInCluster);
         String time = describer.text("time");
         String reason = describer.text("reason");
@@ -109,7 +116,9 @@ final class EventDescriber {
                 changes.map(ChangeDescriber::nodes).orElseGet(describer::nodes),
                 isInCluster && changes.isEmpty() ? EventOrigin.LOCAL : EventOrigin.AUDIT_LOG,
                 changes.flatMap(ChangeDescriber::severity).or(describer::severity),
-                changes.flatMap(ChangeDescriber::epoch));
+                changes.flatMap(ChangeDescriber::epoch),
+                describer.text("action_id"),
+                isOfDeletedNamespace);
     }
 
     private Optional<Severity> severity() {
@@ -127,14 +136,16 @@ final class EventDescriber {
         return switch (kind) {
             case LIKELY_CAUSE -> "";
             case NAMESPACE_OPENED -> "The namespace was at revision " + text("revision") + ".";
-            case CONSOLE_ACTION -> ActionDescriber.hasSerialNumber(text("method")) ? text("details") : "";
+            case CONSOLE_ACTION ->
+                (text("message") + (ActionDescriber.hasSerialNumber(text("method")) ? " " + text("details") : ""))
+                        .strip();
             default -> textOr("detail", "message");
         };
     }
 
     /** Returns the name of the account or API token that has used the console or its API. */
     private String user() {
-        return text("caller").replaceFirst("^console/", "");
+        return Creator.label(text("caller").replaceFirst("^console/", ""), Strings.emptyToNull(text("display_name")));
     }
 
     private String caller() {
@@ -233,17 +244,22 @@ final class EventDescriber {
             case IDENTITY_FORGOTTEN ->
                 callerName("an identity") + (isRefused ? " could not be removed" : " was removed automatically");
             case NACK -> callerName("an xDS client") + " rejected the " + text("resources") + " that it received";
-            case SIGN_IN ->
-                isRefused
-                        ? "a sign-in was refused"
-                        : user() + " signed in" + (text("display_name").isEmpty() ? "" : " as " + text("display_name"));
+            case SIGN_IN -> isRefused ? refusedSignIn() + " was refused" : user() + " signed in";
             case SIGN_OUT -> user() + " signed out";
-            case CONSOLE_ACTION ->
-                new ActionDescriber(text("method"), namespace, text("details")).sentence(user(), text("reason"));
+            case CONSOLE_ACTION, NAMESPACE_CREATED ->
+                new ActionDescriber(text("method"), namespace, text("details"))
+                        .sentence(user(), text("reason"), text("cause"));
             case CONFIGURATION ->
                 (isRefused ? "the gateway cannot use the new " : "the gateway loaded the new ")
                         + text("type").replace('_', ' ');
         };
+    }
+
+    private String refusedSignIn() {
+        if (text("reason").equals(RefusalReason.UNKNOWN_TOKEN.name())) {
+            return "an API token";
+        }
+        return user().isEmpty() ? "a sign-in" : "a sign-in of " + user();
     }
 
     /**

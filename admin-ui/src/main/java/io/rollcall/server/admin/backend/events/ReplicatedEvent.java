@@ -97,6 +97,8 @@ sealed interface ReplicatedEvent {
                 change.map(ChangeDescriber::nodes).orElse(List.of()),
                 EventOrigin.REPLICATED,
                 change.flatMap(ChangeDescriber::severity),
-                change.flatMap(ChangeDescriber::epoch));
+                change.flatMap(ChangeDescriber::epoch),
+                "",
+                false);
     }
 }

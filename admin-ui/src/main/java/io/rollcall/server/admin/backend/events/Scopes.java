@@ -2,6 +2,7 @@ package io.rollcall.server.admin.backend.events;
 
 import io.rollcall.server.admin.view.EventId;
 import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.EventView;
 import io.rollcall.server.store.audit.AuditEvent;
 import io.rollcall.server.store.audit.AuditEvent.Category;
 import io.rollcall.server.store.audit.AuditReader;
@@ -22,38 +23,49 @@ import java.util.function.Function;
  * <p>A namespace can be deleted, and its name reused by another tenant. The new tenant must not see the earlier events,
  * nor be able to infer them from the duration or the paging of a query (I1).
  *
- * @param byStart the readable scopes, grouped by a record number. In each scope, the query may read only the records
- *     after that number. If a namespace's name has been reused, the number marks the end of the earlier namespace's
- *     records. Otherwise, and for a user who may see all namespaces, it is 0.
+ * <p>Not thread-safe.
  */
-record Scopes(AuditReader reader, Map<Long, List<String>> byStart) {
+final class Scopes {
+    private final AuditReader reader;
+    private final Function<String, Optional<String>> namespaceIds;
 
-    /**
-     * Returns the scopes that the query's user may read.
-     *
-     * @param namespaceIds returns the ID of the namespace that has a name now
-     */
-    static Scopes of(EventQuery query, AuditReader reader, Function<String, Optional<String>> namespaceIds)
-            throws IOException {
+    /** The readable scopes, grouped by the record number after which the query may read their records. */
+    private final Map<Long, List<String>> byStart = new HashMap<>();
+
+    private final Map<String, Long> lastNumbersOfDeleted = new HashMap<>();
+
+    /** @param namespaceIds returns the ID of the namespace that has a name now */
+    Scopes(EventQuery query, AuditReader reader, Function<String, Optional<String>> namespaceIds) throws IOException {
+        this.reader = reader;
+        this.namespaceIds = namespaceIds;
+        boolean includesDeleted = query.visible().isEmpty() && query.view() != EventView.HISTORY;
+        for (String name : readable(query)) {
+            byStart.computeIfAbsent(includesDeleted ? 0 : lastNumberOfDeleted(name), first -> new ArrayList<>())
+                    .add(name);
+        }
+    }
+
+    private List<String> readable(EventQuery query) throws IOException {
         if (query.visible().isEmpty()) {
-            return new Scopes(
-                    reader,
-                    Map.of(
-                            0L,
-                            query.namespace().isPresent()
-                                    ? List.of(query.namespace().get())
-                                    : reader.scopes()));
+            return query.namespace().isPresent() ? List.of(query.namespace().get()) : reader.scopes();
         }
-        Map<Long, List<String>> byStart = new HashMap<>();
-        for (String name : query.visible().get()) {
-            if (!name.equals(AuditEvent.GATEWAY_SCOPE)
-                    && query.namespace().orElse(name).equals(name)) {
-                long start = reader.lastNumberOfEarlier(
-                        name, namespaceIds.apply(name).orElse(""));
-                byStart.computeIfAbsent(start, first -> new ArrayList<>()).add(name);
-            }
+        return query.visible().get().stream()
+                .filter(name -> !name.equals(AuditEvent.GATEWAY_SCOPE)
+                        && query.namespace().orElse(name).equals(name))
+                .toList();
+    }
+
+    boolean isOfDeletedNamespace(ListedRecord record) throws IOException {
+        return record.number() <= lastNumberOfDeleted(record.scope());
+    }
+
+    private long lastNumberOfDeleted(String name) throws IOException {
+        Long number = lastNumbersOfDeleted.get(name);
+        if (number == null) {
+            number = reader.lastNumberOfEarlier(name, namespaceIds.apply(name).orElse(""));
+            lastNumbersOfDeleted.put(name, number);
         }
-        return new Scopes(reader, byStart);
+        return number;
     }
 
     /**

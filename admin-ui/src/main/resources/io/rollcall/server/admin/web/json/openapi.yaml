@@ -622,6 +622,12 @@ paths:
           description: >-
             One kind, or all. The value activity selects the kinds that the console lists by default, which are change,
             action, enrollment, configuration and gateway.
+        - name: view
+          in: query
+          schema: {type: string, enum: [records, outcomes, history], default: records}
+          description: >-
+            With outcomes, each action is one event, and the kind refusal includes refused sign-ins, tokens and actions.
+            The value history also omits the events of deleted namespaces.
         - {name: node, in: query, schema: {type: integer}, description: A node that the event concerns.}
         - {name: reason, in: query, schema: {type: string}}
         - {name: text, in: query, schema: {type: string}, description: Text to search for.}
@@ -1794,7 +1800,7 @@ components:
     Event:
       type: object
       required: [id, line, time, kind, namespace, descriptions, caller, from, serial, method, reason, cause, message,
-        remedy, nodes, origin]
+        remedy, action_id, nodes, origin]
       properties:
         id: {type: string}
         line: {type: [integer, "null"], format: int64, description: Null unless the token has a role in all namespaces.}
@@ -1810,6 +1816,7 @@ components:
         cause: {type: string}
         message: {type: string}
         remedy: {type: string}
+        action_id: {type: string, description: "The ID that the records of one action share, or empty."}
         nodes: {type: array, items: {type: integer}, description: All nodes that the event concerns.}
         origin: {type: string, enum: [audit_log, local, replicated]}
     AccountList:

@@ -20,7 +20,7 @@ class ActionDescriberTest {
             POST /teams       | ''    | ''                             | CROSS_ORIGIN | sam was not allowed to request POST /teams
             """)
     void anAction_readsAsASentence(String name, String namespace, String details, String refusal, String sentence) {
-        assertThat(new ActionDescriber(name, namespace, details).sentence("sam", refusal))
+        assertThat(new ActionDescriber(name, namespace, details).sentence("sam", refusal, ""))
                 .isEqualTo(sentence);
     }
 
@@ -29,7 +29,7 @@ class ActionDescriberTest {
     void everyAccountChange_hasAPhrase(AccountChange change) {
         String name = change.action("").name();
 
-        assertThat(new ActionDescriber(name, "", "anna").sentence("sam", ""))
+        assertThat(new ActionDescriber(name, "", "anna").sentence("sam", "", ""))
                 .doesNotContain(name)
                 .endsWith(" anna");
     }

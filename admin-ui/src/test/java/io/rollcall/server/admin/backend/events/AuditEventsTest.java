@@ -7,11 +7,13 @@ import io.rollcall.server.access.cert.HandshakeFailure;
 import io.rollcall.server.access.cert.PresentedCertificate;
 import io.rollcall.server.admin.AccountChange;
 import io.rollcall.server.admin.ConsoleAudit;
+import io.rollcall.server.admin.ConsoleAudit.Sender;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventOrigin;
 import io.rollcall.server.admin.view.EventPage;
 import io.rollcall.server.admin.view.EventPeriod;
 import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.EventView;
 import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -226,7 +228,8 @@ class AuditEventsTest extends AuditTrailFixture {
                 text,
                 period,
                 Optional.empty(),
-                9);
+                9,
+                EventView.RECORDS);
     }
 
     @Test
@@ -292,7 +295,8 @@ class AuditEventsTest extends AuditTrailFixture {
 
     @Test
     void aSearch_isBounded_butAFloodHidesNoOtherNamespaceOrAccountChange() throws Exception {
-        new ConsoleAudit(log.audit, clock).recordAction("admin", "", AccountChange.ADD_ACCOUNT.action("needle"));
+        new ConsoleAudit(log.audit, clock)
+                .recordAction(new Sender("admin", ""), AccountChange.ADD_ACCOUNT.action("needle"));
         trail.record(refusal("beta", 1).with("message", "needle"));
         clock.advance(Duration.ofSeconds(1));
         for (int i = 0; i <= AuditEvents.MAX_SEARCHED; i++) {

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.server.admin.AccountChange;
 import io.rollcall.server.admin.ConsoleAudit;
+import io.rollcall.server.admin.ConsoleAudit.FailureCause;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
+import io.rollcall.server.admin.ConsoleAudit.Sender;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.store.audit.AuditTrailFixture;
 import java.io.IOException;
@@ -47,11 +49,12 @@ class ConsoleActionAuditTest extends AuditTrailFixture {
 
     @Test
     void eachEvent_recordsUserAddressActionAndOutcome() throws Exception {
-        audit.signInRefused("", ADDRESS, RefusalReason.WRONG_PASSWORD);
-        audit.signInRefused("admin", ADDRESS, RefusalReason.TOO_MANY_ATTEMPTS);
-        audit.signedIn("admin", ADDRESS);
-        audit.actionRefused("admin", ADDRESS, new UserAction("POST /signout", ""), RefusalReason.CSRF_TOKEN_MISMATCH);
-        audit.signedOut("admin", ADDRESS);
+        audit.signInRefused(new Sender("", ADDRESS), RefusalReason.WRONG_PASSWORD);
+        audit.signInRefused(new Sender("admin", ADDRESS), RefusalReason.TOO_MANY_ATTEMPTS);
+        audit.signedIn(new Sender("admin", ADDRESS));
+        audit.actionRefused(
+                new Sender("admin", ADDRESS), new UserAction("POST /signout", ""), RefusalReason.CSRF_TOKEN_MISMATCH);
+        audit.signedOut(new Sender("admin", ADDRESS));
         log.flush();
         assertThat(lines())
                 .containsExactly(
@@ -64,7 +67,7 @@ class ConsoleActionAuditTest extends AuditTrailFixture {
 
     @Test
     void anOidcSignIn_recordsTheSubjectAndTheDisplayName() throws Exception {
-        audit.signedInWithOidc("oidc/4711", "anna", ADDRESS);
+        audit.signedIn(new Sender("oidc/4711", "anna", ADDRESS));
         log.flush();
         assertThat(lines()).containsExactly("sign-in console/oidc/4711 192.0.2.7 - accepted -");
         assertThat(log.all().get(0).path("display_name").asText()).isEqualTo("anna");
@@ -72,13 +75,14 @@ class ConsoleActionAuditTest extends AuditTrailFixture {
 
     @Test
     void anAction_isLoggedBeforeItRuns_andFailsIfTheLogIsUnwritable() throws Exception {
-        audit.recordAction("admin", ADDRESS, new UserAction("remove-account", "anna"));
+        audit.recordAction(new Sender("admin", ADDRESS), new UserAction("remove-account", "anna"));
         assertThat(lines()).containsExactly("console-action console/admin 192.0.2.7 remove-account anna accepted -");
 
         log.makeUnwritable();
-        assertThatThrownBy(() -> audit.recordAction("admin", ADDRESS, new UserAction("reset-password", "anna")))
+        assertThatThrownBy(() ->
+                        audit.recordAction(new Sender("admin", ADDRESS), new UserAction("reset-password", "anna")))
                 .isInstanceOf(IOException.class);
-        audit.signedIn("admin", ADDRESS); // a sign-in succeeds even while the log is unwritable
+        audit.signedIn(new Sender("admin", ADDRESS)); // a sign-in succeeds even while the log is unwritable
         log.makeWritable();
         log.flush();
         assertThat(lines()).hasSize(3).last().isEqualTo("sign-in console/admin 192.0.2.7 - accepted -");
@@ -87,8 +91,7 @@ class ConsoleActionAuditTest extends AuditTrailFixture {
     @Test
     void anActionInANamespace_isLoggedWithThatNamespace() throws Exception {
         UserAction removal = new UserAction("remove-node", "alpha", "node 7: broken");
-        audit.recordAction("admin", ADDRESS, removal);
-        audit.actionRefused("admin", ADDRESS, removal, RefusalReason.FAILED);
+        audit.recordAction(new Sender("admin", ADDRESS), removal).failed(FailureCause.REFUSED, "no");
         log.flush();
         List<JsonNode> all = log.all();
         assertThat(all)
@@ -99,9 +102,9 @@ class ConsoleActionAuditTest extends AuditTrailFixture {
     @Test
     void passwordGuesses_areSummarized_andDoNotHideASuccessfulSignIn() throws Exception {
         for (int guess = 0; guess < 1_000; guess++) {
-            audit.signInRefused("admin", ADDRESS, RefusalReason.WRONG_PASSWORD);
+            audit.signInRefused(new Sender("admin", ADDRESS), RefusalReason.WRONG_PASSWORD);
         }
-        audit.signedIn("admin", ADDRESS);
+        audit.signedIn(new Sender("admin", ADDRESS));
         ticker.advance(Duration.ofSeconds(1));
         log.flush();
         log.flush();
@@ -119,12 +122,12 @@ class ConsoleActionAuditTest extends AuditTrailFixture {
     void aUsersFlood_isSummarizedEachMinute_andHidesNoOtherUser() throws Exception {
         UserAction block = new UserAction("block-certificate", "");
         for (int second = 0; second < 59; second++) {
-            audit.signedIn("anna", ADDRESS);
-            audit.signedOut("anna", ADDRESS);
-            audit.actionRefused("anna", ADDRESS, block, RefusalReason.FORBIDDEN);
+            audit.signedIn(new Sender("anna", ADDRESS));
+            audit.signedOut(new Sender("anna", ADDRESS));
+            audit.actionRefused(new Sender("anna", ADDRESS), block, RefusalReason.FORBIDDEN);
             ticker.advance(Duration.ofSeconds(1));
         }
-        audit.actionRefused("bob", ADDRESS, block, RefusalReason.FORBIDDEN);
+        audit.actionRefused(new Sender("bob", ADDRESS), block, RefusalReason.FORBIDDEN);
         log.flush();
         assertThat(lines()).hasSize(3 * 30 + 1).last().asString().contains("console/bob");
 
@@ -138,10 +141,9 @@ class ConsoleActionAuditTest extends AuditTrailFixture {
     @Test
     void onlyPermittedAccountChanges_goToTheChainOfAccounts() throws Exception {
         UserAction change = AccountChange.ADD_ACCOUNT.action("anna");
-        audit.recordAction("admin", ADDRESS, change);
-        audit.actionRefused("admin", ADDRESS, change, RefusalReason.FAILED);
-        audit.actionRefused("anna", ADDRESS, change, RefusalReason.FORBIDDEN);
-        audit.recordAction("anna", ADDRESS, new UserAction("change-password", ""));
+        audit.recordAction(new Sender("admin", ADDRESS), change).failed(FailureCause.REFUSED, "no");
+        audit.actionRefused(new Sender("anna", ADDRESS), change, RefusalReason.FORBIDDEN);
+        audit.recordAction(new Sender("anna", ADDRESS), new UserAction("change-password", ""));
         assertThat(log.all())
                 .map(record -> record.get("chain").asText())
                 .containsExactly("_accounts", "_accounts", "_gateway", "_gateway");
@@ -150,9 +152,10 @@ class ConsoleActionAuditTest extends AuditTrailFixture {
     @Test
     void theFailureOfARecordedAction_isNeverSuppressed() throws Exception {
         for (int action = 0; action < 50; action++) {
-            audit.actionRefused("anna", ADDRESS, new UserAction("reset-cluster", ""), RefusalReason.FAILED);
+            audit.recordAction(new Sender("anna", ADDRESS), new UserAction("reset-cluster", ""))
+                    .failed(FailureCause.REFUSED, "no");
         }
         log.flush();
-        assertThat(lines()).hasSize(50);
+        assertThat(lines()).filteredOn(line -> line.endsWith("FAILED")).hasSize(50);
     }
 }

@@ -3,6 +3,7 @@ package io.rollcall.server.admin.backend.events;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.admin.ConsoleAudit;
+import io.rollcall.server.admin.ConsoleAudit.Sender;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.GatewayEvent;
@@ -156,7 +157,7 @@ class NodeEventsTest extends AuditTrailFixture {
     @Test
     void aUsersAction_concernsItsNode() throws IOException {
         new ConsoleAudit(log.audit, clock)
-                .recordAction("anna", "", new UserAction("revoke-node", "alpha", "3", "node/3 of alpha"));
+                .recordAction(new Sender("anna", ""), new UserAction("revoke-node", "alpha", "3", "node/3 of alpha"));
 
         assertThat(logged(3)).containsExactly("anna revoked node/3 of alpha");
         assertThat(logged(2)).isEmpty();

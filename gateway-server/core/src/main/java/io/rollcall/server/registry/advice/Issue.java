@@ -1,5 +1,7 @@
 package io.rollcall.server.registry.advice;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.google.common.base.Joiner;
 import com.google.common.collect.Iterables;
 import io.rollcall.server.registry.health.ClusterHealth;
@@ -18,7 +20,7 @@ import java.util.function.UnaryOperator;
  * @param consequence how the issue affects the cluster or the gateway
  * @param remedy what the administrator should do first. This step never destroys data
  * @param lastResort what to do if the remedy cannot work, and what that destroys; or empty
- * @param nodes the IDs of the first few affected nodes
+ * @param affected the IDs of the affected nodes
  * @param message the explanation that the first affected node has sent, or empty. A node can send any text, so show it
  *     only as a quotation from that node.
  */
@@ -30,14 +32,20 @@ public record Issue(
         String consequence,
         String remedy,
         String lastResort,
-        List<Integer> nodes,
+        @JsonIgnore List<Integer> affected,
         String message) {
 
     private static final int MAX_NODES = 3;
     private static final int MAX_LISTED_NODES = 50;
 
     public Issue {
-        nodes = nodes.stream().limit(MAX_NODES).toList();
+        affected = List.copyOf(affected);
+    }
+
+    /** Returns the IDs of the first few affected nodes. */
+    @JsonProperty
+    public List<Integer> nodes() {
+        return affected.stream().limit(MAX_NODES).toList();
     }
 
     /** Creates an issue that concerns no particular node. */
@@ -75,7 +83,7 @@ public record Issue(
     /** Returns whether the issue is about refused callers that the cluster does not know, and so does not miss. */
     public boolean isRefusalOfUnknownCallers(ClusterHealth cluster) {
         return cause.equals("refused")
-                && nodes.stream().allMatch(id -> cluster.node(id).isEmpty());
+                && nodes().stream().allMatch(id -> cluster.node(id).isEmpty());
     }
 
     /** Returns a copy in which the function has been applied to the summary, the consequence and the remedy. */
@@ -88,7 +96,7 @@ public record Issue(
                 rewrite.apply(consequence),
                 rewrite.apply(remedy),
                 lastResort,
-                nodes,
+                affected,
                 message);
     }
 }

@@ -56,6 +56,11 @@ public final class AuditEvent {
         GATEWAY_STOPPED,
         /** A backup was restored, or an etcd snapshot was adopted. */
         RESTORED,
+        /**
+         * A user has created a namespace. The action's own record cannot belong to the namespace, because it is written
+         * before the namespace exists.
+         */
+        NAMESPACE_CREATED,
         /** The gateway started to serve a namespace. The event records the namespace's revision at that time. */
         NAMESPACE_OPENED,
         /** A namespace is no longer served. */
@@ -258,6 +263,7 @@ public final class AuditEvent {
                     case CONFIGURATION -> Category.CONFIGURATION;
                     case SIGN_IN, SIGN_OUT -> Category.CONSOLE;
                     case CONSOLE_ACTION -> isPermitted() ? actionCategory() : Category.CONSOLE;
+                    case NAMESPACE_CREATED -> Category.ACTION;
                     case GATEWAY_STARTED,
                             GATEWAY_STOPPED,
                             RESTORED,

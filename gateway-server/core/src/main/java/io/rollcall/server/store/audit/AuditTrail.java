@@ -19,8 +19,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Lock;
@@ -65,6 +67,7 @@ public final class AuditTrail {
     private final Clock clock;
     private final BlockingQueue<AuditEvent> queue = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
     private final BlockingQueue<AuditEvent> guaranteed = new LinkedBlockingQueue<>();
+    private final Set<String> runningActions = ConcurrentHashMap.newKeySet();
     private final LongAdder lost = new LongAdder();
     private final LongAdder failures = new LongAdder();
 
@@ -140,6 +143,29 @@ public final class AuditTrail {
      */
     public void record(AuditEvent event) throws IOException {
         write(List.of(event), database::commit);
+    }
+
+    /**
+     * Like {@link #record}, for an action that runs afterward. The action {@linkplain #isRunning is running} until the
+     * caller runs the returned task.
+     */
+    public Runnable recordAction(String actionId, AuditEvent event) throws IOException {
+        runningActions.add(actionId);
+        try {
+            record(event);
+        } catch (IOException | RuntimeException e) {
+            runningActions.remove(actionId);
+            throw e;
+        }
+        return () -> {
+            runningActions.remove(actionId);
+            listener.accept(event.visibleTo());
+        };
+    }
+
+    /** Returns whether an action has been recorded, but may still fail. */
+    public boolean isRunning(String actionId) {
+        return runningActions.contains(actionId);
     }
 
     /** Commits the events and the registry's changes in one transaction, or commits neither. */

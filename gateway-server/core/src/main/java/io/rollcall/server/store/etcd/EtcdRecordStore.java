@@ -10,6 +10,7 @@ import io.rollcall.etcd.TxnRequest;
 import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.Row;
 import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.store.records.StoreFullException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -244,7 +245,7 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
             if (e.isNoSpace() && unmarked.getSuccessList().stream().noneMatch(RequestOp::hasRequestPut)) {
                 return send(unmarked, changes);
             }
-            throw e;
+            throw e.isNoSpace() ? new StoreFullException(e) : e;
         }
     }
 

@@ -5,6 +5,9 @@ public final class ChangeRefusedException extends Exception {
     /** The reason of a refusal because the object to change does not exist. */
     public static final String NOT_FOUND = "not_found";
 
+    /** The reason of a change that was not confirmed in time, and may still take effect. */
+    public static final String OUTCOME_UNKNOWN = "outcome_unknown";
+
     private final String reason;
 
     public ChangeRefusedException(String cause) {

@@ -40,6 +40,19 @@ public record Creator(
                 name, null, name, displayName, grantors.flatMap(Creator::tokens).toList());
     }
 
+    /**
+     * Returns a caller's name for people to read, such as {@code anna (oidc/4711)}. It includes the ID, because users
+     * may be able to choose their display name.
+     */
+    public static String label(String name, @Nullable String displayName) {
+        return displayName == null ? name : displayName + " (" + name + ")";
+    }
+
+    /** Returns the {@linkplain #label(String, String) label} of this caller. */
+    public String label() {
+        return label(name, user != null && (name.equals(user) || name.startsWith(user + "#")) ? userDisplayName : null);
+    }
+
     /** Returns an API token that this caller has created, as a caller of its own. */
     public Creator token(String tokenName, String id) {
         return new Creator(tokenName, id, user, userDisplayName, tokens().toList());

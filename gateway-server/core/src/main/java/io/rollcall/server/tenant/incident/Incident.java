@@ -4,10 +4,12 @@ import com.google.common.collect.Comparators;
 import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.Health;
+import io.rollcall.server.store.records.AddedField;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,13 +19,29 @@ import org.jspecify.annotations.Nullable;
  * @param down whether the cluster was down, and not only degraded
  * @param end null while the incident lasts
  * @param muteReason the reason of the mute during which the incident began, or null
+ * @param worst the cause that affected the most nodes during the incident, or null if that is {@code cause}
  */
 public record Incident(
         boolean down,
         Instant start,
         @Nullable Instant end,
         Cause cause,
-        @Nullable String muteReason) {
+        @Nullable String muteReason,
+        @AddedField @Nullable Cause worst) {
+
+    public Incident {
+        worst = worst != null && worst.extent() > cause.extent() ? worst : null;
+    }
+
+    /** Returns an observation of a cluster that is down or degraded, as an ongoing incident that starts now. */
+    static Incident observed(ClusterHealth cluster, List<Issue> issues, Instant now, @Nullable String muteReason) {
+        Cause worst = issues.stream()
+                .max(Comparator.comparingInt(issue -> issue.affected().size()))
+                .map(issue -> Cause.of(cluster, issue))
+                .orElse(null);
+        return new Incident(
+                cluster.health() == Health.DOWN, now, null, Cause.of(cluster, issues, now), muteReason, worst);
+    }
 
     /**
      * The cause of an incident, copied from the issue (a problem that the gateway has diagnosed) that best explained
@@ -33,12 +51,14 @@ public record Incident(
      * @param code the {@link Issue#cause} of the issue
      * @param notReady the number of expected nodes that were not ready when the incident began
      * @param quotation the explanation that the first affected node has sent, or null
+     * @param nodes the number of nodes that this cause affected, or null if it is unknown
      */
     public record Cause(
             String code,
             String summary,
             int notReady,
-            @Nullable Quotation quotation) {
+            @Nullable Quotation quotation,
+            @AddedField @Nullable Integer nodes) {
 
         /** An issue that began at most this long before an incident is a more likely cause than an older issue. */
         private static final Duration RECENT = Duration.ofMinutes(2);
@@ -49,16 +69,32 @@ public record Incident(
          * that has been missing for days is not the reason why a cluster stops now.
          */
         static Cause of(ClusterHealth cluster, List<Issue> issues, Instant now) {
-            int notReady = cluster.expected() - cluster.ready();
             Comparator<Issue> byTime = Comparator.comparing(Issue::since);
             return issues.stream()
                     .filter(issue -> issue.since().isAfter(now.minus(RECENT)))
                     .min(byTime)
                     .or(() -> issues.stream().max(byTime))
-                    .map(issue -> new Cause(issue.cause(), issue.summary(), notReady, quotationIn(issue)))
+                    .map(issue -> of(cluster, issue))
                     // The cluster is unhealthy, but the list of issues is empty. Only a missing leader can have this
                     // effect, because its issue may be held back to give the nodes time for an election.
-                    .orElse(new Cause("no_leader", "the cluster had no leader", notReady, null));
+                    .orElse(new Cause("no_leader", "the cluster had no leader", notReady(cluster), null, 0));
+        }
+
+        private static Cause of(ClusterHealth cluster, Issue issue) {
+            return new Cause(
+                    issue.cause(),
+                    issue.summary(),
+                    notReady(cluster),
+                    quotationIn(issue),
+                    issue.affected().size());
+        }
+
+        private static int notReady(ClusterHealth cluster) {
+            return cluster.expected() - cluster.ready();
+        }
+
+        private int extent() {
+            return Objects.requireNonNullElse(nodes, notReady);
         }
 
         /**
@@ -94,7 +130,8 @@ public record Incident(
 
         /**
          * Returns whether this cause may be a recurrence of the earlier fault, so that both can be merged into one
-         * incident. An incident shows only one cause, so merging an unrelated fault into it would hide that fault.
+         * incident. An incident shows only its first and its worst cause, so merging an unrelated fault into it
+         * could hide that fault.
          */
         boolean mayRepeat(Cause earlier) {
             return code.equals(earlier.code)
@@ -126,18 +163,33 @@ public record Incident(
 
     /** Returns a copy that has ended. The end is never before the start, even if the wall clock was set back. */
     Incident endingAt(Instant time) {
-        return new Incident(down, start, Comparators.max(start, time), cause, muteReason);
+        return new Incident(down, start, Comparators.max(start, time), cause, muteReason, worst);
     }
 
     Incident resumed() {
-        return new Incident(down, start, null, cause, muteReason);
+        return new Incident(down, start, null, cause, muteReason, worst);
     }
 
     Incident startingAt(Instant time) {
-        return new Incident(down, time, end, cause, muteReason);
+        return new Incident(down, time, end, cause, muteReason, worst);
     }
 
     Incident with(Cause other) {
-        return new Incident(down, start, end, other, muteReason);
+        return new Incident(down, start, end, other, muteReason, worst);
+    }
+
+    /** Returns a copy that also has the worst cause of another part of the same incident. */
+    Incident including(Incident other) {
+        Cause max = Comparators.max(worstOrFirst(), other.worstOrFirst(), Comparator.comparingInt(Cause::extent));
+        return new Incident(down, start, end, cause, muteReason, max);
+    }
+
+    private Cause worstOrFirst() {
+        return Objects.requireNonNullElse(worst, cause);
+    }
+
+    /** Describes the first cause, and the worst one if that is another. */
+    public String summary() {
+        return cause.summary() + (worst == null ? "" : "; at the worst point, " + worst.summary());
     }
 }

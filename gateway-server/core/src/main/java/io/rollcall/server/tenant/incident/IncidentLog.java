@@ -59,9 +59,9 @@ public record IncidentLog(
             return resumeOrAdd(seen);
         } else if (ongoing.down() == seen.down()) {
             boolean isCompleted = isBrief(ongoing.start(), now) && seen.cause().completes(ongoing.cause());
-            return isCompleted || seen.cause().isLoopOf(ongoing.cause())
-                    ? withoutLast().plus(ongoing.with(seen.cause()))
-                    : this;
+            Incident explained =
+                    isCompleted || seen.cause().isLoopOf(ongoing.cause()) ? ongoing.with(seen.cause()) : ongoing;
+            return withoutLast().plus(explained.including(seen));
         } else if (seen.down() && isBrief(ongoing.start(), now)) {
             return withoutLast().resumeOrAdd(seen.startingAt(ongoing.start()));
         }
@@ -89,7 +89,7 @@ public record IncidentLog(
                 // If the last incident began while the cluster was muted, and the mute has ended since then, start a
                 // new incident. Continuing the old one would make the new fault look like part of the planned work.
                 .filter(last -> last.muteReason() == null || seen.muteReason() != null)
-                .map(last -> withoutLast().plus(last.resumed()))
+                .map(last -> withoutLast().plus(last.resumed().including(seen)))
                 .orElseGet(() -> plus(seen));
     }
 

@@ -2,6 +2,7 @@ package io.rollcall.server.tenant.namespace;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Sets;
 import io.rollcall.server.access.cert.TrustMaterial;
 import io.rollcall.server.access.limits.NamespaceBudget;
 import io.rollcall.server.access.trust.TrustPolicyLoader;
@@ -140,6 +141,14 @@ public final class NamespaceEditor {
         return kind == NamespaceKind.MANAGED
                 ? inherited.withAll(NamespaceSettings.NONE.withInitialTimeouts(explicitTimeouts))
                 : inherited;
+    }
+
+    /** Returns the timeouts that a namespace of this kind derives from the other one, if its document omits them. */
+    public Set<NamespaceKey<?>> derivedTimeouts(NamespaceKind kind) {
+        return kind == NamespaceKind.MANAGED
+                ? Sets.difference(
+                        Set.of(NamespaceKey.HEARTBEAT_INTERVAL, NamespaceKey.NODE_TIMEOUT), explicitTimeouts.keys())
+                : Set.of();
     }
 
     /** Returns a namespace's own settings together with the defaults that apply to it. */

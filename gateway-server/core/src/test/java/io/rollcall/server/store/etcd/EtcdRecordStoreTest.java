@@ -12,6 +12,7 @@ import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.store.records.StoreFullException;
 import io.rollcall.server.testing.TestTicker;
 import java.io.IOException;
 import java.util.HashMap;
@@ -131,6 +132,7 @@ class EtcdRecordStoreTest {
         EtcdRecordStore store = StoreInternals.recordStore(filling, "/rollcall/");
         assertThat(store.commit(CREATE)).isTrue();
         assertThatThrownBy(() -> store.commit(List.of(new Change(Kind.ACCOUNT, "anna", "chosen", "reset"))))
+                .isInstanceOf(StoreFullException.class)
                 .hasMessageContaining("database space exceeded");
     }
 
@@ -152,6 +154,7 @@ class EtcdRecordStoreTest {
         isFull.set(true);
 
         assertThatThrownBy(() -> overwrite(store, Kind.ACCOUNT, "anna", "reset"))
+                .isInstanceOf(StoreFullException.class)
                 .hasMessageContaining("database space exceeded");
         overwrite(store, Kind.ACCOUNT, "anna", null);
         assertThat(store.get(Kind.ACCOUNT, "anna")).isNull();

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 class IdentityLimitTest {
     private static final Authority CA = Authority.of(1, "", "", "", NOW);
     private static final ManagedNamespace ALPHA = new ManagedNamespace(
-            "alpha", "id", NamespaceSettings.NONE, new Issuance("admin", NOW, List.of(CA), NOW, null, null));
+            "alpha", "id", NamespaceSettings.NONE, new Issuance("admin", NOW, List.of(CA), NOW, null, null, null));
 
     private static final class MemoryStore implements RecordStore {
         private final Map<String, String> records = new HashMap<>();
@@ -115,7 +115,7 @@ class IdentityLimitTest {
                         .enroll(ALPHA, IdentityName.node(0), new Pod("web-0", "a", NOW), new Attempt("")))
                 .hasMessageContaining("its limit of 1002");
         collector.makeSpace(new ManagedNamespace(
-                "beta", "id", NamespaceSettings.NONE, new Issuance("admin", NOW, List.of(CA), NOW, null, null)));
+                "beta", "id", NamespaceSettings.NONE, new Issuance("admin", NOW, List.of(CA), NOW, null, null, null)));
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.rollcall.server.tenant.namespace.record.ManagedNamespace.Ref;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,33 @@ class IncidentLogTest {
                 .isEqualTo(expected == null ? "" : expected);
     }
 
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            0 degraded a1, 200 degraded b9, 300 degraded c2, 400 ok | a1; at the worst point, b9
+            0 degraded a1, 200 degraded a9                          | a1; at the worst point, a9
+            0 degraded a1, 10 ok, 20 degraded a9                    | a1; at the worst point, a9
+            0 degraded a1, 2 degraded a9                            | a9
+            0 degraded a2, 200 degraded b2, 300 degraded c1         | a2
+            """)
+    void anIncident_namesItsWorstCauseToo(String observations, String expected) {
+        Splitter.on(", ").split(observations).forEach(this::observe);
+
+        assertThat(log.incidents()).map(Incident::summary).containsExactly(expected);
+    }
+
+    @Test
+    void anObservation_findsTheWorstCause_behindAnEarlierOne() {
+        Instant now = Instant.ofEpochSecond(100_000);
+        List<Integer> many = IntStream.range(2, 102).boxed().toList();
+        List<Issue> issues = List.of(
+                new Issue(Severity.PROBLEM, "a", "disk full", now.minusSeconds(50), "", "", "", List.of(1), ""),
+                new Issue(Severity.PROBLEM, "b", "100 died", now.minusSeconds(9), "", "", "", many, ""));
+
+        assertThat(Incident.observed(new ClusterHealth(NamespaceState.empty(now), true, now), issues, now, null)
+                        .summary())
+                .isEqualTo("disk full; at the worst point, 100 died");
+    }
+
     @Test
     void h5_theLastFiftyAreKept_andTheLogKnowsFromWhenItIsComplete() {
         for (int number = 0; number < 52; number++) {
@@ -79,10 +107,11 @@ class IncidentLogTest {
         "reported_failure, flapping, reported_failure"
     })
     void aSeriesOfFailures_replacesOnlyACauseThatWasOneOfThem(String first, String series, String expected) {
-        log = log.failing(new Incident(false, Instant.EPOCH, null, new Incident.Cause(first, "", 1, null), null));
-        Incident.Cause loop = new Incident.Cause(series, "", 0, null);
+        log = log.failing(
+                new Incident(false, Instant.EPOCH, null, new Incident.Cause(first, "", 1, null, 1), null, null));
+        Incident.Cause loop = new Incident.Cause(series, "", 0, null, 1);
 
-        log = log.failing(new Incident(false, Instant.ofEpochSecond(300), null, loop, null));
+        log = log.failing(new Incident(false, Instant.ofEpochSecond(300), null, loop, null, null));
 
         assertThat(log.incidents()).map(incident -> incident.cause().code()).containsExactly(expected);
     }
@@ -116,9 +145,10 @@ class IncidentLogTest {
                 text.startsWith("r") ? "rejoining" : text.substring(0, 1),
                 text.substring(0, 2),
                 text.charAt(1) - '0',
-                text.endsWith("q") ? new Incident.Quotation(1, "disk full") : null);
-        log = log.failing(
-                new Incident(words.get(1).equals("down"), now, null, cause, text.endsWith("m") ? "upgrade" : null));
+                text.endsWith("q") ? new Incident.Quotation(1, "disk full") : null,
+                text.charAt(1) - '0');
+        log = log.failing(new Incident(
+                words.get(1).equals("down"), now, null, cause, text.endsWith("m") ? "upgrade" : null, null));
     }
 
     private static String describe(Incident incident) {

@@ -104,10 +104,11 @@ class IncidentsTest {
 
     private static IncidentLog withIncidents(IncidentLog before, int count) {
         IncidentLog log = IncidentLog.empty(before.namespace());
-        Incident.Cause cause = new Incident.Cause("stopped", "node 1 went offline", 1, null);
+        Incident.Cause cause = new Incident.Cause("stopped", "node 1 went offline", 1, null, 1);
         for (int number = 0; number < count; number++) {
             Instant start = Instant.ofEpochSecond(1_000L * number);
-            log = log.failing(new Incident(true, start, null, cause, null)).recovered(start.plusSeconds(9));
+            log = log.failing(new Incident(true, start, null, cause, null, null))
+                    .recovered(start.plusSeconds(9));
         }
         return log;
     }

@@ -538,7 +538,7 @@ class NamespaceEditorTest {
     void i4_aKubernetesRuleWithoutRoom_isRefused() throws IOException {
         TestNamespaces gateway = start();
         Instant now = clock.instant();
-        Issuance issued = new Issuance("ana", now, List.of(Authority.of(1, "", "", "", now)), now, null, null);
+        Issuance issued = new Issuance("ana", now, List.of(Authority.of(1, "", "", "", now)), now, null, null, null);
         NamespaceRecord beta = new NamespaceRecord(
                 "beta", "id", 0, null, NamespaceRecord.Source.API, NamespaceSettings.NONE, issued, null);
         gateway.records.put(null, beta, Map.of(), List.of());

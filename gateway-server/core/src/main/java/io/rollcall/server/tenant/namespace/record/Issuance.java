@@ -1,6 +1,8 @@
 package io.rollcall.server.tenant.namespace.record;
 
 import io.rollcall.server.store.records.AddedField;
+import io.rollcall.server.tenant.change.Administrator;
+import io.rollcall.server.tenant.change.Creator;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     owning gateway began to check once more that the namespace is idle. No node can register, enroll or renew during
  *     that check.
  * @param idleRestarts how often a request has restarted the idle time of a throwaway namespace (E7), or null for never
+ * @param creatorDisplayName the {@link Administrator#displayName} of the user in {@code createdBy}, or null
  */
 public record Issuance(
         String createdBy,
@@ -23,11 +26,17 @@ public record Issuance(
         List<Authority> authorities,
         Instant longerCredentialsUntil,
         @Nullable Instant closingSince,
-        @AddedField @Nullable Long idleRestarts) {
+        @AddedField @Nullable Long idleRestarts,
+        @AddedField @Nullable String creatorDisplayName) {
     public Issuance {
         if (authorities.stream().allMatch(ca -> ca.retiresAt() != null)) {
             throw new IllegalArgumentException("a managed namespace needs a CA that does not retire");
         }
         authorities = List.copyOf(authorities);
+    }
+
+    /** Returns the creator's name for people to read. */
+    public String creatorLabel() {
+        return Creator.label(createdBy, creatorDisplayName);
     }
 }

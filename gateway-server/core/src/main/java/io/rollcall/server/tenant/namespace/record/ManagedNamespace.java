@@ -166,7 +166,8 @@ public record ManagedNamespace(String name, String id, NamespaceSettings setting
                 authorities(),
                 issuance.longerCredentialsUntil(),
                 null,
-                idleRestarts() + 1);
+                idleRestarts() + 1,
+                issuance.creatorDisplayName());
         return new ManagedNamespace(name, id, settings, restarted);
     }
 
@@ -177,7 +178,8 @@ public record ManagedNamespace(String name, String id, NamespaceSettings setting
                 cas,
                 longerCredentialsUntil,
                 closingSince,
-                issuance.idleRestarts());
+                issuance.idleRestarts(),
+                issuance.creatorDisplayName());
         return new ManagedNamespace(name, id, settings, next);
     }
 
