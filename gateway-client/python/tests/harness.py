@@ -95,7 +95,7 @@ def interruptible(*command: str) -> List[str]:
 
 def unchecked_text(test):
     """Makes the client send any text in a test, so that the gateway refuses it, as one of another version could."""
-    return mock.patch("rollcall._description.UNPRINTABLE", re.compile("(?!)"))(test)
+    return mock.patch("rollcall._internal.base.description.UNPRINTABLE", re.compile("(?!)"))(test)
 
 
 def cases(section):

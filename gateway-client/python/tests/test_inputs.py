@@ -13,8 +13,9 @@ from cryptography.hazmat.primitives.asymmetric import ec, ed25519
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat, pkcs7
 
 from harness import cases, untrusted_files
-from rollcall import CredentialsError, GatewayClient, NodeCredentials, _input_text
-from rollcall._description import NodeDescription
+from rollcall import CredentialsError, GatewayClient, NodeCredentials
+from rollcall._internal.base import input_text
+from rollcall._internal.base.description import NodeDescription
 from rollcall._internal.credentials import pem
 from rollcall._internal.credentials.files import read_file
 from rollcall._internal.enrollment import environment
@@ -129,7 +130,7 @@ class InputsTest(unittest.TestCase):
 
     def test_a_variable_that_is_not_utf8_is_refused(self):
         with mock.patch.dict(os.environ, ROLLCALL_CREDENTIALS=os.fsdecode(b"gr\xfcn")):
-            self.assertRaisesRegex(ValueError, "is not UTF-8", _input_text.variable, "ROLLCALL_CREDENTIALS")
+            self.assertRaisesRegex(ValueError, "is not UTF-8", input_text.variable, "ROLLCALL_CREDENTIALS")
 
     @cases("printable-text")
     def test_printable_text(self, text, result):

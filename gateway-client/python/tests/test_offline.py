@@ -12,8 +12,8 @@ from unittest import mock
 
 from harness import e2e, needs, untrusted_files
 from rollcall import CredentialsError, GatewayClient, GatewayError, NodeCredentials
+from rollcall._internal.base.hosts import address, canonical
 from rollcall._internal.connection.connections import preference_order
-from rollcall._internal.connection.hosts import address, canonical
 from rollcall._internal.credentials.certificate import certificates
 from rollcall._internal.credentials.credentials import Token
 from rollcall.torchrun._rendezvous import await_local_address

@@ -1,5 +1,7 @@
 """Tests the installed distribution, and the scripts that generate its message classes and build it."""
 
+import ast
+import graphlib
 import importlib.metadata
 import inspect
 import os
@@ -15,6 +17,32 @@ from rollcall.v1 import gateway_pb2
 
 PROJECT = ROOT / "gateway-client" / "python"
 TOOLS = PROJECT / "tools"
+
+
+def imported_modules(source):
+    """Yields the dotted name of everything that a file imports, also inside functions."""
+    package = source.relative_to(PROJECT / "src").parts[:-1]
+    for node in ast.walk(ast.parse(source.read_text(encoding="utf-8"))):
+        if isinstance(node, ast.Import):
+            yield from (tuple(alias.name.split(".")) for alias in node.names)
+        elif isinstance(node, ast.ImportFrom):
+            start = package[: len(package) - node.level + 1] if node.level else ()
+            module = tuple(node.module.split(".")) if node.module else ()
+            yield from ((*start, *module, alias.name) for alias in node.names)
+
+
+class StructureTest(unittest.TestCase):
+    def test_packages_have_no_cycles(self):
+        sources = list((PROJECT / "src" / "rollcall").rglob("*.py"))
+        graph = {source.relative_to(PROJECT / "src").parts[:-1]: set() for source in sources}
+        for source in sources:
+            package = source.relative_to(PROJECT / "src").parts[:-1]
+            for name in imported_modules(source):
+                owner = max((known for known in graph if name[: len(known)] == known), key=len, default=package)
+                graph[package] |= {owner} - {package}
+
+        order = list(graphlib.TopologicalSorter(graph).static_order())  # Raises CycleError, which names the cycle.
+        self.assertLess(order.index(("rollcall", "_internal", "base")), order.index(("rollcall",)))
 
 
 class DistributionTest(unittest.TestCase):

@@ -108,7 +108,7 @@ class ProxiedGatewayTest(GatewayCase):
             with (
                 mock.patch.dict(os.environ, grpc_proxy="http://127.0.0.1:1", no_grpc_proxy="localhost"),
                 mock.patch(
-                    "rollcall._internal.connection.hosts.resolve",
+                    "rollcall._internal.base.hosts.resolve",
                     return_value=["127.0.0.1:1", f"127.0.0.1:{gateway.port}"],
                 ),
             ):

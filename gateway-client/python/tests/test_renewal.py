@@ -19,9 +19,9 @@ from fake_gateway import FakeGateway
 from harness import TIMEOUT, eventually, untrusted_files
 from rollcall import CredentialsError, EnrollmentError, GatewayClient, GatewayError, enroll
 from rollcall._internal.credentials.credentials import Validity
+from rollcall._internal.credentials.enrollment_state import EnrollmentState
 from rollcall._internal.enrollment.enrolled_directory import EnrolledDirectory
 from rollcall._internal.enrollment.enrollment import renew
-from rollcall._internal.enrollment.enrollment_state import EnrollmentState
 from rollcall._internal.enrollment.renewal_schedule import RenewalSchedule
 from rollcall.legacy import GRPCGatewayClient
 from rollcall.v1 import gateway_pb2 as pb

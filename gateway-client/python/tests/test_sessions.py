@@ -96,7 +96,7 @@ class SessionTest(GatewayCase):
     def test_a_registration_that_is_interrupted_or_loses_its_reply_is_removed(self):
         client = self.client(1, self.shared().target)
         for failure in (KeyboardInterrupt(), GatewayError("no reply", "DEADLINE_EXCEEDED")):
-            with mock.patch("rollcall._model.Registration._of", side_effect=failure):
+            with mock.patch("rollcall._internal.base.model.Registration._of", side_effect=failure):
                 self.assertRaises(type(failure), client.register, "10.0.0.1", 5000, timeout=0)
             self.assertEqual([], client.nodes())
         self.assertTrue(

@@ -28,7 +28,7 @@ from rollcall import (
     SessionState,
     WatchListener,
 )
-from rollcall._description import NodeDescription
+from rollcall._internal.base.description import NodeDescription
 from rollcall._internal.connection.calls import GET_STATS
 from rollcall._internal.connection.freshness import SearchSchedule
 from rollcall._internal.connection.route import AdvertisedAddress, local_address
@@ -212,7 +212,7 @@ class SharedCasesTest(unittest.TestCase):
         hosts = [[self.listen(kind, timeout) for kind in host.split(" + ")] for host in addresses.split(", ")]
         resolved = {ports[0]: [f"[::ffff:127.0.0.1]:{port}" for port in ports] for ports in hosts}
         self.resources.enter_context(
-            mock.patch("rollcall._internal.connection.hosts.resolve", lambda _, port: resolved.get(port, []))
+            mock.patch("rollcall._internal.base.hosts.resolve", lambda _, port: resolved.get(port, []))
         )
         client = self.client(*(f"localhost:{port}" for port in resolved), timeout=timeout)
         if operation == "watch":
@@ -482,7 +482,7 @@ class SharedCasesTest(unittest.TestCase):
             return secure_channel(next(balanced[address]) if address in balanced else address, *options)
 
         self.resources.enter_context(
-            mock.patch("rollcall._internal.connection.hosts.resolve", lambda _, port: resolved.get(port, []))
+            mock.patch("rollcall._internal.base.hosts.resolve", lambda _, port: resolved.get(port, []))
         )
         self.resources.enter_context(mock.patch("grpc.secure_channel", dial))
         return self.client(*(f"localhost:{port}" for port in resolved))
@@ -542,7 +542,7 @@ class SharedCasesTest(unittest.TestCase):
     @cases("stale-everywhere")
     def test_r2_client_with_only_stale_targets_searches_rarely_and_finds_a_recovery(self, duration, minimum, maximum):
         first, second = self.gateway_in("1@60"), self.gateway_in("1@58")
-        self.resources.enter_context(mock.patch("rollcall._internal.connection.hosts.resolve", return_value=[]))
+        self.resources.enter_context(mock.patch("rollcall._internal.base.hosts.resolve", return_value=[]))
         self.resources.enter_context(mock.patch("rollcall._internal.concurrent.backoff.jitter.uniform", return_value=1))
         client, clock = self.client(first.target, second.target), mock.Mock(return_value=0)
         client._reads._schedule = SearchSchedule(clock)

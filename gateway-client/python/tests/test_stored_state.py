@@ -8,8 +8,8 @@ from pathlib import Path
 
 from harness import ROOT
 from rollcall import CredentialsError
+from rollcall._internal.credentials.enrollment_state import EnrollmentState
 from rollcall._internal.enrollment.enrolled_directory import EnrolledDirectory
-from rollcall._internal.enrollment.enrollment_state import EnrollmentState
 
 FIXTURES = (ROOT / "gateway-client/java/src/test/resources/stored/enrollment.jsonl").read_text().splitlines()
 

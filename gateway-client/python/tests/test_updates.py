@@ -16,7 +16,7 @@ from harness import (
     unchecked_text,
 )
 from rollcall import GatewayError, SessionState
-from rollcall._description import NodeDescription
+from rollcall._internal.base.description import NodeDescription
 from rollcall._internal.connection.calls import REGISTER_NODE
 from test_sessions import RecordingListener
 from test_shared_cases import cases, details_of

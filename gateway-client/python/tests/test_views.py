@@ -75,7 +75,8 @@ class ViewTest(unittest.TestCase):
             finally:
                 sys.setprofile(None)
             return sum(
-                module in ("rollcall._model", "rollcall._internal.watch.view", "rollcall._internal.watch.watch")
+                module
+                in ("rollcall._internal.base.model", "rollcall._internal.watch.view", "rollcall._internal.watch.watch")
                 for module in calls
             )
 

@@ -25,14 +25,8 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from ._client import GatewayClient
     from ._epoch_file import EpochFile
-    from ._errors import CredentialsError, EnrollmentError, EpochEndedError, GatewayError
-    from ._internal.credentials.credentials import NodeCredentials
-    from ._internal.enrollment.enrollment import enroll
-    from ._internal.session.session_events import SessionListener, SessionState
-    from ._internal.watch.view import ClusterView
-    from ._internal.watch.watch import ClusterWatch, WatchListener
-    from ._member import ClusterMember
-    from ._model import (
+    from ._internal.base.errors import CredentialsError, EnrollmentError, EpochEndedError, GatewayError
+    from ._internal.base.model import (
         ClusterStart,
         Health,
         LeaderConflict,
@@ -44,6 +38,12 @@ if TYPE_CHECKING:
         Revision,
         Stats,
     )
+    from ._internal.credentials.credentials import NodeCredentials
+    from ._internal.enrollment.enrollment import enroll
+    from ._internal.session.session_events import SessionListener, SessionState
+    from ._internal.watch.view import ClusterView
+    from ._internal.watch.watch import ClusterWatch, WatchListener
+    from ._member import ClusterMember
     from ._peer_tls import PeerTls
     from ._session import NodeSession
 
@@ -83,9 +83,9 @@ if not TYPE_CHECKING:
         "_internal.credentials.credentials",
         "_internal.enrollment.enrollment",
         "_epoch_file",
-        "_errors",
+        "_internal.base.errors",
         "_member",
-        "_model",
+        "_internal.base.model",
         "_peer_tls",
         "_session",
         "_internal.session.session_events",

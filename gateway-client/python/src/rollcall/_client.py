@@ -5,9 +5,11 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any, Callable, List, Mapping, Optional, Sequence, Union
 
-from . import _arguments
-from ._description import NodeDescription
 from ._epoch_file import EpochFile
+from ._internal.base import arguments
+from ._internal.base.description import NodeDescription
+from ._internal.base.hosts import canonical
+from ._internal.base.model import Health, Leadership, NodeList, Revision, Stats
 from ._internal.connection.calls import (
     GET_LEADER,
     GET_NODES,
@@ -18,15 +20,14 @@ from ._internal.connection.calls import (
     Calls,
 )
 from ._internal.connection.connections import Connections
-from ._internal.connection.hosts import canonical
 from ._internal.connection.reads import Reads
 from ._internal.connection.route import local_address
 from ._internal.credentials.credentials import NodeCredentials
+from ._internal.credentials.enrollment_state import EnrollmentState
 from ._internal.credentials.peer_files import PeerFiles
 from ._internal.enrollment import environment
 from ._internal.enrollment.enrolled_directory import EnrolledDirectory
 from ._internal.enrollment.enrollment import repair
-from ._internal.enrollment.enrollment_state import EnrollmentState
 from ._internal.enrollment.renewal import Renewal
 from ._internal.enrollment.update_check import UpdateCheck
 from ._internal.session.failure import failure_of
@@ -34,7 +35,6 @@ from ._internal.session.session_events import SessionListener, checked_listener
 from ._internal.session.session_loop import SessionLoop
 from ._internal.watch.watch import ClusterWatch, Listener, NodeObserver, WatchStream
 from ._member import ClusterMember
-from ._model import Health, Leadership, NodeList, Revision, Stats
 from ._peer_tls import PeerTls
 from ._session import EligibleSession, NodeSession
 from .v1 import gateway_pb2 as pb
@@ -96,19 +96,19 @@ class GatewayClient:
         timeout: float = _DEFAULT_CALL_TIMEOUT,
         has_disk: bool = False,
     ) -> None:
-        _arguments.instance("has_disk", has_disk, bool)
-        timeout = _arguments.seconds("timeout", timeout, 0.1, 300)
+        arguments.instance("has_disk", has_disk, bool)
+        timeout = arguments.seconds("timeout", timeout, 0.1, 300)
         if server_name is not None:
-            _arguments.text("server_name", server_name)
+            arguments.text("server_name", server_name)
         if not (targets is None or isinstance(targets, Iterable)):
-            raise _arguments.wrong_type("targets", targets, "host:port, or a list of such addresses")
+            raise arguments.wrong_type("targets", targets, "host:port, or a list of such addresses")
         has_explicit_targets = targets is not None
         requested = [targets] if isinstance(targets, str) else () if targets is None else targets
-        addresses = list(dict.fromkeys(canonical(_arguments.text("target", target)) for target in requested))
+        addresses = list(dict.fromkeys(canonical(arguments.text("target", target)) for target in requested))
         if credentials is None:
             credentials = environment.credentials(timeout, has_disk=has_disk)
         elif not isinstance(credentials, NodeCredentials):
-            credentials = NodeCredentials.from_directory(_arguments.path("credentials", credentials))
+            credentials = NodeCredentials.from_directory(arguments.path("credentials", credentials))
         path = credentials._enrolled_directory()
         enrolled = None if path is None else EnrolledDirectory(path)
         if enrolled is not None:
@@ -224,7 +224,7 @@ class GatewayClient:
         )
         loop.member_of_epoch = member_of_epoch
         loop.lists_nodes = lists_nodes
-        loop.start(_arguments.seconds("timeout", timeout), canceled)
+        loop.start(arguments.seconds("timeout", timeout), canceled)
         self._adopt(loop)
         return NodeSession(self._calls, loop)
 
@@ -255,7 +255,7 @@ class GatewayClient:
         """
         self._connections.require_own_process()
         if not isinstance(epoch_file, (EpochFile, type(None))):
-            raise _arguments.wrong_type("epoch_file", epoch_file, "EpochFile(directory)")
+            raise arguments.wrong_type("epoch_file", epoch_file, "EpochFile(directory)")
         if epoch_file is not None and run is not None:
             raise ValueError(
                 "a named run cannot have an epoch file, because no further run could start without a reset;"
@@ -348,7 +348,7 @@ class GatewayClient:
 
         A node may evict only itself. An operator may evict any node.
         """
-        node_id = _arguments.node_id("node_id", node_id)
+        node_id = arguments.node_id("node_id", node_id)
         request = pb.RemoveNodeRequest(node_id=node_id, explicit_node_id=node_id)
         if node_id == self.node_id:  # A node that removes itself must send its session id (incarnation).
             request.incarnation = next((node.incarnation for node in self.nodes() if node.id == node_id), 0)
@@ -362,8 +362,8 @@ class GatewayClient:
         ``stats().revision.epoch``. If that epoch has already ended, the call fails with the reason EPOCH_MISMATCH, so
         repeating a call cannot end a second epoch.
         """
-        reason, force = _arguments.text("reason", reason), _arguments.instance("force", force, bool)
-        epoch = _arguments.integer("epoch", epoch, 1)
+        reason, force = arguments.text("reason", reason), arguments.instance("force", force, bool)
+        epoch = arguments.integer("epoch", epoch, 1)
         request = pb.ResetBootstrapRequest(reason=reason, force=force, epoch=epoch)
         return Revision._of(self._calls.call(RESET_BOOTSTRAP, request))
 

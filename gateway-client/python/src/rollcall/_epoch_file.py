@@ -4,7 +4,7 @@ import os
 import re
 from typing import Literal, NamedTuple, Optional, Union, cast
 
-from . import _arguments
+from ._internal.base import arguments
 from ._internal.credentials import root_guard
 from ._internal.credentials.files import sync_directory
 
@@ -30,7 +30,7 @@ class EpochFile:
     """
 
     def __init__(self, directory: Union[str, "os.PathLike[str]"]) -> None:
-        self.path = _arguments.path("directory", directory).absolute() / "rollcall-epoch"
+        self.path = arguments.path("directory", directory).absolute() / "rollcall-epoch"
         root_guard.check(self.path)
 
     def epoch(self) -> Optional[int]:

@@ -9,10 +9,11 @@ import warnings
 from datetime import datetime
 from typing import Callable, ContextManager, Iterator, Mapping, Optional, Sequence, Tuple, TypeVar
 
-from . import _arguments
-from ._description import NodeDescription
 from ._epoch_file import Content, EpochFile, State
-from ._errors import EpochEndedError, GatewayError
+from ._internal.base import arguments
+from ._internal.base.description import NodeDescription
+from ._internal.base.errors import EpochEndedError, GatewayError
+from ._internal.base.model import ClusterStart
 from ._internal.concurrent.waiting import Wait, Wakeups
 from ._internal.connection.calls import Calls
 from ._internal.connection.reads import Reads
@@ -24,7 +25,6 @@ from ._internal.session.session_loop import SessionLoop
 from ._internal.session.start_finder import describe_wait, find_start, is_outdated
 from ._internal.watch.view import ClusterView, RunFilter
 from ._internal.watch.watch import ClusterWatch, Listener, WatchStream
-from ._model import ClusterStart
 
 _log = logging.getLogger("rollcall")
 _FIRST_LOG_DELAY = 10.0
@@ -199,7 +199,7 @@ class ClusterMember:
         That is the case if the cluster's epoch or this node's session has ended. Call this method regularly while
         waiting for the cluster to admit the node, so that the node does not wait for a cluster that has been replaced.
         """
-        _arguments.instance("start", start, ClusterStart)
+        arguments.instance("start", start, ClusterStart)
         if self.state.is_terminal:
             return True
         registration = self._loop.latest
@@ -234,8 +234,8 @@ class ClusterMember:
         self._connections.require_own_process()
         if not self._has_been_ready:
             raise ValueError(f"node {self.node_id} has never been ready; call report_ready first")
-        is_unready = not _arguments.instance("is_ready", is_ready, bool)
-        self._reports.set_unready(is_unready, "" if reason is None else _arguments.instance("reason", reason, str))
+        is_unready = not arguments.instance("is_ready", is_ready, bool)
+        self._reports.set_unready(is_unready, "" if reason is None else arguments.instance("reason", reason, str))
 
     def report_leader(self, leader_id: int, *, term: Optional[int] = None) -> None:
         """Reports which node leads the cluster, and in which Raft term. Never blocks, so any callback may call it.
@@ -245,7 +245,7 @@ class ClusterMember:
         split (L5).
         """
         self._connections.require_own_process()
-        self._reports.report_leader(_arguments.node_id("leader_id", leader_id), _arguments.term(term))
+        self._reports.report_leader(arguments.node_id("leader_id", leader_id), arguments.term(term))
 
     def clear_leader_report(self) -> None:
         """Withdraws the latest leader report, if there is one. Call this when this node has stepped down.
@@ -321,7 +321,7 @@ class ClusterMember:
 
     def _wait_for_start(self, timeout: Optional[float]) -> Wait[ClusterStart]:
         self._connections.require_own_process()
-        return self._wait(_arguments.wait_limit(timeout), self._accept_start, self._describe_wait)
+        return self._wait(arguments.wait_limit(timeout), self._accept_start, self._describe_wait)
 
     def _accept_start(self) -> Optional[ClusterStart]:
         start = self._find_start()
@@ -336,8 +336,8 @@ class ClusterMember:
 
     def _report_ready(self, start: ClusterStart, timeout: Optional[float]) -> Wait[bool]:
         self._connections.require_own_process()
-        limit = _arguments.wait_limit(timeout)
-        report = self._reports.report_ready(_arguments.instance("start", start, ClusterStart), self._has_been_ready)
+        limit = arguments.wait_limit(timeout)
+        report = self._reports.report_ready(arguments.instance("start", start, ClusterStart), self._has_been_ready)
 
         def accept_result() -> Optional[bool]:
             if self._has_been_ready:

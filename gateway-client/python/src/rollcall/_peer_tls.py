@@ -9,8 +9,8 @@ from urllib.parse import quote
 
 import grpc
 
-from . import _arguments
-from ._internal.connection.hosts import canonical
+from ._internal.base import arguments
+from ._internal.base.hosts import canonical
 from ._internal.credentials.certificate import Certificate, parse
 from ._internal.credentials.credentials import SPIFFE_ID
 from ._internal.credentials.peer_files import PeerFiles
@@ -44,7 +44,7 @@ class PeerTls:
     def allowing(self, *identities: str) -> "PeerTls":
         """Returns a copy whose servers also accept these identities of the namespace, such as ``reader/prometheus``."""
         for identity in identities:
-            if not SPIFFE_ID.fullmatch(self._prefix + _arguments.text("identity", identity)):
+            if not SPIFFE_ID.fullmatch(self._prefix + arguments.text("identity", identity)):
                 raise ValueError(f"identity: '{identity}' (expected: reader/NAME or operator/NAME)")
         return PeerTls(self._files, self._allowed | {self._prefix + identity for identity in identities})
 
@@ -76,8 +76,8 @@ class PeerTls:
         ping every 10 s, which the server must permit. If a ping is not answered within 20 s, the call fails with
         UNAVAILABLE.
         """
-        expected = _arguments.node_id("node_id", node_id)
-        target = canonical(_arguments.text("address", address), default_port=0)
+        expected = arguments.node_id("node_id", node_id)
+        target = canonical(arguments.text("address", address), default_port=0)
         settings: Dict[str, object] = {
             "grpc.max_reconnect_backoff_ms": 1000,
             # Ignore https_proxy and similar variables. They name the proxy for the gateway, which usually refuses
@@ -105,7 +105,7 @@ class PeerTls:
 
     def client_context(self, node_id: int) -> ssl.SSLContext:
         """Like :meth:`server_context`, but connects to the given node. ``server_hostname`` is ignored."""
-        expected = _arguments.node_id("node_id", node_id)
+        expected = arguments.node_id("node_id", node_id)
 
         def check(peer: Any) -> None:
             if self.node_id(peer) != expected:

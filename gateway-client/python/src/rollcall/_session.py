@@ -3,12 +3,12 @@
 from datetime import datetime
 from typing import Mapping, Optional, Sequence, Tuple
 
-from . import _arguments
+from ._internal.base import arguments
+from ._internal.base.model import LeaderReport, Registration, Revision, leader_id_of
 from ._internal.connection.calls import REPORT_READY, UPDATE_LEADER, Calls
 from ._internal.session.failure import failure_of
 from ._internal.session.session_events import SessionState
 from ._internal.session.session_loop import SessionLoop
-from ._model import LeaderReport, Registration, Revision, leader_id_of
 from .v1 import gateway_pb2 as pb
 
 
@@ -61,7 +61,7 @@ class NodeSession:
 
     @_heartbeat_interval.setter
     def _heartbeat_interval(self, seconds: float) -> None:
-        self._loop.heartbeat_interval = _arguments.seconds("heartbeat_interval", seconds)
+        self._loop.heartbeat_interval = arguments.seconds("heartbeat_interval", seconds)
 
     @property
     def node_id(self) -> int:
@@ -149,7 +149,7 @@ class EligibleSession(NodeSession):
         If ``term`` is given and the gateway accepts the report, the node becomes a member of the current epoch: it is
         never chosen to bootstrap again, and its session ends with that epoch (B7).
         """
-        leader_id, term = _arguments.node_id("leader_id", leader_id), _arguments.term(term)
+        leader_id, term = arguments.node_id("leader_id", leader_id), arguments.term(term)
         request = pb.UpdateLeaderRequest(leader_id=leader_id, incarnation=self._loop.incarnation, term=term)
         reply = self._calls.call(UPDATE_LEADER, request)
         report = LeaderReport(

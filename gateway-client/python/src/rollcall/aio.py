@@ -35,9 +35,10 @@ from pathlib import Path
 from typing import Any, Callable, Optional, TypeVar, Union, cast
 
 from . import _client, _member, _session
-from ._description import NodeDescription
 from ._epoch_file import EpochFile
-from ._errors import EpochEndedError
+from ._internal.base.description import NodeDescription
+from ._internal.base.errors import EpochEndedError
+from ._internal.base.model import ClusterStart, Health, Leadership, NodeList, Registration, Revision, Stats
 from ._internal.concurrent.backoff import Failure
 from ._internal.concurrent.waiting import Wait, Wakeups
 from ._internal.credentials.credentials import NodeCredentials
@@ -45,7 +46,6 @@ from ._internal.session.session_events import SessionListener, SessionState
 from ._internal.watch import watch as _watch
 from ._internal.watch.view import ClusterView
 from ._internal.watch.watch import Listener
-from ._model import ClusterStart, Health, Leadership, NodeList, Registration, Revision, Stats
 from ._peer_tls import PeerTls
 
 __all__ = ["ClusterMember", "ClusterWatch", "GatewayClient", "NodeSession"]

@@ -7,16 +7,16 @@ import threading
 import time
 from typing import Any, Callable, Dict, List, Optional, Tuple, TypeVar
 
-from rollcall import _arguments
 from rollcall._client import GatewayClient
-from rollcall._errors import CredentialsError, EnrollmentError, EpochEndedError, GatewayError
+from rollcall._internal.base import arguments
+from rollcall._internal.base.errors import CredentialsError, EnrollmentError, EpochEndedError, GatewayError
+from rollcall._internal.base.hosts import join_address
+from rollcall._internal.base.model import Node, NodeStatus, Registration
 from rollcall._internal.connection.calls import REMOVE_NODE
-from rollcall._internal.connection.hosts import join_address
 from rollcall._internal.credentials.credentials import NodeCredentials
 from rollcall._internal.enrollment import environment
 from rollcall._internal.enrollment.enrollment import require_gateway
 from rollcall._internal.session.session_events import REPLACED_CAUSE, SessionListener
-from rollcall._model import Node, NodeStatus, Registration
 from rollcall._peer_tls import PeerTls
 from rollcall._session import EligibleSession
 from rollcall.testing import _credentials_at
@@ -103,7 +103,7 @@ class GRPCGatewayClient:
 
     @heartbeat_interval.setter
     def heartbeat_interval(self, seconds: float) -> None:
-        self._interval = _arguments.seconds("heartbeat_interval", seconds)
+        self._interval = arguments.seconds("heartbeat_interval", seconds)
         if self._session is not None:
             self._session._heartbeat_interval = seconds
 
@@ -132,8 +132,8 @@ class GRPCGatewayClient:
                 "this node cannot enroll before its id is known; register it first, or set the attribute node_id"
             )
         try:
-            requested = None if node_id is None else _arguments.node_id("node_id", node_id)
-            return environment.credentials(_arguments.seconds("timeout", self.timeout), node_id=requested)
+            requested = None if node_id is None else arguments.node_id("node_id", node_id)
+            return environment.credentials(arguments.seconds("timeout", self.timeout), node_id=requested)
         except EnrollmentError as e:
             if e.is_transient:  # Legacy nodes wait for a gateway by catching GatewayError.
                 raise GatewayError(str(e), "UNAVAILABLE", reason=e.reason) from e

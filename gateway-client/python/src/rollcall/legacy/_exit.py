@@ -26,7 +26,7 @@ from typing import Dict, List, Mapping, NamedTuple
 
 import grpc
 
-from rollcall._errors import CredentialsError, GatewayError
+from rollcall._internal.base.errors import CredentialsError, GatewayError
 from rollcall._internal.connection.calls import REMOVE_NODE, Calls
 from rollcall._internal.connection.connections import Connections
 from rollcall._internal.session.failure import failure_of

@@ -5,10 +5,10 @@ import dataclasses
 import time
 from typing import Optional
 
-from rollcall._errors import EpochEndedError, GatewayError
+from rollcall._internal.base.errors import EpochEndedError, GatewayError
+from rollcall._internal.base.model import ClusterStart, Node, Registration
 from rollcall._internal.watch.view import ClusterView
 from rollcall._member import ClusterMember
-from rollcall._model import ClusterStart, Node, Registration
 
 _MAX_LEADER_WAIT = 1.0
 _CRASH_DETECTION_TIME = 5.0  # With default settings, a watch shows an exited process as suspected by then.

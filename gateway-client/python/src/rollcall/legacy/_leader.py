@@ -3,13 +3,13 @@
 import threading
 from typing import NamedTuple, Optional
 
-from rollcall import _arguments
 from rollcall._client import GatewayClient
-from rollcall._errors import GatewayError
+from rollcall._internal.base import arguments
+from rollcall._internal.base.errors import GatewayError
+from rollcall._internal.base.model import Node, Registration, Revision
 from rollcall._internal.concurrent.worker import Worker
 from rollcall._internal.connection.calls import GET_STATS
 from rollcall._internal.connection.freshness import is_before
-from rollcall._model import Node, Registration, Revision
 from rollcall._session import EligibleSession
 from rollcall.v1 import gateway_pb2 as pb
 
@@ -101,7 +101,7 @@ class LeaderReporter:
         Raises GatewayError if the call fails.
         """
         self._client._connections.require_own_process()
-        is_own = _arguments.node_id("leader_id", leader_id) == self._client.node_id
+        is_own = arguments.node_id("leader_id", leader_id) == self._client.node_id
         with self._call_lock:
             with self._lock:
                 registrations = self._registrations

@@ -21,9 +21,9 @@ import time
 from pathlib import Path
 from typing import Callable, Dict, List, Mapping, Optional, Sequence, Union
 
-from rollcall import _arguments
+from rollcall._internal.base import arguments
+from rollcall._internal.base.hosts import join_address
 from rollcall._internal.connection import proxy
-from rollcall._internal.connection.hosts import join_address
 
 from ._issuer import Issuer
 
@@ -63,12 +63,12 @@ class Gateway:
         settings: Optional[Mapping[str, object]] = None,
     ) -> None:
         if isinstance(names, str):
-            raise _arguments.wrong_type("names", names, "a list of str")
-        self.host = _arguments.text("host", host).strip("[]")
-        self.port = _arguments.integer("port", port, 0, 65535)
+            raise arguments.wrong_type("names", names, "a list of str")
+        self.host = arguments.text("host", host).strip("[]")
+        self.port = arguments.integer("port", port, 0, 65535)
         self._names = sorted({self.host, "localhost", "127.0.0.1", "::1", socket.gethostname(), *names})
         self._settings = dict(settings or {})
-        path = _shared_directory() if directory is None else _arguments.path("directory", directory)
+        path = _shared_directory() if directory is None else arguments.path("directory", directory)
         self._issuer = Issuer(path.absolute())
         self._cleanup: Optional[contextlib.ExitStack] = None
         self._exited = threading.Event()
@@ -81,7 +81,7 @@ class Gateway:
 
     def credentials(self, node_id: int) -> Path:
         """Returns a node's credentials directory, ``node-ID``, which the first call creates."""
-        return self._issuer.client(f"node/{_arguments.node_id('node_id', node_id)}")
+        return self._issuer.client(f"node/{arguments.node_id('node_id', node_id)}")
 
     def start(self) -> None:
         """Starts the gateway, and waits until it is serving.

@@ -26,7 +26,7 @@ from torch.distributed.elastic.rendezvous import (
 )
 
 from rollcall._client import GatewayClient
-from rollcall._errors import CredentialsError, GatewayError
+from rollcall._internal.base.errors import CredentialsError, GatewayError
 from rollcall._internal.enrollment import environment
 
 from ._rendezvous import ClosedError, Job, Rendezvous, await_local_address

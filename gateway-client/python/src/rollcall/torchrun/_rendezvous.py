@@ -14,12 +14,12 @@ from dataclasses import dataclass, replace
 from typing import Callable, Dict, List, Optional, Tuple, TypeVar, Union
 
 from rollcall._client import GatewayClient
-from rollcall._errors import CredentialsError, GatewayError
+from rollcall._internal.base.errors import CredentialsError, GatewayError
+from rollcall._internal.base.model import Node
 from rollcall._internal.connection.calls import GET_LEADER
 from rollcall._internal.session.failure import failure_of
 from rollcall._internal.session.session_events import SessionState, describe_end
 from rollcall._internal.watch.view import ClusterView
-from rollcall._model import Node
 from rollcall._session import EligibleSession
 from rollcall.v1 import gateway_pb2 as pb
 

@@ -28,8 +28,8 @@ a job with a higher number are waiting.
 from dataclasses import dataclass
 from typing import Dict, List, Mapping, Optional, Tuple
 
+from rollcall._internal.base.model import Node
 from rollcall._internal.watch.view import ClusterView
-from rollcall._model import Node
 
 from ._presence import Peer
 

@@ -3,7 +3,7 @@
 import random
 from typing import Union
 
-from rollcall._errors import CredentialsError, EnrollmentError, GatewayError
+from rollcall._internal.base.errors import CredentialsError, EnrollmentError, GatewayError
 
 Failure = Union[GatewayError, CredentialsError]
 

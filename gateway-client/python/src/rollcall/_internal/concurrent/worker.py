@@ -4,7 +4,7 @@ import logging
 import threading
 from typing import Callable, Optional
 
-from rollcall._errors import CredentialsError, GatewayError
+from rollcall._internal.base.errors import CredentialsError, GatewayError
 
 from .backoff import retry_delay
 

@@ -5,19 +5,18 @@ import logging
 import queue
 import threading
 import time
-from typing import Any, Callable, Iterator, List, NamedTuple, Optional, Set, Tuple
+from typing import Any, Callable, Iterator, List, NamedTuple, Optional, Protocol, Set, Tuple
 
 import grpc
 
-from rollcall._errors import GatewayError, combine_failures
-from rollcall._internal.enrollment.renewal import Renewal
-from rollcall._model import Revision
+from rollcall._internal.base.errors import GatewayError, combine_failures
+from rollcall._internal.base.hosts import Endpoint
+from rollcall._internal.base.model import Revision
 from rollcall.v1 import gateway_pb2 as pb
 
 from .connections import Connection, Connections
 from .diagnosis import diagnose
 from .freshness import GatewayState, ReadPosition
-from .hosts import Endpoint
 
 _log = logging.getLogger("rollcall")
 _SERVICE = "/rollcall.v1.GatewayService/"
@@ -116,10 +115,20 @@ class Attempts:
         self._cleanup.close()
 
 
+class CredentialRenewal(Protocol):
+    """What calls need from the renewal of enrolled credentials. See ``enrollment.renewal.Renewal``."""
+
+    def await_valid_credentials(self, timeout: float) -> None: ...
+
+    def record_refusal(self) -> None: ...
+
+    def await_renewal_after(self, refusal: GatewayError, timeout: float) -> GatewayError: ...
+
+
 class Calls:
     """Makes gRPC calls to the gateway, using the channels that :class:`Connections` manages. Thread-safe."""
 
-    def __init__(self, connections: Connections, timeout: float, renewal: Optional[Renewal] = None) -> None:
+    def __init__(self, connections: Connections, timeout: float, renewal: Optional[CredentialRenewal] = None) -> None:
         self.connections = connections
         self._renewal = renewal
         self.timeout = timeout

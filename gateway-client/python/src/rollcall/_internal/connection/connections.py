@@ -10,12 +10,12 @@ from urllib.parse import quote
 
 import grpc
 
-from rollcall._errors import CredentialsError, GatewayError
+from rollcall._internal.base.errors import CredentialsError, GatewayError
+from rollcall._internal.base.hosts import Endpoint, HostAddresses, address
+from rollcall._internal.base.keepalive import keepalive_options
 from rollcall._internal.concurrent.backoff import jitter
 from rollcall._internal.credentials.credentials import Identity, NodeCredentials, TlsMaterial, Token, Validity
 
-from .hosts import Endpoint, HostAddresses, address
-from .keepalive import keepalive_options
 from .proxy import channel_options, proxy_for
 
 _log = logging.getLogger("rollcall")

@@ -12,11 +12,11 @@ import threading
 from dataclasses import dataclass
 from typing import Iterator, Optional
 
-from rollcall._errors import REVOKED, CredentialsError
+from rollcall._internal.base.errors import REVOKED, CredentialsError
+from rollcall._internal.base.hosts import Endpoint, address
 from rollcall._internal.credentials.certificate import parse
 from rollcall._internal.credentials.credentials import NodeCredentials
 
-from .hosts import Endpoint, address
 from .https import Deadline, connect
 from .proxy import proxy_for
 

@@ -3,8 +3,8 @@
 import threading
 from typing import Any, Callable, NamedTuple, Optional
 
+from rollcall._internal.base.model import Revision, age_of
 from rollcall._internal.concurrent.backoff import jitter
-from rollcall._model import Revision, age_of
 from rollcall.v1 import gateway_pb2 as pb
 
 # If the client's gateway is stale and another gateway has the same revision, the client switches only if the other

@@ -18,7 +18,8 @@ import time
 from concurrent import futures
 from typing import Any, Callable, List, Optional, Tuple, TypeVar, cast
 
-from .hosts import address
+from rollcall._internal.base.hosts import address
+
 from .proxy import Proxy, proxy_for
 
 _MAX_RESPONSE_BYTES = 1 << 18

@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from typing import List, Optional, Set, Tuple
 from urllib.parse import unquote_to_bytes, urlsplit
 
-from .hosts import address, address_list
+from rollcall._internal.base.hosts import address, address_list
 
 _log = logging.getLogger("rollcall")
 _DEFAULT_PORT = 443

@@ -5,7 +5,7 @@ import logging
 import time
 from typing import Any, List, Optional
 
-from rollcall._errors import GatewayError
+from rollcall._internal.base.errors import GatewayError
 from rollcall.v1 import gateway_pb2 as pb
 
 from .calls import GET_LEADER, MAX_SHARES, Attempts, Calls, Method

@@ -7,9 +7,9 @@ import socket
 import threading
 from typing import Any, List, Sequence, Tuple, Union
 
-from rollcall._errors import GatewayError
+from rollcall._internal.base.errors import GatewayError
+from rollcall._internal.base.hosts import address, is_loopback
 
-from .hosts import address, is_loopback
 from .https import Deadline, look_up
 from .proxy import proxy_for
 

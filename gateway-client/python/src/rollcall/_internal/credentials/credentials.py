@@ -15,9 +15,9 @@ from typing import Any, Dict, List, Optional, Tuple, Union
 from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat, PublicFormat
 
-from rollcall import _arguments
-from rollcall._errors import CredentialsError
-from rollcall._internal.enrollment.enrollment_state import current_issue, is_enrolled
+from rollcall._internal.base import arguments
+from rollcall._internal.base.errors import CredentialsError
+from rollcall._internal.credentials.enrollment_state import current_issue, is_enrolled
 
 from . import pem
 from .certificate import Certificate, certificates
@@ -92,7 +92,7 @@ class NodeCredentials:
 
     def __post_init__(self) -> None:
         for name, value in list(vars(self).items()):
-            object.__setattr__(self, name, _arguments.path(name, value))
+            object.__setattr__(self, name, arguments.path(name, value))
 
     @classmethod
     def from_directory(
@@ -104,14 +104,14 @@ class NodeCredentials:
         ``tls.key`` or ``ca.crt``. If the directory has no CA file, ``../../gateway/ca.pem`` is used, which is the CA's
         location in credentials that were generated for development.
         """
-        base = _arguments.path("directory", directory).absolute()
+        base = arguments.path("directory", directory).absolute()
         if ca_certificates is None:
             shared = base.parent.parent / "gateway" / "ca.pem"
             ca_certificates = _first_existing(base / "ca.pem", base / "ca.crt", shared)
         return cls(
             _first_existing(base / "cert.pem", base / "tls.crt"),
             _first_existing(base / "key.pem", base / "tls.key"),
-            _arguments.path("ca_certificates", ca_certificates),
+            arguments.path("ca_certificates", ca_certificates),
             base / "token.jwt",
         )
 

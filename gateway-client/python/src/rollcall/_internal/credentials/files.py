@@ -6,8 +6,8 @@ import tempfile
 from pathlib import Path
 from typing import Callable, Iterator, Tuple, TypeVar
 
-from rollcall import _input_text
-from rollcall._errors import CredentialsError
+from rollcall._internal.base import input_text
+from rollcall._internal.base.errors import CredentialsError
 
 from . import root_guard
 
@@ -40,7 +40,7 @@ def parse_file(path: Path, parse: Callable[[bytes], T]) -> T:
 
 
 def read_token(path: Path) -> str:
-    return _input_text.unquote(parse_file(path, _input_text.decode))
+    return input_text.unquote(parse_file(path, input_text.decode))
 
 
 @contextlib.contextmanager

@@ -6,7 +6,7 @@ import threading
 from dataclasses import replace
 from typing import Any, Dict, NamedTuple, Tuple, cast
 
-from rollcall._errors import CredentialsError
+from rollcall._internal.base.errors import CredentialsError
 
 from .credentials import Identity, NodeCredentials, TlsMaterial
 from .revocation_file import RevocationFile

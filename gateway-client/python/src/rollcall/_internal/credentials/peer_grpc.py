@@ -10,7 +10,7 @@ from typing import Any, Callable, Dict, List, Optional, Sequence, Tuple
 
 import grpc
 
-from rollcall._internal.connection.keepalive import keepalive_options
+from rollcall._internal.base.keepalive import keepalive_options
 
 from .credentials import TlsMaterial, node_dns_name
 from .peer_files import PeerFiles

@@ -12,7 +12,7 @@ from cryptography.exceptions import UnsupportedAlgorithm
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
 from cryptography.hazmat.primitives.serialization import Encoding, load_der_private_key, pkcs7
 
-from rollcall import _input_text
+from rollcall._internal.base import input_text
 
 # This also matches a boundary whose hyphens an editor has changed, so that its block is refused instead of skipped.
 _BOUNDARY = re.compile(r"[-\u2010-\u2015]{2,5}(BEGIN|END) ([A-Z0-9][A-Z0-9 .#+/]{0,63})[-\u2010-\u2015]{0,5}")
@@ -87,7 +87,7 @@ def private_key(content: bytes) -> PrivateKey:
 
 def _blocks(content: bytes) -> List[_Block]:
     """Returns all blocks, in linear time. A block need not start on its own line, as in files that were joined."""
-    text = _COMMENT.sub("", _input_text.decode(content)).replace("\r\n", "\n").replace("\r", "\n")
+    text = _COMMENT.sub("", input_text.decode(content)).replace("\r\n", "\n").replace("\r", "\n")
     boundaries, blocks = _BOUNDARY.finditer(text), []
     line, counted, skipped_from = 1, 0, 0
     for begin in boundaries:

@@ -7,8 +7,8 @@ import threading
 from pathlib import Path
 from typing import FrozenSet
 
-from rollcall import _input_text
-from rollcall._errors import CredentialsError
+from rollcall._internal.base import input_text
+from rollcall._internal.base.errors import CredentialsError
 
 from .certificate import Certificate
 from .files import file_stamp, read_file
@@ -61,4 +61,4 @@ class RevocationFile:
             return self._lines
 
     def _load(self) -> FrozenSet[str]:
-        return frozenset(map(_input_text.trim, _read(self._path).decode(errors="replace").splitlines()))
+        return frozenset(map(input_text.trim, _read(self._path).decode(errors="replace").splitlines()))

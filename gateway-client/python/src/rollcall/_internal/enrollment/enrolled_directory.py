@@ -17,13 +17,10 @@ import time
 from pathlib import Path
 from typing import Callable, Iterator, Mapping, NamedTuple, Optional
 
-from rollcall._errors import CredentialsError, EnrollmentError
+from rollcall._internal.base.errors import CredentialsError, EnrollmentError
 from rollcall._internal.credentials import owner_guard, root_guard
 from rollcall._internal.credentials.credentials import jwt_claims, parse_jwt, read_ca_certificates, read_certificates
-from rollcall._internal.credentials.files import file_stamp, read_file, read_token, sync_directory
-from rollcall._internal.credentials.revocation_file import REVOCATIONS, revocations_sha256
-
-from .enrollment_state import (
+from rollcall._internal.credentials.enrollment_state import (
     ENROLLMENT_STATE,
     EnrollmentState,
     current_issue,
@@ -33,6 +30,9 @@ from .enrollment_state import (
     link_target,
     sources,
 )
+from rollcall._internal.credentials.files import file_stamp, read_file, read_token, sync_directory
+from rollcall._internal.credentials.revocation_file import REVOCATIONS, revocations_sha256
+
 from .node_key import NodeKey, base64url
 
 _LINKED_FILES = ("cert.pem", "token.jwt", "ca.pem", "bundle.pem", ENROLLMENT_STATE)

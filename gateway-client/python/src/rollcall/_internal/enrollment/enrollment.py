@@ -10,18 +10,18 @@ import time
 from pathlib import Path
 from typing import Any, Collection, Dict, List, Optional, Sequence, Tuple, Union
 
-from rollcall import _arguments
-from rollcall._errors import CredentialsError, EnrollmentError
+from rollcall._internal.base import arguments
+from rollcall._internal.base.errors import CredentialsError, EnrollmentError
+from rollcall._internal.base.hosts import address, is_loopback, join_address
 from rollcall._internal.concurrent.backoff import backoff, jitter
-from rollcall._internal.connection.hosts import address, is_loopback, join_address
 from rollcall._internal.connection.https import Deadline
 from rollcall._internal.credentials.credentials import NodeCredentials, read_ca_certificates, read_certificates
+from rollcall._internal.credentials.enrollment_state import EnrollmentState
 from rollcall._internal.credentials.files import read_token
 
 from . import node_key
 from .enrolled_directory import EnrolledDirectory
 from .enrollment_port import EnrollmentPort, pinned_ca
-from .enrollment_state import EnrollmentState
 from .issued import Issued
 from .join_token import JoinToken
 
@@ -93,16 +93,16 @@ def enroll(
     directory cannot be enrolled, and CredentialsError if the token is damaged or a file cannot be read. A failure
     changes no existing file, and the call can be repeated.
     """
-    directory, timeout = _arguments.path("directory", directory), _arguments.seconds("timeout", timeout)
+    directory, timeout = arguments.path("directory", directory), arguments.seconds("timeout", timeout)
     if kubernetes_token_file is not None:
-        _arguments.path("kubernetes_token_file", kubernetes_token_file)
-    if machine_name is not None and not _NAME.fullmatch(_arguments.instance("machine_name", machine_name, str)):
+        arguments.path("kubernetes_token_file", kubernetes_token_file)
+    if machine_name is not None and not _NAME.fullmatch(arguments.instance("machine_name", machine_name, str)):
         raise ValueError(
             "invalid name (expected: 1 to 253 letters, digits, dots, underscores and hyphens, starting with a letter or"
             " digit)"
         )
-    _arguments.instance("replace", replace, bool)
-    token = JoinToken.parse(_arguments.instance("join_token", join_token, str))
+    arguments.instance("replace", replace, bool)
+    token = JoinToken.parse(arguments.instance("join_token", join_token, str))
     if token.secret is None and kubernetes_token_file is None:
         raise CredentialsError(
             "the join token has no secret: either it is incomplete, or it is for Kubernetes pods and needs the argument"

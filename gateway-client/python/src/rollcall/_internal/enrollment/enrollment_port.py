@@ -8,9 +8,9 @@ import socket
 import ssl
 from typing import List, Optional
 
-from rollcall._errors import CLOCK_SKEW, EnrollmentError, clock_error
+from rollcall._internal.base.errors import CLOCK_SKEW, EnrollmentError, clock_error
+from rollcall._internal.base.hosts import address
 from rollcall._internal.connection.diagnosis import certificate_time_fault, is_name_mismatch, is_plaintext
-from rollcall._internal.connection.hosts import address
 from rollcall._internal.connection.https import Deadline, request
 from rollcall._internal.credentials.certificate import Certificate, certificates
 

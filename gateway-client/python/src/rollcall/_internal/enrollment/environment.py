@@ -18,13 +18,13 @@ import tempfile
 from pathlib import Path
 from typing import Dict, Optional, Tuple
 
-from rollcall import _arguments, _input_text
-from rollcall._errors import CredentialsError
+from rollcall._internal.base import arguments, input_text
+from rollcall._internal.base.errors import CredentialsError
 from rollcall._internal.credentials.credentials import NodeCredentials
+from rollcall._internal.credentials.enrollment_state import is_enrolled
 
 from .enrolled_directory import EnrolledDirectory
 from .enrollment import EnrollmentOptions, enroll_directory
-from .enrollment_state import is_enrolled
 from .join_token import JoinToken
 
 _CA_BYTES = 8  # This much of the CA's fingerprint tells the directories of different gateways apart.
@@ -36,7 +36,7 @@ _temporary: Dict[Tuple[int, JoinToken], Path] = {}
 
 def join_token() -> Optional[JoinToken]:
     """Returns the token in ROLLCALL_JOIN_TOKEN, or None if it is not set. Raises CredentialsError."""
-    text = _input_text.variable("ROLLCALL_JOIN_TOKEN")
+    text = input_text.variable("ROLLCALL_JOIN_TOKEN")
     token = JoinToken.parse(text) if text else None
     if token is not None and token.secret is None:
         raise CredentialsError(
@@ -47,8 +47,8 @@ def join_token() -> Optional[JoinToken]:
 
 
 def _named_directory() -> Optional[Path]:
-    value = _input_text.variable("ROLLCALL_CREDENTIALS")
-    return _arguments.path("ROLLCALL_CREDENTIALS", value) if value else None
+    value = input_text.variable("ROLLCALL_CREDENTIALS")
+    return arguments.path("ROLLCALL_CREDENTIALS", value) if value else None
 
 
 def must_enroll() -> bool:

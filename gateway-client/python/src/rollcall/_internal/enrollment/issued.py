@@ -6,13 +6,12 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any, Mapping, Optional
 
-from rollcall._errors import CredentialsError, EnrollmentError, clock_error
-from rollcall._internal.connection.hosts import address_list
+from rollcall._internal.base.errors import CredentialsError, EnrollmentError, clock_error
+from rollcall._internal.base.hosts import address_list
 from rollcall._internal.credentials.certificate import Certificate, certificates
 from rollcall._internal.credentials.credentials import identity_of, parse_jwt, read_certificates
+from rollcall._internal.credentials.enrollment_state import EnrollmentState
 from rollcall._internal.credentials.files import read_file
-
-from .enrollment_state import EnrollmentState
 
 # The client renews its credentials at the time that the gateway has set, but no later than after this fraction of their
 # remaining lifetime, as measured by this machine's clock. If that clock is ahead, the credentials could otherwise

@@ -5,9 +5,9 @@ import re
 from dataclasses import dataclass, field
 from typing import Optional, Tuple
 
-from rollcall import _input_text
-from rollcall._errors import CredentialsError
-from rollcall._internal.connection.hosts import address_list
+from rollcall._internal.base import input_text
+from rollcall._internal.base.errors import CredentialsError
+from rollcall._internal.base.hosts import address_list
 
 DEFAULT_ENROLL_PORT = 8091
 _PREFIX = "rollcall1."
@@ -36,7 +36,7 @@ class JoinToken:
         Raises CredentialsError if the token is malformed. The message never quotes the token, which can contain a
         secret.
         """
-        text = _input_text.unquote(text)
+        text = input_text.unquote(text)
         if not text.startswith(_PREFIX):
             raise CredentialsError(
                 "this is not a join token (expected: the output of 'rollcall join-token create', which starts with"

@@ -8,7 +8,7 @@ from typing import Any, Mapping
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, utils
 
-from rollcall._errors import CredentialsError
+from rollcall._internal.base.errors import CredentialsError
 from rollcall._internal.credentials import pem
 
 

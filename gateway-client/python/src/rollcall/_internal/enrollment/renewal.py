@@ -5,13 +5,20 @@ import threading
 import time
 from typing import Optional, Sequence
 
-from rollcall._errors import LOCKED_OUT, REVOKED, CredentialsError, EnrollmentError, GatewayError, cause_of
+from rollcall._internal.base.errors import (
+    LOCKED_OUT,
+    REVOKED,
+    CredentialsError,
+    EnrollmentError,
+    GatewayError,
+    cause_of,
+)
 from rollcall._internal.concurrent.backoff import jitter, needs_intervention
 from rollcall._internal.connection.connections import Connections
+from rollcall._internal.credentials.enrollment_state import EnrollmentState
 
 from .enrolled_directory import EnrolledDirectory
 from .enrollment import MAX_REQUEST_TIMEOUT, renew, with_renewal_addresses
-from .enrollment_state import EnrollmentState
 from .renewal_schedule import RenewalSchedule
 
 _log = logging.getLogger("rollcall")

@@ -7,11 +7,11 @@ import threading
 import time
 from typing import Callable, Optional, Union
 
-from rollcall._errors import CredentialsError, GatewayError
+from rollcall._internal.base.errors import CredentialsError, GatewayError
+from rollcall._internal.base.hosts import address_list
 from rollcall._internal.concurrent.backoff import jitter
 from rollcall._internal.connection.calls import HEALTH_CHECK, Calls, DueCheck
 from rollcall._internal.connection.diagnosis import accepts_connections
-from rollcall._internal.connection.hosts import address_list
 from rollcall._internal.credentials.revocation_file import revocations_sha256
 from rollcall.v1 import gateway_pb2 as pb
 

@@ -10,9 +10,9 @@ import threading
 from collections import deque
 from typing import Iterator, Mapping, Optional, Sequence, Tuple
 
-from rollcall._description import NodeDescription, printable_message
-from rollcall._errors import GatewayError
-from rollcall._model import Revision
+from rollcall._internal.base.description import NodeDescription, printable_message
+from rollcall._internal.base.errors import GatewayError
+from rollcall._internal.base.model import Revision
 
 _log = logging.getLogger("rollcall")
 _UNREADY_REASON_KEY = "rollcall.unready-reason"

@@ -10,7 +10,7 @@ import threading
 import time
 from typing import Callable, List, NamedTuple, Optional
 
-from rollcall._errors import CredentialsError, GatewayError
+from rollcall._internal.base.errors import CredentialsError, GatewayError
 from rollcall._internal.connection.calls import REQUEST_EPOCH, Calls
 from rollcall._internal.watch.view import ClusterView
 from rollcall.v1 import gateway_pb2 as pb

@@ -3,8 +3,8 @@
 import signal
 from typing import Optional
 
-from rollcall import _arguments
-from rollcall._description import printable_message
+from rollcall._internal.base import arguments
+from rollcall._internal.base.description import printable_message
 
 # The exit codes that mean an orderly stop. They include those for SIGINT and SIGTERM, because by convention a program
 # that handles a signal may exit with 128 plus the signal's number.
@@ -18,7 +18,7 @@ def failure_of(error: Optional[BaseException]) -> str:
     """
     if error is None:
         return ""
-    _arguments.instance("error", error, BaseException)
+    arguments.instance("error", error, BaseException)
     if isinstance(error, SystemExit):
         is_failure = error.code not in _ORDERLY_EXIT_CODES
     else:

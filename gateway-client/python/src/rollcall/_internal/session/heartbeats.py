@@ -7,7 +7,7 @@ from typing import Any, Callable, Iterator, Optional, Union
 
 import grpc
 
-from rollcall._errors import CredentialsError, GatewayError
+from rollcall._internal.base.errors import CredentialsError, GatewayError
 from rollcall._internal.connection.calls import HEARTBEAT, Calls
 from rollcall._internal.connection.connections import Connection
 from rollcall._internal.credentials.credentials import Validity

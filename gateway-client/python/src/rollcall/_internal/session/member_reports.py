@@ -5,11 +5,11 @@ import threading
 from dataclasses import dataclass
 from typing import Callable, NamedTuple, Optional
 
-from rollcall._errors import CredentialsError, GatewayError
+from rollcall._internal.base.errors import CredentialsError, GatewayError
+from rollcall._internal.base.model import ClusterStart, Registration
 from rollcall._internal.concurrent.backoff import Failure, retry_delay
 from rollcall._internal.connection.calls import REPORT_READY, UPDATE_LEADER, Calls
 from rollcall._internal.watch.view import ClusterView
-from rollcall._model import ClusterStart, Registration
 from rollcall.v1 import gateway_pb2 as pb
 
 from .session_loop import SessionLoop

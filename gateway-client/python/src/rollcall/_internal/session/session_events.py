@@ -8,13 +8,13 @@ import time
 from datetime import datetime, timezone
 from typing import Callable, List, Optional, Set
 
-from rollcall import _arguments
-from rollcall._errors import GatewayError, cause_of
+from rollcall._internal.base import arguments
+from rollcall._internal.base.errors import GatewayError, cause_of
+from rollcall._internal.base.model import Registration
 from rollcall._internal.concurrent.backoff import Failure
 from rollcall._internal.connection.connections import Connections
 from rollcall._internal.connection.route import ADDRESS_LOST
 from rollcall._internal.credentials.credentials import Validity
-from rollcall._model import Registration
 
 _log = logging.getLogger("rollcall")
 
@@ -128,7 +128,7 @@ def checked_listener(listener: Optional[SessionListener]) -> SessionListener:
 
     Raises TypeError if ``listener`` cannot be used as a SessionListener.
     """
-    return SessionListener() if listener is None else _arguments.listener(listener, SessionListener)
+    return SessionListener() if listener is None else arguments.listener(listener, SessionListener)
 
 
 class SessionNotifier:

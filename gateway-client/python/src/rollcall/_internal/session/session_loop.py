@@ -9,13 +9,13 @@ import time
 from collections import deque
 from typing import Callable, Dict, Mapping, Optional, Sequence, Tuple
 
-from rollcall._description import NodeDescription
-from rollcall._errors import LOCKED_OUT, REVOKED, CredentialsError, GatewayError
+from rollcall._internal.base.description import NodeDescription
+from rollcall._internal.base.errors import LOCKED_OUT, REVOKED, CredentialsError, GatewayError
+from rollcall._internal.base.model import Registration, Revision
 from rollcall._internal.concurrent.backoff import INITIAL_BACKOFF, Failure, jitter, needs_intervention, retry_delay
 from rollcall._internal.concurrent.worker import Worker
 from rollcall._internal.connection.calls import HEARTBEAT, REGISTER_NODE, REMOVE_NODE, Calls, DueCheck
 from rollcall._internal.connection.route import ADDRESS_LOST, AdvertisedAddress
-from rollcall._model import Registration, Revision
 from rollcall.v1 import gateway_pb2 as pb
 
 from . import grid

@@ -2,8 +2,8 @@
 
 from typing import Optional
 
+from rollcall._internal.base.model import ClusterStart, Registration
 from rollcall._internal.watch.view import ClusterView
-from rollcall._model import ClusterStart, Registration
 
 
 def find_start(registration: Registration, view: Optional[ClusterView], is_ready: bool) -> Optional[ClusterStart]:

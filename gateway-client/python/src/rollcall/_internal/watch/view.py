@@ -8,7 +8,7 @@ import functools
 from dataclasses import dataclass, replace
 from typing import AbstractSet, Any, Dict, Mapping, Optional, Tuple
 
-from rollcall._model import LeaderConflict, Node, Revision
+from rollcall._internal.base.model import LeaderConflict, Node, Revision
 
 NodeChanges = Mapping[int, Optional[Node]]
 """The new entry of each node that has changed, by id. None means that the node was removed."""

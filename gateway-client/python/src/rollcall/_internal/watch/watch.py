@@ -10,15 +10,15 @@ from typing import Any, Callable, Dict, Iterator, List, NamedTuple, Optional, Un
 
 import grpc
 
-from rollcall import _arguments
-from rollcall._errors import CredentialsError, GatewayError
+from rollcall._internal.base import arguments
+from rollcall._internal.base.errors import CredentialsError, GatewayError
+from rollcall._internal.base.model import LeaderConflict, Node, Revision, age_of
 from rollcall._internal.concurrent.backoff import Failure, needs_intervention, retry_delay
 from rollcall._internal.concurrent.waiting import Wait, Wakeups
 from rollcall._internal.connection.calls import Calls
 from rollcall._internal.connection.connections import Connection
 from rollcall._internal.connection.freshness import GatewayState, set_not_before
 from rollcall._internal.connection.reads import Reads
-from rollcall._model import LeaderConflict, Node, Revision, age_of
 from rollcall.v1 import gateway_pb2 as pb
 
 from .view import ClusterView, NodeChanges
@@ -63,7 +63,7 @@ Listener = Union[WatchListener, Callable[[ClusterView], object]]
 
 class _FunctionListener(WatchListener):
     def __init__(self, function: Any) -> None:
-        _arguments.callback("listener", function)
+        arguments.callback("listener", function)
         self._function = function
 
     def view_changed(self, view: ClusterView) -> None:
@@ -103,7 +103,7 @@ class ClusterWatch:
         self._thread: Optional[threading.Thread] = None
         if listener is not None:
             is_object = hasattr(listener, "view_changed")
-            checked = _arguments.listener(listener, WatchListener) if is_object else _FunctionListener(listener)
+            checked = arguments.listener(listener, WatchListener) if is_object else _FunctionListener(listener)
             self._thread = threading.Thread(target=self._deliver, args=[checked], name="rollcall-listener", daemon=True)
 
     @property
@@ -291,8 +291,8 @@ class WatchStream:
         require_open: Callable[[], None],
     ) -> Wait[ClusterView]:
         self.connections.require_own_process()
-        _arguments.callback("condition", condition)
-        deadline = time.monotonic() + _arguments.wait_limit(timeout)
+        arguments.callback("condition", condition)
+        deadline = time.monotonic() + arguments.wait_limit(timeout)
         while True:
             require_open()
             status = current()

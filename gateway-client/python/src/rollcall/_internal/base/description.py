@@ -6,8 +6,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Optional
 
-from . import _arguments
-from ._input_text import UNPRINTABLE
+from rollcall._internal.base import arguments
+from rollcall._internal.base.input_text import UNPRINTABLE
 
 # The gateway's fixed limits on a node's capabilities and metadata. The client checks them too, so that an invalid
 # update raises an exception at once. Updates are sent in the background, so the caller would not see the gateway's
@@ -58,25 +58,25 @@ class NodeDescription:
         """Creates a description from copies of the arguments. Raises TypeError or ValueError."""
         if not isinstance(address, (tuple, list)) or len(address) != 2:
             raise TypeError(f"address: {address!r} (expected: a pair of host and port)")
-        if not _arguments.text("host", address[0]):
+        if not arguments.text("host", address[0]):
             raise ValueError("host is empty (expected: the name or IP address at which other nodes reach this node)")
         # Reject a single string, because iterating over it would turn each letter into a capability.
         if isinstance(capabilities, (str, bytes)):
             raise TypeError(f"capabilities: {capabilities!r} (expected: a list, such as [{capabilities!r}])")
         # Iterating over a mapping would silently drop its values.
         if isinstance(capabilities, Mapping) or not isinstance(capabilities, Iterable):
-            raise _arguments.wrong_type("capabilities", capabilities, "a list of str")
+            raise arguments.wrong_type("capabilities", capabilities, "a list of str")
         if not (metadata is None or isinstance(metadata, Mapping)):
-            raise _arguments.wrong_type("metadata", metadata, "a dict with str values")
+            raise arguments.wrong_type("metadata", metadata, "a dict with str values")
         return cls(
-            (address[0], _arguments.integer("port", address[1], 1, 65535)),
-            tuple(_arguments.text("capability", name) for name in capabilities),
+            (address[0], arguments.integer("port", address[1], 1, 65535)),
+            tuple(arguments.text("capability", name) for name in capabilities),
             {
-                _arguments.text("metadata key", key): _arguments.text(f"metadata[{key!r}]", value)
+                arguments.text("metadata key", key): arguments.text(f"metadata[{key!r}]", value)
                 for key, value in (metadata or {}).items()
             },
-            _arguments.instance("leader_eligible", leader_eligible, bool),  # The string "false" would count as true.
-            None if run is None else _arguments.text("run", run),
+            arguments.instance("leader_eligible", leader_eligible, bool),  # The string "false" would count as true.
+            None if run is None else arguments.text("run", run),
         )
 
 

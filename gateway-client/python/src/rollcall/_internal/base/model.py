@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from datetime import datetime, timezone
 from typing import Any, Iterable, List, Mapping, Optional, Tuple, Union
 
-from .v1 import gateway_pb2 as pb
+from rollcall.v1 import gateway_pb2 as pb
 
 # Limits a reported age to ten years, so that an extreme value cannot cause an overflow.
 _MAX_AGE_SECONDS = 3650 * 86_400.0

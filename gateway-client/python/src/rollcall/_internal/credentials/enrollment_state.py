@@ -7,8 +7,8 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any, Callable, Iterable, Iterator, Optional, Tuple
 
-from rollcall._errors import CredentialsError
-from rollcall._internal.connection.hosts import address_list
+from rollcall._internal.base.errors import CredentialsError
+from rollcall._internal.base.hosts import address_list
 from rollcall._internal.credentials.files import read_file
 
 ENROLLMENT_STATE = "enrollment.json"

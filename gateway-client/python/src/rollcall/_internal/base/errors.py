@@ -6,8 +6,8 @@ from typing import Any, Dict, List, Optional, Tuple
 import grpc
 from google.protobuf.message import DecodeError
 
-from ._input_text import UNPRINTABLE
-from .v1 import refusal_pb2
+from rollcall._internal.base.input_text import UNPRINTABLE
+from rollcall.v1 import refusal_pb2
 
 CLOCK_SKEW = "clock_skew"
 REVOKED = "certificate_revoked"

@@ -1,0 +1,1 @@
+"""The values, errors and checks of input that all other packages use."""
