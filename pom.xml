@@ -160,6 +160,11 @@
         <version>${project.version}</version>
       </dependency>
       <dependency>
+        <groupId>io.rollcall</groupId>
+        <artifactId>rollcall-admin-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.yaml</groupId>
         <artifactId>snakeyaml</artifactId>
         <version>2.5</version>

@@ -16,6 +16,7 @@
     <module>bom</module>
     <module>common</module>
     <module>yaml</module>
+    <module>admin-api</module>
     <module>java</module>
     <module>shaded</module>
     <module>testing</module>

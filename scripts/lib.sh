@@ -346,12 +346,6 @@ archive_classes() {
   ) 9<"$ROOT/$module/target"
 }
 
-# list_classes SCRATCH MODULE MAIN ARGUMENT...: runs the class MAIN until it exits, and writes the loaded classes
-# to SCRATCH/list. Pass this function to archive_classes as its COMMAND.
-list_classes() {
-  java "-XX:DumpLoadedClassList=$1/list" "${SHORT_JVM[@]}" -cp "$(class_path "$2")" "${@:3}" >"$1/output" 2>&1
-}
-
 archive_gateway_classes() {
   archive_classes "$GATEWAY" list_gateway_classes
 }

@@ -111,6 +111,10 @@
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-yaml</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.rollcall</groupId>
+      <artifactId>rollcall-admin-api</artifactId>
+    </dependency>
     <!-- Discard the client library's log, because the command-line client prints its own messages. -->
     <dependency>
       <groupId>org.slf4j</groupId>

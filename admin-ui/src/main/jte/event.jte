@@ -1,3 +1,4 @@
+@import io.rollcall.text.Durations
 @import io.rollcall.server.admin.view.EventOrigin
 @import io.rollcall.server.admin.event.EventModel
 @import io.rollcall.server.admin.web.Formats
@@ -11,7 +12,7 @@
 <section class="card" aria-label="Event">
     <p class="event-summary">${event.summary()}</p>
     <dl class="facts">
-        <dt>Time</dt><dd><time datetime="${event.time().toString()}">${Formats.timestamp(event.time())}</time>, ${Formats.ago(event.time(), model.now())}</dd>
+        <dt>Time</dt><dd><time datetime="${event.time().toString()}">${Formats.timestamp(event.time())}</time>, ${Durations.ago(event.time(), model.now())}</dd>
         @if(event.descriptions().size() > 1)<dt>Changes</dt><dd>@for(var description : event.descriptions())<p>${description}</p>@endfor</dd>@endif
         @if(event.line().isPresent())<dt>Audit record</dt><dd class="num">${Formats.number(event.line().getAsLong())}</dd>@endif
         <dt>Kind</dt><dd>${Formats.capitalized(event.kind().name())}</dd>

@@ -1,3 +1,4 @@
+@import io.rollcall.text.Durations
 @import io.rollcall.server.admin.view.GatewayState
 @import io.rollcall.server.admin.gateway.GatewaysModel
 @import io.rollcall.server.admin.web.Formats
@@ -21,7 +22,7 @@
 <td data-label="Owns" class="right num">${isRunning ? Formats.count(member.ownedNamespaces().size(), "namespace", "namespaces") : "–"}</td>
 <td data-label="Console">@if(isRunning)<a href="${member.consoleUrl()}/">${member.consoleUrl()}</a>@else<span class="muted">${member.consoleUrl()}</span>@endif</td>
 <td data-label="Version">${member.version()}</td>
-<td data-label="Uptime" class="right num">@if(isRunning)<time datetime="${member.startedAt().toString()}" title="${Formats.timestamp(member.startedAt())}">${Formats.duration(Duration.between(member.startedAt(), model.now()))}</time>@else–@endif</td>
+<td data-label="Uptime" class="right num">@if(isRunning)<time datetime="${member.startedAt().toString()}" title="${Formats.timestamp(member.startedAt())}">${Durations.describe(Duration.between(member.startedAt(), model.now()))}</time>@else–@endif</td>
 <td data-label="Lag" class="right num">${member.lag().isPresent() ? Formats.number(member.lag().getAsLong()) : "–"}</td>
 <td data-label="Last seen" class="right num">@template.part.ago(time = member.reportedAt(), now = model.now())</td>
         </tr>

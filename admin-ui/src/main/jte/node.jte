@@ -1,3 +1,4 @@
+@import io.rollcall.text.Durations
 @import gg.jte.Content
 @import io.rollcall.server.admin.node.NodeModel
 @import io.rollcall.server.admin.web.Formats
@@ -61,13 +62,13 @@
         <dl class="facts">
             <dt>Address</dt><dd><code>${node.details().address()}</code> <button class="button copy" type="button" data-copy="${node.details().address()}">Copy</button></dd>
             <dt>Source address</dt><dd data-testid="source">@if(node.details().sourceAddress() == null)<span class="muted">unknown</span>@else<code>${node.details().sourceAddress()}</code>@endif@if(model.changedSource().isPresent())<span class="muted">, now connected from</span> <code>${model.changedSource().get()}</code>@endif</dd>
-            <dt>Registered</dt><dd><time datetime="${node.entry().joinedAt().toString()}">${Formats.timestamp(node.entry().joinedAt())}</time>, <span class="nowrap">${Formats.ago(node.entry().joinedAt(), model.now())}</span></dd>
-            <dt>Heartbeat interval</dt><dd>${Formats.duration(details.heartbeatInterval())}</dd>
+            <dt>Registered</dt><dd><time datetime="${node.entry().joinedAt().toString()}">${Formats.timestamp(node.entry().joinedAt())}</time>, <span class="nowrap">${Durations.ago(node.entry().joinedAt(), model.now())}</span></dd>
+            <dt>Heartbeat interval</dt><dd>${Durations.describe(details.heartbeatInterval())}</dd>
             <dt>@template.part.word(word = "epoch", id = "epoch", content = @`Epoch`)</dt><dd class="num">${Formats.number(node.entry().epoch())}</dd>
             @if(node.details().run() != null)<dt>Run</dt><dd><code>${node.details().run()}</code></dd>@endif
             <dt>Incarnation</dt><dd>@if(details.incarnation() == 0)<span class="muted">not sent by the client</span>@else<code>${details.incarnationText()}</code>@endif</dd>
             <dt>Client version</dt><dd>@if(node.details().clientVersion() == null)<span class="muted">unknown</span>@else${node.details().clientVersion()}@endif</dd>
-            <dt>Reported leader</dt><dd data-testid="claim">@if(node.claim().isPresent())@template.part.claim(claim = node.claim().get())<span class="muted">, ${Formats.ago(node.claim().get().at(), model.now())}</span>@else<span class="muted">none since the gateway started</span>@endif</dd>
+            <dt>Reported leader</dt><dd data-testid="claim">@if(node.claim().isPresent())@template.part.claim(claim = node.claim().get())<span class="muted">, ${Durations.ago(node.claim().get().at(), model.now())}</span>@else<span class="muted">none since the gateway started</span>@endif</dd>
             <dt>Capabilities</dt><dd>@if(node.details().capabilities().isEmpty())<span class="muted">none</span>@endif@for(var capability : node.details().capabilities())<span class="tag">${capability}</span> @endfor</dd>
         </dl>
         <h2>Metadata</h2>
@@ -89,7 +90,7 @@
         <dl class="facts">
             <dt>Identity</dt><dd><code>${connection.spiffeId()}</code></dd>
             <dt>Connected from</dt><dd><code>${connection.address()}</code>@if(details.connections().size() > 1) <span class="muted">and ${Formats.count(details.connections().size() - 1, "other address", "other addresses")}</span>@endif</dd>
-            <dt>Certificate expires</dt><dd>in ${Formats.duration(model.until(certificate.notAfter()))}, <time datetime="${certificate.notAfter().toString()}">${Formats.timestamp(certificate.notAfter())}</time></dd>
+            <dt>Certificate expires</dt><dd>in ${Durations.describe(model.until(certificate.notAfter()))}, <time datetime="${certificate.notAfter().toString()}">${Formats.timestamp(certificate.notAfter())}</time></dd>
             <dt>Subject</dt><dd>${certificate.subject()}</dd>
             <dt>Issuer</dt><dd>${certificate.issuer()}</dd>
             <dt>Serial</dt><dd><code>${certificate.serial()}</code> <button class="button copy" type="button" data-copy="${certificate.serial()}">Copy</button></dd>
@@ -97,7 +98,7 @@
             @if(connection.token().isPresent())
             <dt>Token</dt><dd><code>${connection.token().get().id()}</code></dd>
             !{var expiresAt = connection.token().get().validUntil();}
-            @if(expiresAt.isAfter(model.now()))<dt>Token expires</dt><dd>in ${Formats.duration(model.until(expiresAt))}</dd>@else<dt>Token expired</dt><dd>${Formats.ago(expiresAt, model.now())}</dd>@endif
+            @if(expiresAt.isAfter(model.now()))<dt>Token expires</dt><dd>in ${Durations.describe(model.until(expiresAt))}</dd>@else<dt>Token expired</dt><dd>${Durations.ago(expiresAt, model.now())}</dd>@endif
             @else
             <dt>Token</dt><dd class="muted">none accepted on this connection yet</dd>
             @endif

@@ -1,3 +1,4 @@
+@import io.rollcall.text.Durations
 @import io.rollcall.server.admin.event.EventsModel
 @import io.rollcall.server.admin.web.CertificateLinks
 @import io.rollcall.server.admin.web.Formats
@@ -10,7 +11,7 @@
     <h2 id="h-certificates">Expiring certificates</h2>
     !{var expiring = model.expiring();}
     @if(expiring.isEmpty())
-    <p class="muted">No certificate of the gateway or of a CA expires soon.@if(!model.credentials().isEmpty()) The first one expires in ${Formats.duration(Duration.between(model.now(), model.credentials().get(0).expiresAt()))}.@endif</p>
+    <p class="muted">No certificate of the gateway or of a CA expires soon.@if(!model.credentials().isEmpty()) The first one expires in ${Durations.describe(Duration.between(model.now(), model.credentials().get(0).expiresAt()))}.@endif</p>
     @else
     <table class="table stack">
         <thead><tr><th scope="col">Used by</th><th scope="col">Subject</th><th scope="col">Expires</th></tr></thead>
@@ -20,7 +21,7 @@
         <tr>
 <th scope="row" class="wrap">@if(certificate.namespace().isEmpty())gateway@else<a href="/namespaces/${certificate.namespace()}">${certificate.namespace()}</a>@endif</th>
 <td data-label="Subject" class="wrap" title="Serial number ${certificate.serial()}">${certificate.subject()}</td>
-<td data-label="Expires" class="num"><time datetime="${certificate.expiresAt().toString()}" title="${Formats.timestamp(certificate.expiresAt())}">@if(remaining.isNegative())<span class="sign problem">expired ${Formats.duration(remaining.negated())} ago</span>@else<span class="sign warning"><span aria-hidden="true">△</span> in ${Formats.duration(remaining)}</span>@endif</time></td>
+<td data-label="Expires" class="num"><time datetime="${certificate.expiresAt().toString()}" title="${Formats.timestamp(certificate.expiresAt())}">@if(remaining.isNegative())<span class="sign problem">expired ${Durations.describe(remaining.negated())} ago</span>@else<span class="sign warning"><span aria-hidden="true">△</span> in ${Durations.describe(remaining)}</span>@endif</time></td>
         </tr>
         @endfor
         </tbody>
@@ -51,7 +52,7 @@
 <th scope="row"><a id="reason-${row.reason().reason()}" href="/events?reason=${row.reason().reason()}"><code>${row.reason().reason()}</code></a></th>
 <td data-label="Count" class="right num">${Formats.number(row.reason().count())}</td>
 <td data-label="Suggested fix" class="wrap">@for(var remedy : row.remedies())<p>@template.part.advice(text = remedy)</p>@endfor</td>
-<td data-label="Recent callers" class="wrap">@if(row.latest().isEmpty())<span class="muted">no recent events</span>@endif<ul class="callers">@for(var event : row.latest())<li>@if(event.isCallerUnverified())<span class="muted">claims to be</span> @endif<a href="${event.path()}">@if(event.caller().isEmpty())unknown@else${EventsModel.caller(event)}@endif</a> <span class="mono">${event.host()}</span> <span class="muted">${Formats.ago(event.time(), model.now())}</span>@if(model.mayBlock(event)) <a href="${CertificateLinks.block(EventsModel.caller(event), event.certificate())}">Block certificate…</a>@endif</li>@endfor</ul></td>
+<td data-label="Recent callers" class="wrap">@if(row.latest().isEmpty())<span class="muted">no recent events</span>@endif<ul class="callers">@for(var event : row.latest())<li>@if(event.isCallerUnverified())<span class="muted">claims to be</span> @endif<a href="${event.path()}">@if(event.caller().isEmpty())unknown@else${EventsModel.caller(event)}@endif</a> <span class="mono">${event.host()}</span> <span class="muted">${Durations.ago(event.time(), model.now())}</span>@if(model.mayBlock(event)) <a href="${CertificateLinks.block(EventsModel.caller(event), event.certificate())}">Block certificate…</a>@endif</li>@endfor</ul></td>
         </tr>
         @endfor
         </tbody>

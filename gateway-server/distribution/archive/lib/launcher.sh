@@ -1,10 +1,11 @@
 # shellcheck shell=sh
 # The part that the launchers in bin/ and create-class-archive have in common. Set $home to the root of the installation
-# before you source this file. A launcher then calls one of the two functions at the end.
+# before you source this file. A launcher then calls run_server or run_tool. The checkout's launcher of the client uses
+# only the functions for the class cache.
 # shellcheck disable=SC2154
 
 min_java=17
-runtime='' archive='' cache_option='' bin_option=''
+runtime='' archive='' cache_option='' marker_option='' bin_option=''
 
 fail() {
   printf '%s: %s\n' "${0##*/}" "$*" >&2
@@ -107,7 +108,7 @@ signal_wrapper() {
 # only by its size and timestamp. A reproducible build can preserve both, and the JVM would then run the archived
 # classes of the old jar. The name therefore depends on the contents of Rollcall's jars, which also list the libraries.
 class_archive() {
-  checksum=$({ printf '%s\n' "$home" "$runtime" "$@" && cat "$home"/lib/rollcall*.jar; } | cksum)
+  checksum=$({ printf '%s\n' "$home" "$runtime" && cat "$home"/lib/rollcall*.jar; } | cksum)
   printf '%s\n' "$home/lib/classes-${checksum%% *}.jsa"
 }
 
@@ -124,17 +125,19 @@ launch() {
   set -f # JAVA_OPTS is split into words, but an option such as -Xlog:gc* must not be expanded as a file name pattern.
   # shellcheck disable=SC2086
   exec "$java" "@$options" $collector ${archive:+"-XX:SharedArchiveFile=$archive" -Xlog:cds=off} $counters \
-    ${cache_option:+"$cache_option"} ${bin_option:+"$bin_option"} ${JAVA_OPTS:-} -jar "$home/lib/$jar" "$@"
+    ${cache_option:+"$cache_option"} ${marker_option:+"$marker_option"} ${bin_option:+"$bin_option"} ${JAVA_OPTS:-} \
+    -jar "$home/lib/$jar" "$@"
 }
 
-# run_server JAR ARGUMENT...: runs a program with the gateway's JVM options, and with the archive that
-# create-class-archive has created, if that is up to date. Call prepare_gateway first.
+# run_server JAR ARGUMENT...: runs a program with the gateway's JVM options. It uses the archive that
+# create-class-archive has created if that is up to date, and otherwise the user's cache. Call prepare_gateway first.
 run_server() {
   collector=
   bin_option=-Drollcall.bin=$home/bin # A development gateway prints commands that use this directory.
   for file in "$home"/lib/classes-*.jsa; do
     if [ -r "$file" ] && [ "$file" = "$(class_archive)" ]; then archive=$file; fi
   done
+  [ -n "$archive" ] || [ "$2" != serve ] || use_class_cache gateway "$home/lib/$1" "$home"/lib/*.jar
   launch "$home/conf/jvm.options" "$@"
 }
 
@@ -148,16 +151,34 @@ protect_directory() {
   [ -n "$(find "${1:-/}" -prune -type d \( -user 0 -o -user "$2" \) \( -perm -1000 -o ! -perm -020 ! -perm -002 \))" ]
 }
 
-# use_class_cache KIND CLASS: sets $archive to the user's class-data archive for one KIND of short commands, which
-# halves their run time. If there is no archive yet, this run lists the classes that it loads, and a background process
-# archives them after it has exited. The list is used only if it contains CLASS, which shows that the command reached a
-# gateway and loaded everything that it normally needs.
+# client_cache_kind ARGUMENT...: prints the kind of class-data archive for a command of the client, or nothing if the
+# command needs none. Commands for the administration API and for the node port load different classes. A wrong guess only
+# makes the command slower.
+client_cache_kind() {
+  case "$* " in
+    "node watch "*) ;;
+    "namespace "* | "team "* | "join-token "* | "api-token "*) echo admin ;;
+    "status "* | "node "* | "cluster "*)
+      case "$* " in
+        *" --credentials"* | *" --cert"*) echo node ;;
+        *" --admin"* | "status "[!-]* | "node "[a-z]*[a-z]" "[a-z]* | "cluster "[a-z]*[a-z]" "[a-z]*) echo admin ;;
+        *) if [ -n "${ROLLCALL_CREDENTIALS:-}" ]; then echo node; else echo admin; fi ;;
+      esac
+      ;;
+  esac
+}
+
+# use_class_cache KIND CLASS_PATH JAR...: sets $archive to the user's class-data archive for one KIND of work, which
+# halves the CPU time of a start. If there is no archive yet, this run lists the classes that it loads. A background
+# process archives them once the program has reported that it has done such work (see ClassCache.java). The JVM needs the
+# options in $cache_option and $marker_option. Does nothing if KIND is empty.
 #
 # shellcheck disable=SC3067 # Every sh that runs Java supports -O.
 use_class_cache() {
-  prepare_java
+  [ -n "$1" ] || return 0
+  [ -n "$runtime" ] || prepare_java
   # The cache is optional, and a minimal image may lack the programs that it needs.
-  for program in cksum find grep id ls mkdir mv rm sleep wc; do
+  for program in cksum cp find id ls mkdir mv nice rm sleep wc; do
     command -v "$program" >/dev/null || return 0
   done
   # The JVM executes what is in an archive, so use only the current user's own cache. After "sudo -E", root still has
@@ -168,10 +189,8 @@ use_class_cache() {
   protect_directory "$cache" "$(id -u)" 2>/dev/null && [ -O "$cache" ] || return 0
   # Use the cache only if no other user can enter it, because the umask may have left its files writable for others.
   [ -n "$(find "$cache" -prune ! -perm -010 ! -perm -001)" ] || return 0
-  # The JVM ignores an archive once a jar's timestamp has changed, so include the timestamps in the entry's name.
-  entry=$(class_archive "$(LC_ALL=C TZ=UTC ls -ln "$home/lib")")
-  entry=${entry##*-}
-  entry=$cache/$1-${entry%.jsa}
+  entry=$(shift && describe_class_path "$@" | cksum)
+  entry=$cache/$1-${entry%% *}
 
   # A truncated archive crashes the JVM, so each archive is named after its size, which is checked here. The JVM detects
   # other damage itself.
@@ -185,18 +204,33 @@ use_class_cache() {
   # directory remains, and prevents another attempt until it is deleted here an hour later.
   find "$cache" -maxdepth 1 -name "$1-*" -mmin +60 -exec rm -rf {} + 2>/dev/null || true
   mkdir "$entry" 2>/dev/null || return 0
-  cache_option=-XX:DumpLoadedClassList=$entry/list
-  (fill_class_cache "$2" &) </dev/null >/dev/null 2>&1 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&-
+  cache_option=-XX:DumpLoadedClassList=$entry/list marker_option=-Drollcall.classCache=$entry
+  (fill_class_cache "$1" "$2" &) </dev/null >/dev/null 2>&1 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&-
 }
 
+# describe_class_path CLASS_PATH JAR...: prints everything on which an archive depends. That includes the timestamps,
+# because the JVM ignores an archive once one has changed. For the contents, see class_archive.
+describe_class_path() {
+  printf '%s\n' "$runtime" "$1"
+  shift
+  LC_ALL=C TZ=UTC ls -ln "$@"
+  for file; do
+    shift
+    case ${file##*/} in rollcall*) set -- "$@" "$file" ;; esac
+  done
+  cat "$@"
+}
+
+# fill_class_cache KIND CLASS_PATH
 fill_class_cache() {
   cd /
   unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
-  while kill -0 $$; do sleep 1; done
-  grep -q "^$1" "$entry/list" || exec rm -r "$entry"
-  "$java" -Xshare:dump -Xmx128m -XX:+UseSerialGC "-XX:SharedClassListFile=$entry/list" \
-    "-XX:SharedArchiveFile=$entry/new" -cp "$home/lib/rollcall.jar" && mv "$entry/new" "$entry/$(($(wc -c <"$entry/new")))"
-  rm -f "$entry/list" "$entry/new"
+  while [ ! -e "$entry/$1" ] && kill -0 $$; do sleep 1; done
+  [ -e "$entry/$1" ] || exec rm -r "$entry"
+  cp "$entry/list" "$entry/copy" # A gateway keeps adding to its list.
+  nice "$java" -Xshare:dump -Xmx128m -XX:+UseSerialGC "-XX:SharedClassListFile=$entry/copy" \
+    "-XX:SharedArchiveFile=$entry/new" -cp "$2" && mv "$entry/new" "$entry/$(($(wc -c <"$entry/new")))"
+  rm -f "$entry/list" "$entry/copy" "$entry/new"
 }
 
 # run_tool JAR ARGUMENT...: runs a program that should start quickly and use little memory.

@@ -1,3 +1,4 @@
+@import io.rollcall.text.Durations
 @import io.rollcall.server.admin.namespace.NamespaceModel
 @import io.rollcall.server.admin.web.Formats
 @param NamespaceModel model
@@ -11,7 +12,7 @@
 !{var terms = hour.terms();}
 <section class="card" aria-labelledby="h-hour" data-testid="hour">
     <div class="hour-head">
-        <h2 id="h-hour">Last ${axis.length().toMinutes() == 60 ? "hour" : Formats.duration(axis.length())}</h2>
+        <h2 id="h-hour">Last ${axis.length().toMinutes() == 60 ? "hour" : Durations.describe(axis.length())}</h2>
         <p class="small num">${Formats.timeOfDay(axis.start())} to ${Formats.timeOfDay(axis.end())} UTC</p>
         @if(hour.unrecorded() > 0)<p class="small" title="Samples reset on restart">Gray areas have no data.@if(hour.startedWithinAxis()) The gateway started at ${Formats.timeOfDay(model.gateway().startedAt())}.@endif</p>@endif
         <a class="button copy" href="/api/v1/namespaces/${summary.name()}/history">JSON</a>

@@ -1,3 +1,4 @@
+@import io.rollcall.text.Durations
 @import io.rollcall.protocol.NodeState
 @import io.rollcall.server.admin.namespace.NamespaceModel
 @import io.rollcall.server.admin.node.NodeFilter.State
@@ -14,7 +15,7 @@
         @if(summary.leader().isPresent())
             !{var leader = summary.leader().get();}
             <a class="leader" id="leader" href="/namespaces/${summary.name()}/nodes/${leader.nodeId()}" title="${leader.address()}"><span aria-hidden="true">★</span> ${model.leaderLabel()}</a>
-            <span class="small">@template.part.word(word = "term", id = "term", content = @`@if(summary.term() == 0)No term reported@else Term ${Formats.number(summary.term())}@endif`), leader for ${Formats.duration(Duration.between(leader.since(), model.now()).withNanos(0))}</span>
+            <span class="small">@template.part.word(word = "term", id = "term", content = @`@if(summary.term() == 0)No term reported@else Term ${Formats.number(summary.term())}@endif`), leader for ${Durations.describe(Duration.between(leader.since(), model.now()).withNanos(0))}</span>
         @else
             <span>No leader reported</span>
             @if(summary.term() > 0)<span class="small">@template.part.word(word = "term", id = "term", content = @`Last term: ${Formats.number(summary.term())}`)</span>@endif

@@ -1,6 +1,6 @@
-@import io.rollcall.server.admin.view.XdsReport
+@import io.rollcall.admin.NamespaceTypes.Xds
 @import io.rollcall.server.admin.web.Formats
-@param XdsReport xds
+@param Xds xds
 !{int maxListed = 8;}
 @if(xds.streams() > 0 || xds.lastNack() != null)
 <section class="card" aria-labelledby="h-xds" data-testid="xds">

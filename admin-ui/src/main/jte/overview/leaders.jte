@@ -1,10 +1,11 @@
+@import io.rollcall.text.Durations
 @import io.rollcall.server.admin.overview.LeaderTimeline
 @import io.rollcall.server.admin.web.Formats
 @param LeaderTimeline model
 @if(!model.rows().isEmpty())
 <section class="card" aria-labelledby="h-leaders" data-testid="leaders">
     <div class="leaders-head">
-        <h2 id="h-leaders">Leader history, last ${model.axis().length().toMinutes() == 60 ? "hour" : Formats.duration(model.axis().length())}</h2>
+        <h2 id="h-leaders">Leader history, last ${model.axis().length().toMinutes() == 60 ? "hour" : Durations.describe(model.axis().length())}</h2>
         <p class="small num">Each bar is one leader and its @template.part.word(word = "term", id = "term", content = @`term`), from ${Formats.timeOfDay(model.axis().start())} to ${Formats.timeOfDay(model.axis().end())} UTC</p>
     </div>
     <svg class="patterns" aria-hidden="true"><defs><pattern id="hatched" width="7" height="7" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><rect class="gap-ground" width="7" height="7"/><rect class="gap-line" width="3.5" height="7"/></pattern></defs></svg>

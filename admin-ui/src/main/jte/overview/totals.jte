@@ -1,3 +1,4 @@
+@import io.rollcall.text.Durations
 @import io.rollcall.server.admin.overview.Totals
 @import io.rollcall.server.admin.web.Formats
 @import io.rollcall.server.registry.health.Health
@@ -35,7 +36,7 @@
         @elseif(backup.isUnreadable())
             <p class="big muted">Unknown</p>
         @else
-            <p class="big" title="${Formats.timestamp(backup.last().get())}">${Formats.duration(backup.age())} ago</p>
+            <p class="big" title="${Formats.timestamp(backup.last().get())}">${Durations.describe(backup.age())} ago</p>
         @endif
         <p class="small">@if(backup.isOverdue())<span class="sign warning"><span aria-hidden="true">△</span> Overdue.</span> @elseif(backup.isClustered())At this gateway. @endif<a id="show-backups" href="/security#backups">How to back up</a></p>
     </div>

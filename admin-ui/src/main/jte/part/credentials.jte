@@ -1,6 +1,6 @@
-@import io.rollcall.server.admin.account.IssuedCredential
+@import io.rollcall.admin.AccountTypes.RemainingCredential
 @import java.util.List
-@param List<IssuedCredential> credentials
+@param List<RemainingCredential> credentials
 @param boolean offersRevocation = true
 <%-- The links open new tabs, so that this list stays on screen. It may depend on roles that a user has just lost, and
      then cannot be shown again. --%>

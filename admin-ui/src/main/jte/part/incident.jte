@@ -1,3 +1,4 @@
+@import io.rollcall.text.Durations
 @import io.rollcall.server.admin.web.Formats
 @import io.rollcall.server.admin.view.IncidentReport
 @import java.time.Duration
@@ -17,5 +18,5 @@
         @if(period.quotation().isPresent())@template.part.quotation(node = period.quotation().get().node(), message = period.quotation().get().message())@endif
         @if(period.muteReason().isPresent())<span class="small planned">Began while muted: <bdi>${period.muteReason().get()}</bdi></span>@endif
     </p>
-    <p class="small num nowrap">${end == null ? "ongoing" : Formats.duration(Duration.between(period.start(), end))}@if(!name.isEmpty()) <a id="${id}-events" href="/namespaces/${name}/events?from=${period.start().minusSeconds(60).toString()}&amp;to=${end == null ? "" : end.plusSeconds(60).toString()}">Events</a>@endif</p>
+    <p class="small num nowrap">${end == null ? "ongoing" : Durations.describe(Duration.between(period.start(), end))}@if(!name.isEmpty()) <a id="${id}-events" href="/namespaces/${name}/events?from=${period.start().minusSeconds(60).toString()}&amp;to=${end == null ? "" : end.plusSeconds(60).toString()}">Events</a>@endif</p>
 </li>

@@ -1,5 +1,5 @@
-@import io.rollcall.server.admin.account.IssuedSecret
-@param IssuedSecret issued
+@import io.rollcall.admin.AccountTypes.Secret
+@param Secret issued
 @param String title
 @param String note
 <section class="card" data-testid="issued">

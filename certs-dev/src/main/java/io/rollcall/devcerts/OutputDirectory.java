@@ -2,12 +2,12 @@ package io.rollcall.devcerts;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rollcall.file.DurableFiles;
 import io.rollcall.issuer.KeyDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,17 +87,10 @@ final class OutputDirectory {
         Path directory = root.resolve(name).resolveSibling("");
         try {
             new KeyDirectory(root).create(directory);
-            Path temporary = Files.createTempFile(
-                    directory,
-                    ".new-",
-                    ".tmp",
+            DurableFiles.write(
+                    file,
+                    text.getBytes(UTF_8),
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode)));
-            try {
-                Files.writeString(temporary, text, UTF_8);
-                Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-            } finally {
-                Files.deleteIfExists(temporary);
-            }
             written.add(file);
         } catch (IOException e) {
             throw new DevCertsException("Cannot write " + file + " (" + e + ")", e);

@@ -10,7 +10,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /**
- * Verifies that dev-certs shares only the issuer module with the gateway. The code that issues credentials must stay
+ * Verifies that dev-certs shares only the issuer module and general helpers with the gateway. The code that issues credentials must stay
  * independent of the code that validates them.
  */
 @AnalyzeClasses(packages = "io.rollcall.devcerts", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -31,6 +31,7 @@ class ArchitectureTest {
                     "com.nimbusds..",
                     "picocli..",
                     "org.jspecify..",
+                    "io.rollcall.file..",
                     "io.rollcall.issuer..",
                     "io.rollcall.devcerts..");
 }

@@ -1,8 +1,11 @@
 package io.rollcall.server.admin;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.Javalin;
+import io.javalin.json.JavalinJackson;
 import io.javalin.router.Endpoint;
+import io.rollcall.admin.ApiJson;
 import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.access.https.ClientLimits;
@@ -92,7 +95,6 @@ import io.rollcall.server.admin.web.FormSubmissions;
 import io.rollcall.server.admin.web.MalformedRequests;
 import io.rollcall.server.admin.web.Pages;
 import io.rollcall.server.admin.web.StaleStateFilter;
-import io.rollcall.server.admin.web.json.ConsoleJson;
 import io.rollcall.server.admin.web.json.OpenApiDocument;
 import io.rollcall.server.admin.web.live.ChangeBroadcaster;
 import io.rollcall.server.admin.web.live.EventStreams;
@@ -231,7 +233,7 @@ public final class AdminConsole implements AutoCloseable {
 
         ConsoleCallers callers = new ConsoleCallers(sessions, tokens, endpoints, tenants);
         server = Javalin.create(config -> {
-            config.jsonMapper(ConsoleJson.mapper());
+            config.jsonMapper(new JavalinJackson(ApiJson.mapper(new JsonFactory()), false));
             https.configure(config, MAX_BODY_BYTES, callers, ClientLimits.defaults(), Ticker.systemTicker());
             config.jetty.modifyServer(jetty -> jetty.insertHandler(new MisdirectedGrpcHandler(
                     () -> facades.forRoles(RoleBindings.NONE).gateway().address())));

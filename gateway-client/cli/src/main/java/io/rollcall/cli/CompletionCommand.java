@@ -1,5 +1,6 @@
 package io.rollcall.cli;
 
+import io.rollcall.cli.output.ExitCode;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;

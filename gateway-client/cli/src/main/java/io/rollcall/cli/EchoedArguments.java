@@ -1,5 +1,6 @@
 package io.rollcall.cli;
 
+import io.rollcall.cli.run.RunCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

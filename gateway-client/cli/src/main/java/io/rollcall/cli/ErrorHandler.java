@@ -1,5 +1,11 @@
 package io.rollcall.cli;
 
+import io.rollcall.cli.cluster.ReportLeaderCommand;
+import io.rollcall.cli.connection.AdminCommand;
+import io.rollcall.cli.connection.NamespacedCommand;
+import io.rollcall.cli.output.AdminException;
+import io.rollcall.cli.output.ExitCode;
+import io.rollcall.cli.output.Output;
 import io.rollcall.cli.supervisor.SupervisorException;
 import io.rollcall.client.CredentialsException;
 import io.rollcall.client.EnrollmentException;
@@ -7,9 +13,7 @@ import io.rollcall.client.GatewayException;
 import io.rollcall.file.OtherUserException;
 import io.rollcall.text.NearestName;
 import io.rollcall.text.PastedSecrets;
-import io.rollcall.text.Printable;
 import io.rollcall.text.RootCause;
-import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -175,14 +179,7 @@ final class ErrorHandler implements IParameterExceptionHandler, IExecutionExcept
     }
 
     int fail(CommandLine line, String message, int exitCode, Map<String, Object> details) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("error", message);
-        json.put("exit_code", exitCode);
-        json.putAll(details);
-        json.putIfAbsent("reason", ExitCode.reason(exitCode));
-        PrintWriter err = line.getErr();
-        err.println(isJson ? Json.line(json) : "rollcall: " + Printable.line(message));
-        err.flush();
+        Output.printError(line, isJson, message, exitCode, details);
         return exitCode;
     }
 }

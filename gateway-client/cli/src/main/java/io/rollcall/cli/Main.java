@@ -1,5 +1,22 @@
 package io.rollcall.cli;
 
+import io.rollcall.cli.account.ApiTokenCommand;
+import io.rollcall.cli.cluster.ClusterCommand;
+import io.rollcall.cli.doctor.DoctorCommand;
+import io.rollcall.cli.jointoken.JoinTokenCommand;
+import io.rollcall.cli.namespace.NamespaceCommand;
+import io.rollcall.cli.node.NodeCommand;
+import io.rollcall.cli.option.DurationConverter;
+import io.rollcall.cli.option.OptionOrder;
+import io.rollcall.cli.option.PathConverter;
+import io.rollcall.cli.output.ExitCode;
+import io.rollcall.cli.run.EnrollCommand;
+import io.rollcall.cli.run.RegisterCommand;
+import io.rollcall.cli.run.RunCommand;
+import io.rollcall.cli.run.VolumeCommand;
+import io.rollcall.cli.status.StatusCommand;
+import io.rollcall.cli.team.TeamCommand;
+import io.rollcall.cli.xds.XdsCommand;
 import io.rollcall.process.Terminal;
 import io.rollcall.process.Version;
 import io.rollcall.text.InputText;

@@ -2,6 +2,7 @@ package io.rollcall.cli;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -18,12 +19,13 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule cli_dependsOnlyOnTheClientApi = classes()
             .that()
-            .doNotBelongToAnyOf(AdsRelay.class, NetworkThreads.class)
+            .haveNameNotMatching(".*\\.(AdsRelay|NetworkThreads)(\\$.*)?")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
                     "java..",
                     "javax..",
+                    "io.rollcall.admin",
                     "io.rollcall.client",
                     "io.rollcall.client.internal.enrollment", // for `rollcall enroll`
                     "io.rollcall.client.internal.https", // for the administration API
@@ -45,12 +47,15 @@ class ArchitectureTest {
                     "com.fasterxml.jackson..",
                     "org.jspecify..");
 
+    @ArchTest
+    static final ArchRule packages_haveNoCycles =
+            slices().matching("io.rollcall.(**)").should().beFreeOfCycles();
+
     /** Output and ErrorHandler replace control characters. The other classes print no text from a server. */
     @ArchTest
     static final ArchRule commands_printOnlyThroughOutput = noClasses()
             .that()
-            .doNotBelongToAnyOf(
-                    Output.class, ErrorHandler.class, Main.class, CompletionCommand.class, XdsBootstrapCommand.class)
+            .haveNameNotMatching(".*\\.(Output|ErrorHandler|Main|CompletionCommand|XdsBootstrapCommand)(\\$.*)?")
             .should()
             .accessClassesThat()
             .belongToAnyOf(PrintWriter.class, PrintStream.class);

@@ -2,6 +2,7 @@ package io.rollcall.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.cli.output.ExitCode;
 import io.rollcall.process.Version;
 import io.rollcall.testing.BashCompletion;
 import java.io.IOException;

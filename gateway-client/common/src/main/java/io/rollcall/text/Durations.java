@@ -2,6 +2,7 @@ package io.rollcall.text;
 
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -75,5 +76,34 @@ public final class Durations {
             }
         }
         return millis + "ms";
+    }
+
+    /**
+     * Formats a duration for people to read, such as "6.2 s", "45 s", "3 min", "2 h 5 min", "9 days"; a negative duration counts as zero.
+     */
+    public static String describe(Duration duration) {
+        long millis = Math.max(0, duration.toMillis());
+        long seconds = millis / 1_000;
+        if (seconds < 10) {
+            // Omit the decimal for whole seconds, so that a configured timeout is shown as "5 s" rather than "5.0 s".
+            return millis % 1_000 == 0 ? seconds + " s" : seconds + "." + millis % 1_000 / 100 + " s";
+        }
+        if (seconds < 100) {
+            return seconds + " s";
+        }
+        long minutes = seconds / 60;
+        if (minutes < 60) {
+            return minutes + " min";
+        }
+        long hours = minutes / 60;
+        if (hours < 48) {
+            return minutes % 60 == 0 ? hours + " h" : hours + " h " + minutes % 60 + " min";
+        }
+        return hours / 24 + " days";
+    }
+
+    /** Formats the time since an instant, such as "18 s ago" or "3 min ago". Fractions of a second are dropped. */
+    public static String ago(Instant instant, Instant now) {
+        return describe(Duration.ofSeconds(Duration.between(instant, now).toSeconds())) + " ago";
     }
 }

@@ -1,27 +1,40 @@
 package io.rollcall.server.admin.account;
 
+import com.google.common.base.Strings;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import io.javalin.http.HttpStatus;
+import io.rollcall.admin.AccountTypes;
+import io.rollcall.admin.AccountTypes.Access;
+import io.rollcall.admin.AccountTypes.AccountList;
+import io.rollcall.admin.AccountTypes.ApiTokenList;
+import io.rollcall.admin.AccountTypes.NewAccess;
+import io.rollcall.admin.AccountTypes.NewAccount;
+import io.rollcall.admin.AccountTypes.NewApiToken;
+import io.rollcall.admin.AccountTypes.NewRole;
+import io.rollcall.admin.AccountTypes.OidcUserList;
+import io.rollcall.admin.AccountTypes.RemainingCredentials;
+import io.rollcall.admin.AccountTypes.RevokedToken;
+import io.rollcall.admin.AccountTypes.Secret;
+import io.rollcall.admin.AccountTypes.SignOut;
+import io.rollcall.admin.AccountTypes.TokenRevocation;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.AuditedActions;
 import io.rollcall.server.admin.web.json.JsonBody;
-import io.rollcall.server.admin.web.json.JsonObject;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
 import io.rollcall.text.ActionWarnings;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the routes that manage accounts, OIDC users and API tokens. A secret appears
@@ -37,11 +50,6 @@ public record AccountApi(
 
     private static final String ACCOUNTS = "/api/v1/accounts";
     private static final String TOKENS = "/api/v1/api-tokens";
-    private static final String ROLE = "role";
-    private static final String NAMESPACES = "namespaces";
-    private static final String ALL_NAMESPACES = "all_namespaces";
-    private static final String TEAMS = "teams";
-    private static final String ADDITIONAL_ROLES = "additional_roles";
 
     public void register(RoutesConfig routes) {
         routes.get(ACCOUNTS, forManagers(this::listAccounts));
@@ -50,8 +58,7 @@ public record AccountApi(
         routes.post(ACCOUNTS + "/{user}/password", forManagers(this::resetPassword));
         routes.delete(ACCOUNTS + "/{user}", forManagers(this::removeAccount));
         routes.get(
-                "/api/v1/oidc-users",
-                forManagers(ctx -> ctx.json(Map.of("oidc_users", oidcUsers.list(Viewer.of(ctx))))));
+                "/api/v1/oidc-users", forManagers(ctx -> ctx.json(new OidcUserList(oidcUsers.list(Viewer.of(ctx))))));
         routes.post("/api/v1/oidc-users/sign-out", forManagers(this::signOut));
         routes.get(TOKENS, forManagers(this::listTokens));
         routes.post(TOKENS, forManagers(this::createToken));
@@ -66,162 +73,126 @@ public record AccountApi(
     }
 
     private void listAccounts(Context ctx) {
-        ctx.json(Map.of(
-                "accounts", accountOperations.list(ctx).stream().map(User::of).toList()));
+        ctx.json(new AccountList(Lists.transform(
+                accountOperations.list(ctx),
+                account -> new AccountTypes.Account(
+                        account.name(), json(account.access()), account.hasOneTimePassword()))));
     }
 
     private void addAccount(Context ctx) {
-        JsonBody body = JsonBody.of(ctx, "user", ROLE, TEAMS, NAMESPACES, ALL_NAMESPACES, ADDITIONAL_ROLES);
-        String name = body.requiredText("user").toLowerCase(Locale.ROOT);
-        RoleBindings access = access(ctx, body);
-        IssuedSecret issued = body.validated("user", () -> accountOperations.add(ctx, name, access));
+        NewAccount request = JsonBody.of(ctx, NewAccount.class);
+        String name = request.user().toLowerCase(Locale.ROOT);
+        RoleBindings access = access(ctx, request.access());
+        Secret issued = JsonBody.validated("user", () -> accountOperations.add(ctx, name, access));
         ctx.status(HttpStatus.CREATED).json(issued);
     }
 
     private void changeAccess(Context ctx) {
-        RoleBindings access = access(ctx, JsonBody.of(ctx, ROLE, TEAMS, NAMESPACES, ALL_NAMESPACES, ADDITIONAL_ROLES));
-        ctx.json(Map.of("credentials", accountOperations.changeAccess(ctx, account(ctx), access)));
+        RoleBindings access = access(ctx, JsonBody.of(ctx, NewAccess.class));
+        ctx.json(new RemainingCredentials(accountOperations.changeAccess(ctx, account(ctx), access)));
     }
 
     private void resetPassword(Context ctx) {
         JsonBody.requireEmpty(ctx);
         Account account = account(ctx);
-        IssuedSecret password = accountOperations.resetPassword(ctx, account);
-        ctx.json(new JsonObject()
-                .put("name", password.name())
-                .put("secret", password.secret())
-                .put("credentials", accountOperations.leftBy(ctx, account, RoleBindings.NONE)));
+        Secret password = accountOperations.resetPassword(ctx, account);
+        ctx.json(new AccountTypes.PasswordReset(
+                password, new RemainingCredentials(accountOperations.leftBy(ctx, account, RoleBindings.NONE))));
     }
 
     private void signOut(Context ctx) {
-        ctx.json(Map.of(
-                "credentials", oidcUsers.signOut(ctx, JsonBody.of(ctx, "user").requiredText("user"))));
+        ctx.json(new RemainingCredentials(
+                oidcUsers.signOut(ctx, JsonBody.of(ctx, SignOut.class).user())));
     }
 
     private void removeAccount(Context ctx) {
         JsonBody.requireEmpty(ctx);
-        ctx.json(Map.of("credentials", accountOperations.remove(ctx, account(ctx))));
+        ctx.json(new RemainingCredentials(accountOperations.remove(ctx, account(ctx))));
     }
 
     private void listTokens(Context ctx) {
-        ctx.json(Map.of(
-                "api_tokens", tokenOperations.list(ctx).stream().map(Token::of).toList()));
+        ctx.json(new ApiTokenList(Lists.transform(tokenOperations.list(ctx), AccountApi::json)));
     }
 
     private void createToken(Context ctx) throws ChangeRefusedException {
-        JsonBody body = JsonBody.of(
-                ctx, "name", ROLE, TEAMS, NAMESPACES, ALL_NAMESPACES, ADDITIONAL_ROLES, "lifetime", "renews");
-        String name = body.requiredText("name").toLowerCase(Locale.ROOT);
-        RoleBindings access = access(ctx, body);
-        Duration lifetime =
-                body.parsed("lifetime", TokenOperations::parseLifetime).orElse(TokenOperations.DEFAULT_LIFETIME);
-        body.validated("name", () -> TokenOperations.requireValidName(name));
-        Optional<String> held = body.text("renews");
-        Optional<IssuedSecret> issued = held.isPresent()
-                ? tokenOperations.renew(ctx, name, access, lifetime, held.get())
+        NewApiToken request = JsonBody.of(ctx, NewApiToken.class);
+        String name = request.name().toLowerCase(Locale.ROOT);
+        RoleBindings access = access(ctx, request.access());
+        Duration lifetime = JsonBody.parsed("lifetime", request.lifetime(), TokenOperations::parseLifetime)
+                .orElse(TokenOperations.DEFAULT_LIFETIME);
+        JsonBody.validated("name", () -> TokenOperations.requireValidName(name));
+        Optional<Secret> issued = request.renews() != null
+                ? tokenOperations.renew(ctx, name, access, lifetime, request.renews())
                 : Optional.of(tokenOperations.create(ctx, name, access, lifetime));
         issued.ifPresentOrElse(
                 token -> ctx.status(HttpStatus.CREATED).json(token), () -> ctx.status(HttpStatus.NO_CONTENT));
     }
 
     private void revokeToken(Context ctx) throws ChangeRefusedException {
-        JsonBody body = JsonBody.of(ctx, "owner", "id", "keep_credentials", "dry_run");
-        ApiTokens.Listed found = revoker.find(ctx, body.text("owner").orElse(""), ctx.pathParam("token"));
-        if (body.text("id").filter(id -> !id.equals(found.token().id())).isPresent()) {
+        TokenRevocation request = JsonBody.of(ctx, TokenRevocation.class);
+        ApiTokens.Listed found = revoker.find(ctx, Strings.nullToEmpty(request.owner()), ctx.pathParam("token"));
+        if (request.id() != null && !request.id().equals(found.token().id())) {
             throw new ChangeRefusedException("conflict", "another token has this name now");
         }
-        boolean keeps = body.flag("keep_credentials");
-        TokenRevoker.Outcome outcome = body.flag("dry_run")
-                ? revoker.preview(Viewer.of(ctx), found.token(), keeps)
-                : revoker.revoke(ctx, found, keeps);
-        ctx.json(new JsonObject()
-                .put("id", outcome.id())
-                .put("revoked", outcome.revoked())
-                .put("remaining", outcome.remaining())
-                .put(
-                        "warnings",
-                        found.token().access().canManageAccounts()
-                                ? List.of(ActionWarnings.OF_A_CENTRAL_TOKEN)
-                                : List.of()));
+        TokenRevoker.Outcome outcome = request.dryRun()
+                ? revoker.preview(Viewer.of(ctx), found.token(), request.keepCredentials())
+                : revoker.revoke(ctx, found, request.keepCredentials());
+        List<String> warnings =
+                found.token().access().canManageAccounts() ? List.of(ActionWarnings.OF_A_CENTRAL_TOKEN) : List.of();
+        ctx.json(new RevokedToken(outcome.id(), outcome.revoked(), outcome.remaining(), warnings));
     }
 
     private Account account(Context ctx) {
         return accountOperations.existing(ctx.pathParam("user"));
     }
 
-    private static RoleBindings access(Context ctx, JsonBody body) {
+    private static RoleBindings access(Context ctx, NewAccess request) {
         AdminFacade gateway = Viewer.of(ctx).facade();
-        return body.objects(ADDITIONAL_ROLES, ROLE, TEAMS, NAMESPACES, ALL_NAMESPACES).stream()
-                .map(additional -> oneRole(gateway, additional))
-                .reduce(oneRole(gateway, body), RoleBindings::union);
+        return request.additionalRoles().stream()
+                .map(additional -> oneRole(gateway, additional, "additional_roles."))
+                .reduce(oneRole(gateway, request.first(), ""), RoleBindings::union);
     }
 
     /**
      * Parses one role and its scope. Granting a role in all namespaces requires an explicit flag. If an empty list of
      * namespaces meant "all", a script that sends such a list by mistake would grant access to everything.
-     */
-    private static RoleBindings oneRole(AdminFacade gateway, JsonBody body) {
-        Role role = Role.withLabel(body.requiredText(ROLE))
-                .orElseThrow(() -> body.invalid(ROLE, "unknown role (expected: viewer, operator or administrator)"));
-        List<String> namespaces = body.texts(NAMESPACES);
-        List<String> teams = body.texts(TEAMS);
-        if (body.flag(ALL_NAMESPACES) != (namespaces.isEmpty() && teams.isEmpty())) {
-            throw body.invalid(
-                    NAMESPACES, "either list at least one namespace or team, or set " + ALL_NAMESPACES + " to true");
-        }
-        return body.flag(ALL_NAMESPACES)
-                ? RoleBindings.everywhere(role)
-                : body.validated(NAMESPACES, () -> RoleBindings.in(namespaces, role))
-                        .union(body.validated(TEAMS, () -> gateway.teamRoles(teams, role)));
-    }
-
-    /** @param mustChangePassword whether the user still has to replace a one-time password */
-    record User(String user, Roles access, boolean mustChangePassword) {
-        static User of(Account account) {
-            return new User(account.name(), Roles.of(account.access()), account.hasOneTimePassword());
-        }
-    }
-
-    /**
-     * An API token in a response.
      *
-     * @param owner the user or team that owns the token, or null if the token belongs to the gateway itself
+     * @param path the start of the fields' names in an error message
      */
-    record Token(
-            String name,
-            @Nullable String owner,
-            Roles access,
-            String createdBy,
-            Instant createdAt,
-            Instant expiresAt,
-            @Nullable Instant lastUsedAt) {
-        static Token of(ApiTokens.Listed listed) {
-            ApiToken token = listed.token();
-            return new Token(
-                    token.name(),
-                    token.owner().isGateway() ? null : token.owner().name(),
-                    Roles.of(token.access()),
-                    token.createdBy().name(),
-                    token.createdAt(),
-                    token.end(),
-                    listed.lastUse().orElse(null));
+    private static RoleBindings oneRole(AdminFacade gateway, NewRole request, String path) {
+        Role role = Role.withLabel(request.role())
+                .orElseThrow(() ->
+                        JsonBody.invalid(path + "role", "unknown role (expected: viewer, operator or administrator)"));
+        if (request.allNamespaces()
+                != (request.namespaces().isEmpty() && request.teams().isEmpty())) {
+            throw JsonBody.invalid(
+                    path + "namespaces", "either list at least one namespace or team, or set all_namespaces to true");
         }
+        return request.allNamespaces()
+                ? RoleBindings.everywhere(role)
+                : JsonBody.validated(path + "namespaces", () -> RoleBindings.in(request.namespaces(), role))
+                        .union(JsonBody.validated(path + "teams", () -> gateway.teamRoles(request.teams(), role)));
     }
 
-    /**
-     * @param globalRole the role in all namespaces, or null if there is none
-     * @param teams the roles in teams, by team name
-     * @param namespaces the roles in individual namespaces, by namespace name
-     */
-    record Roles(@Nullable String globalRole, SortedMap<String, String> teams, SortedMap<String, String> namespaces) {
-        static Roles of(RoleBindings access) {
-            Role globalRole = access.everywhere();
-            SortedMap<String, String> namespaces = new TreeMap<>();
-            access.namespaces().forEach((name, role) -> namespaces.put(name, role.label()));
-            SortedMap<String, String> teams = new TreeMap<>();
-            access.teams()
-                    .forEach((id, team) -> teams.put(team.name(), team.role().label()));
-            return new Roles(globalRole == null ? null : globalRole.label(), teams, namespaces);
-        }
+    private static AccountTypes.ApiToken json(ApiTokens.Listed listed) {
+        ApiToken token = listed.token();
+        return new AccountTypes.ApiToken(
+                token.name(),
+                token.owner().isGateway() ? null : token.owner().name(),
+                json(token.access()),
+                token.createdBy().name(),
+                token.createdAt(),
+                token.end(),
+                listed.lastUse().orElse(null));
+    }
+
+    private static Access json(RoleBindings access) {
+        Role globalRole = access.everywhere();
+        SortedMap<String, String> teams = new TreeMap<>();
+        access.teams().forEach((id, team) -> teams.put(team.name(), team.role().label()));
+        return new Access(
+                globalRole == null ? null : globalRole.label(),
+                teams,
+                new TreeMap<>(Maps.transformValues(access.namespaces(), Role::label)));
     }
 }

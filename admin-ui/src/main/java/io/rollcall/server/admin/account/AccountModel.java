@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.account;
 
+import io.rollcall.admin.AccountTypes.RemainingCredential;
 import java.util.List;
 
 /**
@@ -15,7 +16,7 @@ public record AccountModel(
         String csrf,
         Account account,
         boolean isLastManager,
-        List<IssuedCredential> issued,
+        List<RemainingCredential> issued,
         AccessFields access,
         AccessFields.Choices choices,
         String refusal) {}

@@ -5,6 +5,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 import io.javalin.http.ConflictResponse;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
+import io.rollcall.admin.AccountTypes.RemainingCredential;
+import io.rollcall.admin.AccountTypes.Secret;
 import io.rollcall.server.admin.AccountChange;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.viewer.AdminFacade;
@@ -47,7 +49,7 @@ public record AccountOperations(Accounts accounts, Creations creations, AuditedA
      *
      * @throws IllegalArgumentException if the name is invalid or taken; the message is meant for the user
      */
-    public IssuedSecret add(Context ctx, String name, RoleBindings access) {
+    public Secret add(Context ctx, String name, RoleBindings access) {
         actions.requireMayGrantAccess(ctx);
         if (!Accounts.isValidName(name)) {
             throw new IllegalArgumentException(
@@ -56,13 +58,13 @@ public record AccountOperations(Accounts accounts, Creations creations, AuditedA
         }
         checkArgument(accounts.find(name).isEmpty(), "An account named %s already exists.", name);
         UserAction action = AccountChange.ADD_ACCOUNT.action(name + ": " + access.describe());
-        return new IssuedSecret(name, actions.execute(ctx, action, () -> accounts.add(name, access, by(ctx))));
+        return new Secret(name, actions.execute(ctx, action, () -> accounts.add(name, access, by(ctx))));
     }
 
     /**
      * Replaces the account's roles, and returns {@linkplain Creations#leftBy what the user may still hold}.
      */
-    public List<IssuedCredential> changeAccess(Context ctx, Account account, RoleBindings access) {
+    public List<RemainingCredential> changeAccess(Context ctx, Account account, RoleBindings access) {
         actions.requireMayGrantAccess(ctx);
         if (!access.canManageAccounts()) {
             requireAnotherManager(account);
@@ -77,16 +79,15 @@ public record AccountOperations(Accounts accounts, Creations creations, AuditedA
     }
 
     /** Gives the account a new one-time password. */
-    public IssuedSecret resetPassword(Context ctx, Account account) {
+    public Secret resetPassword(Context ctx, Account account) {
         actions.requireMayGrantAccess(ctx);
         UserAction action = AccountChange.RESET_PASSWORD.action(
                 account.name() + ": " + account.access().describe());
-        return new IssuedSecret(
-                account.name(), actions.execute(ctx, action, () -> accounts.resetPassword(account, by(ctx))));
+        return new Secret(account.name(), actions.execute(ctx, action, () -> accounts.resetPassword(account, by(ctx))));
     }
 
     /** Removes the account, and returns {@linkplain Creations#leftBy what the user may still hold}. */
-    public List<IssuedCredential> remove(Context ctx, Account account) {
+    public List<RemainingCredential> remove(Context ctx, Account account) {
         requireAnotherManager(account);
         actions.execute(ctx, AccountChange.REMOVE_ACCOUNT.action(account.name()), () -> {
             accounts.remove(account, by(ctx).conditions());
@@ -96,7 +97,7 @@ public record AccountOperations(Accounts accounts, Creations creations, AuditedA
     }
 
     /** Lists what remains after a change, including what the user has just created at another gateway. */
-    List<IssuedCredential> leftBy(Context ctx, Account account, RoleBindings remaining) {
+    List<RemainingCredential> leftBy(Context ctx, Account account, RoleBindings remaining) {
         Viewer viewer = Viewer.of(ctx);
         if (!viewer.facade().catchUp()) {
             // The change has been made, and its reply may carry a password, so the request must not fail.

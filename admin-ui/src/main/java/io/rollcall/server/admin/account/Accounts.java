@@ -1,7 +1,6 @@
 package io.rollcall.server.admin.account;
 
 import io.rollcall.server.access.https.limits.Requester;
-import io.rollcall.server.admin.view.NaturalOrder;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.base.identity.Tenants;
 import io.rollcall.server.base.system.Secrets;
@@ -12,6 +11,7 @@ import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.change.Administrator;
 import io.rollcall.server.tenant.change.Conflicts;
 import io.rollcall.server.tenant.change.Creator;
+import io.rollcall.text.NaturalOrder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;

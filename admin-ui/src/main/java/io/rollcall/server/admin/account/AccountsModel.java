@@ -1,5 +1,7 @@
 package io.rollcall.server.admin.account;
 
+import io.rollcall.admin.AccountTypes.OidcUser;
+import io.rollcall.admin.AccountTypes.Secret;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +20,9 @@ public record AccountsModel(
         String user,
         String csrf,
         List<Account> accounts,
-        List<OidcUsers.Entry> oidcUsers,
+        List<OidcUser> oidcUsers,
         Instant now,
-        @Nullable IssuedSecret issued,
+        @Nullable Secret issued,
         String name,
         AccessFields access,
         AccessFields.Choices choices,

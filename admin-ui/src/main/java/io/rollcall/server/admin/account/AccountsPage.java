@@ -3,6 +3,8 @@ package io.rollcall.server.admin.account;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
+import io.rollcall.admin.AccountTypes.RemainingCredential;
+import io.rollcall.admin.AccountTypes.Secret;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.ApiEquivalent;
@@ -34,8 +36,8 @@ public record AccountsPage(AccountOperations operations, OidcUsers oidcUsers, Pa
     public record Reduced(
             String title,
             String user,
-            List<IssuedCredential> credentials,
-            @Nullable IssuedSecret password) {}
+            List<RemainingCredential> credentials,
+            @Nullable Secret password) {}
 
     /** The view model of the page that asks before an account is removed, or its password is reset. */
     public record Confirmation(Account account, String question, String consequence, String button, String csrf) {}
@@ -88,7 +90,7 @@ public record AccountsPage(AccountOperations operations, OidcUsers oidcUsers, Pa
         }
     }
 
-    private void showIssued(Context ctx, IssuedSecret password) {
+    private void showIssued(Context ctx, Secret password) {
         showList(ctx, password, "", AccessFields.DEFAULTS, "");
     }
 
@@ -109,7 +111,7 @@ public record AccountsPage(AccountOperations operations, OidcUsers oidcUsers, Pa
 
     private void resetPassword(Context ctx) {
         Account account = editedAccount(ctx);
-        IssuedSecret password = operations.resetPassword(ctx, account);
+        Secret password = operations.resetPassword(ctx, account);
         Reduced model = new Reduced(
                 "Reset the password of " + account.name(),
                 account.name(),
@@ -123,7 +125,7 @@ public record AccountsPage(AccountOperations operations, OidcUsers oidcUsers, Pa
         showReduced(ctx, "Removed ", account, operations.remove(ctx, account));
     }
 
-    private void showReduced(Context ctx, String outcome, Account account, List<IssuedCredential> credentials) {
+    private void showReduced(Context ctx, String outcome, Account account, List<RemainingCredential> credentials) {
         if (credentials.isEmpty()) {
             ctx.redirect(PATH, HttpStatus.SEE_OTHER);
         } else {
@@ -142,8 +144,7 @@ public record AccountsPage(AccountOperations operations, OidcUsers oidcUsers, Pa
         return operations.existing(ctx.pathParam("user"));
     }
 
-    private void showList(
-            Context ctx, @Nullable IssuedSecret issued, String name, AccessFields access, String refusal) {
+    private void showList(Context ctx, @Nullable Secret issued, String name, AccessFields access, String refusal) {
         PageUser user = PageUser.of(ctx).orElseThrow();
         pages.renderStatic(
                 ctx,
@@ -167,7 +168,7 @@ public record AccountsPage(AccountOperations operations, OidcUsers oidcUsers, Pa
     private void showAccount(Context ctx, Account account, AccessFields access, String refusal) {
         boolean isLastManager = operations.accounts().isLastManager(account);
         String csrf = PageUser.of(ctx).orElseThrow().csrf();
-        List<IssuedCredential> issued = operations.creations().leftBy(Viewer.of(ctx), account, RoleBindings.NONE);
+        List<RemainingCredential> issued = operations.creations().leftBy(Viewer.of(ctx), account, RoleBindings.NONE);
         pages.renderStatic(
                 ctx,
                 account.name(),

@@ -2,6 +2,9 @@ package io.rollcall.server.admin.account;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
+import io.rollcall.admin.AccountTypes.RemainingCredential;
+import io.rollcall.server.admin.jointoken.JoinTokenFacade;
+import io.rollcall.server.admin.node.IdentityFacade;
 import io.rollcall.server.admin.node.NodeActions;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
@@ -38,7 +41,7 @@ import java.util.stream.Stream;
 public record Creations(Accounts accounts, ApiTokens tokens, Clock clock) {
 
     /** Returns what a user has created. */
-    public List<IssuedCredential> of(Viewer viewer, String user) {
+    public List<RemainingCredential> of(Viewer viewer, String user) {
         return list(viewer, creator -> user.equals(creator.user()), RoleBindings.NONE);
     }
 
@@ -46,7 +49,7 @@ public record Creations(Accounts accounts, ApiTokens tokens, Clock clock) {
      * Returns what any token with this token's owner and name has created. A thief of the token knows the passwords
      * that it has set, so the result also has what those accounts have created.
      */
-    List<IssuedCredential> of(Viewer viewer, ApiToken token) {
+    List<RemainingCredential> of(Viewer viewer, ApiToken token) {
         return list(viewer, creator -> creator.mayComeFrom(token.userName()), RoleBindings.NONE);
     }
 
@@ -56,7 +59,7 @@ public record Creations(Accounts accounts, ApiTokens tokens, Clock clock) {
      * tokens of the teams and namespaces in which the user loses a role, because the user may have received them from a
      * colleague. Likewise, it has the operators and readers from a team's token.
      */
-    List<IssuedCredential> leftBy(Viewer viewer, Account account, RoleBindings remaining) {
+    List<RemainingCredential> leftBy(Viewer viewer, Account account, RoleBindings remaining) {
         RoleBindings lost =
                 viewer.facade().resolve(account.access()).minus(viewer.facade().resolve(remaining));
         if (lost.equals(RoleBindings.NONE) && !remaining.equals(RoleBindings.NONE)) {
@@ -79,29 +82,29 @@ public record Creations(Accounts accounts, ApiTokens tokens, Clock clock) {
      *
      * @param shared the roles whose tokens are listed whoever created them
      */
-    private List<IssuedCredential> list(Viewer viewer, Predicate<Creator> isSuspect, RoleBindings shared) {
-        List<IssuedCredential> all = new ArrayList<>();
+    private List<RemainingCredential> list(Viewer viewer, Predicate<Creator> isSuspect, RoleBindings shared) {
+        List<RemainingCredential> all = new ArrayList<>();
         joinTokens(viewer)
                 .filter(token -> isSuspect.test(token.createdBy())
                         || shared.canView(token.namespace().name()))
-                .forEach(token -> all.add(IssuedCredential.of(token)));
+                .forEach(token -> all.add(CredentialSummaries.of(token)));
         identities(viewer)
                 .filter(identity -> isSuspect.test(identity.invitedBy()) || isSharedByATeam(identity, shared))
                 .collect(Collectors.groupingBy(Creations::group, LinkedHashMap::new, Collectors.toList()))
                 .values()
                 .forEach(group -> Lists.partition(group, NodeActions.MAX_NODES)
-                        .forEach(part -> all.add(IssuedCredential.of(part))));
+                        .forEach(part -> all.add(CredentialSummaries.of(part))));
         apiTokens(viewer)
                 .filter(token -> isSuspect.test(token.createdBy())
                         || overlaps(shared, viewer.facade().resolve(token.access())))
                 .sorted(Comparator.comparing(ApiToken::createdAt).reversed())
-                .map(IssuedCredential::of)
+                .map(CredentialSummaries::of)
                 .distinct()
                 .forEach(all::add);
         accounts(viewer).forEach(account -> account.creators()
                 .filter(isSuspect)
                 .findFirst()
-                .ifPresent(creator -> all.add(IssuedCredential.of(account, creator))));
+                .ifPresent(creator -> all.add(CredentialSummaries.of(account, creator))));
         return all;
     }
 
@@ -127,12 +130,14 @@ public record Creations(Accounts accounts, ApiTokens tokens, Clock clock) {
     }
 
     Stream<JoinTokenRecord> joinTokens(Viewer viewer) {
-        return viewer.facade().joinTokens().usable(clock.instant());
+        return new JoinTokenFacade(viewer.facade()).usable(clock.instant());
     }
 
     /** Returns the enrolled identities, apart from pods, which no caller has invited. */
     Stream<EnrolledIdentity> identities(Viewer viewer) {
-        return viewer.facade().identities().enrolled(clock.instant()).filter(identity -> identity.invitedBy() != null);
+        return new IdentityFacade(viewer.facade())
+                .enrolled(clock.instant())
+                .filter(identity -> identity.invitedBy() != null);
     }
 
     private Stream<ApiToken> apiTokens(Viewer viewer) {

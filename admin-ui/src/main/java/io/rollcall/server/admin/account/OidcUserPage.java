@@ -4,6 +4,8 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.javalin.http.NotFoundResponse;
+import io.rollcall.admin.AccountTypes.OidcUser;
+import io.rollcall.admin.AccountTypes.RemainingCredential;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.PageUser;
 import io.rollcall.server.admin.web.Pages;
@@ -16,7 +18,7 @@ public record OidcUserPage(OidcUsers users, Pages pages) {
     /** The user is a query parameter, because an OIDC subject can contain slashes. */
     private static final String PATH = "/oidc-users/sign-out";
 
-    public record Model(OidcUsers.Entry user, List<IssuedCredential> credentials, String csrf) {}
+    public record Model(OidcUser user, List<RemainingCredential> credentials, String csrf) {}
 
     public static String path(String user) {
         return PATH + new QueryString().with("user", user);
@@ -33,7 +35,7 @@ public record OidcUserPage(OidcUsers users, Pages pages) {
 
     private void show(Context ctx) {
         Viewer viewer = Viewer.of(ctx);
-        OidcUsers.Entry user = users.list(viewer).stream()
+        OidcUser user = users.list(viewer).stream()
                 .filter(entry -> entry.user().equals(ctx.queryParam("user")))
                 .findFirst()
                 .orElseThrow(() ->

@@ -5,6 +5,8 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Multiset;
 import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
+import io.rollcall.admin.AccountTypes.OidcUser;
+import io.rollcall.admin.AccountTypes.RemainingCredential;
 import io.rollcall.server.admin.AccountChange;
 import io.rollcall.server.admin.CallerNames;
 import io.rollcall.server.admin.viewer.Viewer;
@@ -24,16 +26,9 @@ import java.util.function.Predicate;
  */
 public record OidcUsers(SignIns signIns, Creations creations, AuditedActions actions) {
     /**
-     * @param user the name that identifies the user, such as {@code oidc/4711}
-     * @param displayName a name that the user may have chosen
-     * @param apiTokens the number of valid personal tokens
-     */
-    public record Entry(String user, String displayName, boolean signedIn, int apiTokens) {}
-
-    /**
      * Returns the users with a session or a personal token, or from whom a usable credential comes, ordered by name.
      */
-    public List<Entry> list(Viewer viewer) {
+    public List<OidcUser> list(Viewer viewer) {
         SortedMap<String, String> names = new TreeMap<>();
         creations
                 .creators(viewer)
@@ -47,7 +42,7 @@ public record OidcUsers(SignIns signIns, Creations creations, AuditedActions act
         Map<String, String> signedIn = signIns.oidcUsers();
         names.putAll(signedIn);
         return names.entrySet().stream()
-                .map(name -> new Entry(
+                .map(name -> new OidcUser(
                         name.getKey(),
                         name.getValue(),
                         signedIn.containsKey(name.getKey()),
@@ -59,7 +54,7 @@ public record OidcUsers(SignIns signIns, Creations creations, AuditedActions act
      * Ends the user's sessions and personal tokens, and returns the credentials that keep working. The user can sign in
      * again for as long as the provider allows it. Also succeeds if the user has nothing left.
      */
-    public List<IssuedCredential> signOut(Context ctx, String user) {
+    public List<RemainingCredential> signOut(Context ctx, String user) {
         if (!user.matches("oidc/[!-~&&[^#]]{1,2000}")) {
             throw new BadRequestResponse("user: invalid value (expected: the name of an OIDC user, such as oidc/4711)");
         }

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import io.javalin.http.Context;
 import io.javalin.http.ForbiddenResponse;
+import io.rollcall.admin.AccountTypes.Secret;
 import io.rollcall.server.admin.AccountChange;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.viewer.RoleBindings;
@@ -40,7 +41,7 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
     }
 
     /** Creates a token for automation, which belongs to {@linkplain TokenOwner#ofAutomation a team or the gateway}. */
-    public IssuedSecret create(Context ctx, String name, RoleBindings access, Duration lifetime)
+    public Secret create(Context ctx, String name, RoleBindings access, Duration lifetime)
             throws ChangeRefusedException {
         return issue(ctx, forAutomation(ctx, name, access, lifetime), access, null);
     }
@@ -52,7 +53,7 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
      * @param held the SHA-256 hash of the secret that the caller has
      * @throws ChangeRefusedException if the token was revoked, or if the hash is that of another token
      */
-    public Optional<IssuedSecret> renew(Context ctx, String name, RoleBindings access, Duration lifetime, String held)
+    public Optional<Secret> renew(Context ctx, String name, RoleBindings access, Duration lifetime, String held)
             throws ChangeRefusedException {
         ApiToken token = forAutomation(ctx, name, access, lifetime);
         ApiToken old = tokens.stored(any -> true).stream()
@@ -109,7 +110,7 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
      * Creates a personal token for the signed-in user. For an OIDC user, {@code lifetime} is ignored, because the token
      * always expires a fixed time after the user signed in.
      */
-    IssuedSecret createPersonal(Context ctx, String name, Duration lifetime) throws ChangeRefusedException {
+    Secret createPersonal(Context ctx, String name, Duration lifetime) throws ChangeRefusedException {
         SignIns.SignIn signIn = signIns.of(ctx);
         Viewer viewer = Viewer.of(ctx);
         Instant now = clock.instant();
@@ -142,7 +143,7 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
         return name;
     }
 
-    private IssuedSecret issue(Context ctx, ApiToken token, RoleBindings audited, @Nullable String renewed)
+    private Secret issue(Context ctx, ApiToken token, RoleBindings audited, @Nullable String renewed)
             throws ChangeRefusedException {
         requireValidName(token.name());
         tokens.requireRoom(token, renewed);
@@ -151,8 +152,7 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
                 + (renewed == null ? "" : ", as a renewal");
         List<Change> conditions = Viewer.of(ctx).administrator().conditions();
         UserAction action = action(ctx, AccountChange.CREATE_API_TOKEN, "create-own-token", details);
-        return new IssuedSecret(
-                token.name(), actions.execute(ctx, action, () -> tokens.create(token, renewed, conditions)));
+        return new Secret(token.name(), actions.execute(ctx, action, () -> tokens.create(token, renewed, conditions)));
     }
 
     /**

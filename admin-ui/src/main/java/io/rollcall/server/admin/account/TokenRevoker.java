@@ -3,10 +3,12 @@ package io.rollcall.server.admin.account;
 import io.javalin.http.Context;
 import io.javalin.http.HttpResponseException;
 import io.javalin.http.NotFoundResponse;
+import io.rollcall.admin.AccountTypes.RemainingCredential;
 import io.rollcall.server.admin.AccountChange;
 import io.rollcall.server.admin.CallerNames;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.jointoken.JoinTokenOperations;
+import io.rollcall.server.admin.node.IdentityFacade;
 import io.rollcall.server.admin.viewer.Actor;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
@@ -37,7 +39,7 @@ public record TokenRevoker(ApiTokens tokens, Creations creations, OidcUsers oidc
      * @param revoked the credentials that are revoked with the token
      * @param remaining the credentials that keep working
      */
-    public record Outcome(String id, List<IssuedCredential> revoked, List<IssuedCredential> remaining) {}
+    public record Outcome(String id, List<RemainingCredential> revoked, List<RemainingCredential> remaining) {}
 
     /**
      * Returns the newest token with the given owner and name, even if it has ended. Responds with 404 if there is
@@ -63,12 +65,12 @@ public record TokenRevoker(ApiTokens tokens, Creations creations, OidcUsers oidc
     /** Returns what {@link #revoke} would do now. */
     public Outcome preview(Viewer viewer, ApiToken token, boolean keepsCredentials) {
         Predicate<Creator> isToken = keepsCredentials ? creator -> false : sameToken(token);
-        List<IssuedCredential> revoked = Stream.concat(
-                        joinTokens(viewer, isToken).stream().map(IssuedCredential::of),
+        List<RemainingCredential> revoked = Stream.concat(
+                        joinTokens(viewer, isToken).stream().map(CredentialSummaries::of),
                         operatorsAndReaders(viewer, isToken).stream()
-                                .map(identity -> IssuedCredential.of(List.of(identity))))
+                                .map(identity -> CredentialSummaries.of(List.of(identity))))
                 .toList();
-        List<IssuedCredential> remaining = new ArrayList<>(creations.of(viewer, token));
+        List<RemainingCredential> remaining = new ArrayList<>(creations.of(viewer, token));
         remaining.removeAll(Set.copyOf(revoked));
         return new Outcome(token.id(), revoked, remaining);
     }
@@ -104,17 +106,17 @@ public record TokenRevoker(ApiTokens tokens, Creations creations, OidcUsers oidc
                 by.name().equals(token.userName()) ? by.withConditions(List.of()) : by,
                 ctx.req().getRemoteAddr());
         String reason = "the API token " + token.qualifiedName() + ", which created it, was revoked";
-        List<IssuedCredential> revoked = new ArrayList<>();
+        List<RemainingCredential> revoked = new ArrayList<>();
         requireCaughtUp(viewer);
         Predicate<Creator> isToken = keepsCredentials ? creator -> false : sameToken(token);
         for (JoinTokenRecord joinToken : joinTokens(viewer, isToken)) {
             followUp(ctx, actor, JoinTokenOperations.revoke(joinToken), reason);
-            revoked.add(IssuedCredential.of(joinToken));
+            revoked.add(CredentialSummaries.of(joinToken));
         }
         requireCaughtUp(viewer);
         for (EnrolledIdentity identity : operatorsAndReaders(viewer, isToken)) {
             followUp(ctx, actor, revocation(identity), reason);
-            revoked.add(IssuedCredential.of(List.of(identity)));
+            revoked.add(CredentialSummaries.of(List.of(identity)));
         }
         return new Outcome(token.id(), revoked, creations.of(viewer.refreshed(), token));
     }
@@ -154,7 +156,7 @@ public record TokenRevoker(ApiTokens tokens, Creations creations, OidcUsers oidc
                 new UserAction("revoke-node", namespace, identity.name() + " of " + namespace),
                 Role.ADMINISTRATOR,
                 namespace,
-                (gateway, actor, reason) -> gateway.identities().revoke(actor, identity, reason));
+                (gateway, actor, reason) -> new IdentityFacade(gateway).revoke(actor, identity, reason));
     }
 
     private void followUp(Context ctx, Actor actor, Operation<?> revocation, String reason)

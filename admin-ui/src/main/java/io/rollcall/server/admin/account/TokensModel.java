@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.account;
 
+import io.rollcall.admin.AccountTypes.Secret;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.web.PageUser;
 import io.rollcall.text.Durations;
@@ -36,7 +37,7 @@ public record TokensModel(
      * @param mayHaveProxy whether that URL may lead to a proxy that presents its own certificate instead of the
      *     gateway's. If so, the page also offers the file without the gateway's CA.
      */
-    public record Issued(IssuedSecret token, AdminJson file, boolean mayHaveProxy) {}
+    public record Issued(Secret token, AdminJson file, boolean mayHaveProxy) {}
 
     /**
      * The values of one of the page's forms.

@@ -4,6 +4,7 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.javalin.http.ServiceUnavailableResponse;
+import io.rollcall.admin.AccountTypes.Secret;
 import io.rollcall.server.admin.account.TokensModel.Form;
 import io.rollcall.server.admin.account.TokensModel.Issued;
 import io.rollcall.server.admin.viewer.Role;
@@ -34,7 +35,7 @@ public record TokensPage(TokenOperations operations, Pages pages, GatewayConfig 
 
     @FunctionalInterface
     private interface Creation {
-        IssuedSecret create(Context ctx, String name, String lifetime) throws ChangeRefusedException;
+        Secret create(Context ctx, String name, String lifetime) throws ChangeRefusedException;
     }
 
     public void register(RoutesConfig routes) {
@@ -47,12 +48,12 @@ public record TokensPage(TokenOperations operations, Pages pages, GatewayConfig 
         routes.post(PATH + "/personal", ctx -> submit(ctx, this::createPersonal));
     }
 
-    private IssuedSecret createWithAnyRoles(Context ctx, String name, String lifetime) throws ChangeRefusedException {
+    private Secret createWithAnyRoles(Context ctx, String name, String lifetime) throws ChangeRefusedException {
         return operations.create(
                 ctx, name, AccessFields.from(ctx).toAccess(Viewer.of(ctx).facade()), parseLifetime(lifetime));
     }
 
-    private IssuedSecret createForTeam(Context ctx, String name, String lifetime) throws ChangeRefusedException {
+    private Secret createForTeam(Context ctx, String name, String lifetime) throws ChangeRefusedException {
         Role role = Role.withLabel(Parameters.formValue(ctx, "role"))
                 .orElseThrow(() -> new IllegalArgumentException("Choose a role."));
         RoleBindings access = Viewer.of(ctx)
@@ -62,7 +63,7 @@ public record TokensPage(TokenOperations operations, Pages pages, GatewayConfig 
         return operations.create(ctx, name, access, parseLifetime(lifetime));
     }
 
-    private IssuedSecret createPersonal(Context ctx, String name, String lifetime) throws ChangeRefusedException {
+    private Secret createPersonal(Context ctx, String name, String lifetime) throws ChangeRefusedException {
         return operations.createPersonal(ctx, name, parseLifetime(lifetime));
     }
 
@@ -79,7 +80,7 @@ public record TokensPage(TokenOperations operations, Pages pages, GatewayConfig 
         // be lost if a later step failed.
         AdminJson file = adminJson(ctx);
         try {
-            IssuedSecret token = creation.create(ctx, name, lifetime);
+            Secret token = creation.create(ctx, name, lifetime);
             show(ctx, new Issued(token, file, settings.get(Setting.CONSOLE_URL).isPresent()), Form.NONE);
         } catch (IllegalArgumentException | ChangeRefusedException e) {
             Form refused = new Form(ctx.path(), name, lifetime, AccessFields.from(ctx), String.valueOf(e.getMessage()));

@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.auth;
 
-import io.rollcall.server.admin.account.IssuedCredential;
+import io.rollcall.admin.AccountTypes.RemainingCredential;
 import java.util.List;
 
 /**
@@ -16,5 +16,5 @@ public record AccountForm(
         String csrf,
         String access,
         boolean hasPassword,
-        List<IssuedCredential> credentials,
+        List<RemainingCredential> credentials,
         String refusal) {}

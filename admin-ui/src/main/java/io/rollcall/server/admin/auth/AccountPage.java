@@ -11,8 +11,8 @@ import io.rollcall.server.admin.account.Accounts;
 import io.rollcall.server.admin.account.Creations;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.AuditedActions;
-import io.rollcall.server.admin.web.Formats;
 import io.rollcall.server.admin.web.Pages;
+import io.rollcall.text.Durations;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -70,7 +70,7 @@ public record AccountPage(
         Optional<Duration> wait = failures.attempt(session.id());
         if (wait.isPresent()) {
             audit.actionRefused(session.asSender(ctx), UserAction.CHANGE_PASSWORD, RefusalReason.TOO_MANY_ATTEMPTS);
-            return Optional.of("Too many wrong passwords. Try again in " + Formats.duration(wait.get()) + ".");
+            return Optional.of("Too many wrong passwords. Try again in " + Durations.describe(wait.get()) + ".");
         }
         String current = Objects.requireNonNullElse(ctx.formParam("password"), "");
         if (accounts.verify(session.user(), current, true).isEmpty()) {

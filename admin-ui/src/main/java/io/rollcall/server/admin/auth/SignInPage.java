@@ -11,9 +11,9 @@ import io.rollcall.server.admin.account.Account;
 import io.rollcall.server.admin.account.Accounts;
 import io.rollcall.server.admin.account.PasswordHasher;
 import io.rollcall.server.admin.auth.SignInLimiter.Client;
-import io.rollcall.server.admin.web.Formats;
 import io.rollcall.server.admin.web.Pages;
 import io.rollcall.server.admin.web.Parameters;
+import io.rollcall.text.Durations;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Objects;
@@ -69,7 +69,7 @@ public record SignInPage(
             audit.signInRefused(new Sender(nameForAudit(user), address), RefusalReason.TOO_MANY_ATTEMPTS);
             long seconds = FailureCounter.seconds(wait.get());
             ctx.status(HttpStatus.TOO_MANY_REQUESTS).header("Retry-After", Long.toString(seconds));
-            String delay = Formats.duration(Duration.ofSeconds(seconds));
+            String delay = Durations.describe(Duration.ofSeconds(seconds));
             show(ctx, next, user, "Too many failed sign-ins. Try again in " + delay + ".");
             return;
         }

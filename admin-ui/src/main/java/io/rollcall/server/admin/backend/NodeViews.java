@@ -1,9 +1,9 @@
 package io.rollcall.server.admin.backend;
 
+import io.rollcall.admin.NodeTypes.ClaimView;
 import io.rollcall.server.access.auth.Connections;
 import io.rollcall.server.access.expiry.LikelyCause;
 import io.rollcall.server.access.expiry.NodeCredentialMonitor;
-import io.rollcall.server.admin.view.ClaimView;
 import io.rollcall.server.admin.view.NodeReport;
 import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.base.config.LeaseSettings;

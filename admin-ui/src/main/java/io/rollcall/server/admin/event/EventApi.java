@@ -2,6 +2,8 @@ package io.rollcall.server.admin.event;
 
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.BadRequestResponse;
+import io.rollcall.admin.EventTypes.Event;
+import io.rollcall.admin.EventTypes.EventList;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventPage;
 import io.rollcall.server.admin.view.EventQuery;
@@ -10,7 +12,6 @@ import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.Parameters;
 import io.rollcall.server.admin.web.json.JsonLists;
-import io.rollcall.server.admin.web.json.JsonObject;
 import java.util.List;
 
 /**
@@ -26,7 +27,7 @@ public final class EventApi {
 
     public void register(RoutesConfig routes) {
         routes.get("/api/v1/audit", ctx -> {
-            EventFacade log = Viewer.of(ctx).facade().events();
+            EventFacade log = new EventFacade(Viewer.of(ctx).facade());
             EventQuery query = EventRequests.query(ctx, EventKind.ALL, MAX_EVENTS, MAX_EVENTS)
                     .as(new Parameters(ctx).enumValue("view", EventView.class).orElse(EventView.RECORDS));
             if (query.period().isReversed()) {
@@ -34,11 +35,8 @@ public final class EventApi {
                         + " (expected: a time that is not earlier than from)");
             }
             EventPage page = log.find(query);
-            JsonObject envelope = new JsonObject()
-                    .put("since", page.since())
-                    .put("has_older", page.hasOlder())
-                    .put("audit_head", log.auditHead())
-                    .put("events", List.of());
+            EventList envelope = new EventList(
+                    page.since().orElse(null), page.hasOlder(), log.auditHead().orElse(null), List.of());
             JsonLists.respond(
                     ctx,
                     envelope,
@@ -49,24 +47,24 @@ public final class EventApi {
         routes.get("/api/v1/audit/{event}", ctx -> ctx.json(json(EventRequests.event(ctx))));
     }
 
-    private static JsonObject json(GatewayEvent event) {
-        return new JsonObject()
-                .put("id", event.id().toString())
-                .put("line", event.line().isEmpty() ? null : event.line().getAsLong())
-                .put("time", event.time())
-                .put("kind", Parameters.enumValue(event.kind()))
-                .put("namespace", event.namespace())
-                .put("descriptions", event.descriptions())
-                .put("caller", event.caller())
-                .put("from", event.address())
-                .put("serial", event.certificate())
-                .put("method", event.method())
-                .put("reason", event.reason())
-                .put("cause", event.cause())
-                .put("message", event.message())
-                .put("remedy", event.remedy())
-                .put("action_id", event.actionId())
-                .put("nodes", event.nodes())
-                .put("origin", Parameters.enumValue(event.origin()));
+    private static Event json(GatewayEvent event) {
+        return new Event(
+                event.id().toString(),
+                event.line().isEmpty() ? null : event.line().getAsLong(),
+                event.time(),
+                Parameters.enumValue(event.kind()),
+                event.namespace(),
+                event.descriptions(),
+                event.caller(),
+                event.address(),
+                event.certificate(),
+                event.method(),
+                event.reason(),
+                event.cause(),
+                event.message(),
+                event.remedy(),
+                event.actionId(),
+                event.nodes(),
+                Parameters.enumValue(event.origin()));
     }
 }

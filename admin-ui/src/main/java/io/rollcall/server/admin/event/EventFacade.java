@@ -1,12 +1,12 @@
 package io.rollcall.server.admin.event;
 
+import io.rollcall.admin.SecurityTypes.RefusalCount;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventPage;
 import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.FoldedEvents;
 import io.rollcall.server.admin.view.GatewayEvent;
-import io.rollcall.server.admin.view.RefusalCount;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import java.util.Comparator;
@@ -23,9 +23,9 @@ public final class EventFacade {
     private final Backend backend;
     private final RoleBindings access;
 
-    public EventFacade(Backend backend, RoleBindings access) {
-        this.backend = backend;
-        this.access = access;
+    public EventFacade(AdminFacade viewer) {
+        this.backend = viewer.backend();
+        this.access = viewer.access();
     }
 
     /**

@@ -72,7 +72,7 @@ final class EventRequests {
      * @throws NotFoundResponse if the event does not exist or the user may not see it
      */
     static GatewayEvent event(Context ctx) {
-        EventFacade log = Viewer.of(ctx).facade().events();
+        EventFacade log = new EventFacade(Viewer.of(ctx).facade());
         return EventId.parse(ctx.pathParam("event"))
                 .flatMap(id -> find(log, id))
                 .orElseThrow(() -> new NotFoundResponse(
@@ -90,9 +90,8 @@ final class EventRequests {
                 .ofKind(EventKind.ACTION)
                 .withText(event.actionId())
                 .olderThan(new EventId("", event.id().number() + ConsoleAudit.MAX_RUN_TIME.toMillis() * 1_000));
-        return Viewer.of(ctx).facade().events().find(sameAction).events().stream()
-                .findFirst()
-                .orElse(event);
+        return new EventFacade(Viewer.of(ctx).facade())
+                .find(sameAction).events().stream().findFirst().orElse(event);
     }
 
     private static Optional<GatewayEvent> find(EventFacade log, EventId id) {

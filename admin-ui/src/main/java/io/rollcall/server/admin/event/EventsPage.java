@@ -1,6 +1,7 @@
 package io.rollcall.server.admin.event;
 
 import io.javalin.config.RoutesConfig;
+import io.rollcall.server.admin.gateway.GatewayFacade;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.EventView;
@@ -41,10 +42,10 @@ public record EventsPage(Pages pages, Clock clock) {
         var namespaces = facade.summaries();
         EventsModel model = new EventsModel(
                 query,
-                facade.events().folded(query),
-                facade.events().auditHead(),
+                new EventFacade(facade).folded(query),
+                new EventFacade(facade).auditHead(),
                 false,
-                facade.gateways().dataDirArgument());
+                new GatewayFacade(facade).dataDirArgument());
         ApiEquivalent api = model.api();
         return View.ofAll(namespaces, "Events", "events", api, new Part("page", "events.jte", model));
     }
@@ -54,10 +55,10 @@ public record EventsPage(Pages pages, Clock clock) {
         EventQuery query = filter.inNamespace(name).as(EventView.HISTORY);
         EventsModel model = new EventsModel(
                 query,
-                viewer.facade().events().foldedWithEpochs(query),
+                new EventFacade(viewer.facade()).foldedWithEpochs(query),
                 Optional.empty(),
                 true,
-                viewer.facade().gateways().dataDirArgument());
+                new GatewayFacade(viewer.facade()).dataDirArgument());
         ApiEquivalent api = model.api();
         return NamespaceTabs.view(viewer, summary, "Events", api, new Part("page", "events.jte", model));
     }

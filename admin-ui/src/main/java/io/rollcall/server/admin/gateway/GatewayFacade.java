@@ -26,9 +26,9 @@ public final class GatewayFacade {
     private final Backend backend;
     private final RoleBindings access;
 
-    public GatewayFacade(Backend backend, RoleBindings access) {
-        this.backend = backend;
-        this.access = access;
+    public GatewayFacade(AdminFacade viewer) {
+        this.backend = viewer.backend();
+        this.access = viewer.access();
     }
 
     /**

@@ -16,11 +16,13 @@ final class GatewayOperations {
 
     /** Returns a lost or stopped gateway. Responds with 404 if there is none with this id. */
     static GatewayMemberView absentGateway(Viewer viewer, String id) {
-        return viewer.facade().gateways().cluster().gateways().stream()
-                .filter(gateway -> gateway.id().equals(id) && gateway.state() != GatewayState.RUNNING)
-                .findFirst()
-                .orElseThrow(() -> new NotFoundResponse(
-                        "No lost or stopped gateway has this ID. The gateway may have returned or been dismissed."));
+        return new GatewayFacade(viewer.facade())
+                .cluster().gateways().stream()
+                        .filter(gateway -> gateway.id().equals(id) && gateway.state() != GatewayState.RUNNING)
+                        .findFirst()
+                        .orElseThrow(
+                                () -> new NotFoundResponse(
+                                        "No lost or stopped gateway has this ID. The gateway may have returned or been dismissed."));
     }
 
     static Operation<Done> dismissGateway(GatewayMemberView absent) {
@@ -28,6 +30,6 @@ final class GatewayOperations {
                 new UserAction("dismiss-gateway", "gateway " + absent.id() + " at " + absent.nodeAddress()),
                 Role.ADMINISTRATOR,
                 NamespaceName.GATEWAY,
-                (gateway, actor, reason) -> gateway.gateways().dismiss(absent.id()));
+                (gateway, actor, reason) -> new GatewayFacade(gateway).dismiss(absent.id()));
     }
 }

@@ -25,7 +25,7 @@ public record GatewaysPage(Pages pages, Clock clock) {
         AdminFacade facade = viewer.facade();
         var namespaces = facade.summaries();
         boolean canDismiss = viewer.access().allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
-        GatewaysModel model = new GatewaysModel(facade.gateways().cluster(), canDismiss, clock.instant());
+        GatewaysModel model = new GatewaysModel(new GatewayFacade(facade).cluster(), canDismiss, clock.instant());
         ApiEquivalent api = new ApiEquivalent("/api/v1/gateways");
         return View.ofAll(namespaces, "Gateways", "gateways", api, new Part("page", "gateways.jte", model));
     }

@@ -2,12 +2,13 @@ package io.rollcall.server.admin.incident;
 
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
+import io.rollcall.admin.EventTypes.Incident;
+import io.rollcall.admin.EventTypes.IncidentList;
 import io.rollcall.server.admin.view.IncidentReport;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.Parameters;
 import io.rollcall.server.admin.web.json.JsonLists;
-import io.rollcall.server.admin.web.json.JsonObject;
-import io.rollcall.server.tenant.incident.Incident;
+import io.rollcall.server.tenant.incident.Incident.Quotation;
 import java.time.Instant;
 import java.util.List;
 
@@ -30,7 +31,7 @@ public final class IncidentApi {
     }
 
     private static IncidentFacade facade(Context ctx) {
-        return Viewer.of(ctx).facade().incidents();
+        return new IncidentFacade(Viewer.of(ctx).facade());
     }
 
     private static Instant from(Context ctx) {
@@ -38,10 +39,7 @@ public final class IncidentApi {
     }
 
     private static void respond(Context ctx, IncidentReport report) {
-        JsonObject envelope = new JsonObject()
-                .put("recorded_since", report.recordedSince())
-                .put("has_older", report.hasOlder())
-                .put("incidents", List.of());
+        IncidentList envelope = new IncidentList(report.recordedSince(), report.hasOlder(), List.of());
         JsonLists.respond(
                 ctx,
                 envelope,
@@ -50,18 +48,16 @@ public final class IncidentApi {
                 PERIOD_BYTES * report.periods().size());
     }
 
-    private static JsonObject json(IncidentReport.Period period) {
-        return new JsonObject()
-                .put("namespace", period.namespace())
-                .put("health", period.health().label())
-                .put("start", period.start())
-                .put("end", period.end())
-                .put("cause", period.cause())
-                .put("summary", period.summary())
-                .put("node_id", period.quotation().map(Incident.Quotation::node))
-                .put(
-                        "message",
-                        period.quotation().map(Incident.Quotation::message).orElse(""))
-                .put("mute_reason", period.muteReason());
+    private static Incident json(IncidentReport.Period period) {
+        return new Incident(
+                period.namespace().orElse(null),
+                period.health().label(),
+                period.start(),
+                period.end().orElse(null),
+                period.cause(),
+                period.summary(),
+                period.quotation().map(Quotation::node).orElse(null),
+                period.quotation().map(Quotation::message).orElse(""),
+                period.muteReason().orElse(null));
     }
 }

@@ -32,9 +32,9 @@ public final class IncidentFacade {
     private final Backend backend;
     private final RoleBindings access;
 
-    public IncidentFacade(Backend backend, RoleBindings access) {
-        this.backend = backend;
-        this.access = access;
+    public IncidentFacade(AdminFacade viewer) {
+        this.backend = viewer.backend();
+        this.access = viewer.access();
     }
 
     /**

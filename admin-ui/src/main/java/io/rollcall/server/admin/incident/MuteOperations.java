@@ -21,7 +21,7 @@ final class MuteOperations {
                 new UserAction("mute-cluster", name, name + " for " + Durations.format(Mute.requireValid(duration))),
                 Role.OPERATOR,
                 name,
-                (gateway, actor, reason) -> gateway.incidents().mute(actor, namespace, duration, reason));
+                (gateway, actor, reason) -> new IncidentFacade(gateway).mute(actor, namespace, duration, reason));
     }
 
     static Operation<Done> unmute(NamespaceRecord namespace) {
@@ -30,6 +30,6 @@ final class MuteOperations {
                 new UserAction("unmute-cluster", name, name),
                 Role.OPERATOR,
                 name,
-                (gateway, actor, reason) -> gateway.incidents().unmute(actor, namespace));
+                (gateway, actor, reason) -> new IncidentFacade(gateway).unmute(actor, namespace));
     }
 }

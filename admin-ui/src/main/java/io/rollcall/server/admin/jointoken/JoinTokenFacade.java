@@ -29,9 +29,9 @@ public final class JoinTokenFacade {
     private final Backend backend;
     private final RoleBindings access;
 
-    public JoinTokenFacade(Backend backend, RoleBindings access) {
-        this.backend = backend;
-        this.access = access;
+    public JoinTokenFacade(AdminFacade viewer) {
+        this.backend = viewer.backend();
+        this.access = viewer.access();
     }
 
     /** Returns a namespace's join tokens, newest first. A token stays listed for a week after it expires. */

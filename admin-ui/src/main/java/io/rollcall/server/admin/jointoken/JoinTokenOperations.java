@@ -25,7 +25,7 @@ public final class JoinTokenOperations {
                 new UserAction("create-join-token", namespace, NodeAction.auditedNode(options.identity()), details),
                 Role.ADMINISTRATOR,
                 namespace,
-                (gateway, actor, reason) -> gateway.joinTokens().create(actor, namespace, options));
+                (gateway, actor, reason) -> new JoinTokenFacade(gateway).create(actor, namespace, options));
     }
 
     /**
@@ -38,18 +38,15 @@ public final class JoinTokenOperations {
                 new UserAction("revoke-join-token", namespace, "join token " + token.id() + " of " + namespace),
                 Role.ADMINISTRATOR,
                 namespace,
-                (gateway, actor, reason) -> gateway.joinTokens().revoke(actor, namespace, token.id(), reason));
+                (gateway, actor, reason) -> new JoinTokenFacade(gateway).revoke(actor, namespace, token.id(), reason));
     }
 
     /** Returns a stored join token. Responds with 404 if there is none that the viewer may see. */
     public static JoinTokenRecord requested(Viewer viewer, String namespace, String id) {
-        return viewer
-                .facade()
-                .joinTokens()
-                .all(viewer.managedNamespace(namespace).name())
-                .stream()
-                .filter(token -> token.id().equals(id))
-                .findFirst()
-                .orElseThrow(() -> new NotFoundResponse("The namespace has no join token with this id."));
+        return new JoinTokenFacade(viewer.facade())
+                .all(viewer.managedNamespace(namespace).name()).stream()
+                        .filter(token -> token.id().equals(id))
+                        .findFirst()
+                        .orElseThrow(() -> new NotFoundResponse("The namespace has no join token with this id."));
     }
 }

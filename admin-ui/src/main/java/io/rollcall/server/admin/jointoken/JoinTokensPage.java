@@ -54,7 +54,7 @@ public record JoinTokensPage(Pages pages, Clock clock) {
 
     private View view(Viewer viewer, String name, String text) {
         NamespaceSummary summary = viewer.summary(viewer.managedNamespace(name).name());
-        JoinTokenFacade tokens = viewer.facade().joinTokens();
+        JoinTokenFacade tokens = new JoinTokenFacade(viewer.facade());
         Instant now = clock.instant();
         List<JoinTokenRecord> found = tokens.all(name).stream()
                 .filter(token -> searchText(token).contains(text.toLowerCase(Locale.ROOT)))

@@ -41,7 +41,7 @@ public record CreateNamespacePage(Pages pages, AuditedActions actions) {
 
     private void submit(Context ctx) {
         String name = Parameters.formValue(ctx, "name");
-        NamespaceFacade namespaces = Viewer.of(ctx).facade().namespaces();
+        NamespaceFacade namespaces = new NamespaceFacade(Viewer.of(ctx).facade());
         // The API accepts a repeated creation with the same settings. Here, the user would take the namespace for a new
         // one.
         if (Viewer.of(ctx).access().canCreateNamespaces()
@@ -92,8 +92,8 @@ public record CreateNamespacePage(Pages pages, AuditedActions actions) {
                         .toList(),
                 key -> true,
                 NamespaceForm.submitted(ctx, NamespaceSettings.NONE),
-                viewer.facade().namespaces().defaults(NamespaceKind.MANAGED),
-                viewer.facade().namespaces().derivedTimeouts(NamespaceKind.MANAGED),
+                new NamespaceFacade(viewer.facade()).defaults(NamespaceKind.MANAGED),
+                new NamespaceFacade(viewer.facade()).derivedTimeouts(NamespaceKind.MANAGED),
                 List.of(),
                 refusal);
         List<String> teams = isCentral ? List.of() : viewer.access().teamsWith(Role.ADMINISTRATOR);
@@ -106,7 +106,7 @@ public record CreateNamespacePage(Pages pages, AuditedActions actions) {
         if (!viewer.access().canCreateNamespaces()) {
             return "Only an administrator of all namespaces can create namespaces. A team's administrators can do so for their team.";
         }
-        return viewer.facade().namespaces().canIssueCredentials()
+        return new NamespaceFacade(viewer.facade()).canIssueCredentials()
                 ? ""
                 : "This gateway has no master key, so it cannot issue credentials. Set master-key-file and restart the"
                         + " gateway, or add a namespace with your own CA to the configuration file.";

@@ -39,7 +39,7 @@ public record DeleteNamespacePage(ActionPage page) {
         Viewer viewer = Viewer.of(ctx);
         String name = NamespaceOperations.servedOrStoredNamespace(viewer, ctx.pathParam("name"));
         Optional<ManagedNamespace> managed = viewer.facade().managed(name);
-        Optional<String> warning = viewer.facade().namespaces().deletionWarning(name);
+        Optional<String> warning = new NamespaceFacade(viewer.facade()).deletionWarning(name);
         return new ActionForm(
                         "Delete the namespace " + name + "?",
                         Stream.concat(warning.stream(), ActionWarnings.OF_DELETING_A_NAMESPACE.stream())

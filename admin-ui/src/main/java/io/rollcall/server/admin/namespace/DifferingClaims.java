@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.namespace;
 
-import io.rollcall.server.admin.view.ClaimView;
+import io.rollcall.admin.NodeTypes.ClaimView;
 import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.registry.NodeStatus;
 import java.util.Comparator;

@@ -1,14 +1,23 @@
 package io.rollcall.server.admin.namespace;
 
+import com.google.common.collect.Lists;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
 import io.javalin.http.ServiceUnavailableResponse;
+import io.rollcall.admin.NamespaceTypes.Namespace;
+import io.rollcall.admin.NamespaceTypes.NamespaceList;
+import io.rollcall.admin.NamespaceTypes.Quota;
+import io.rollcall.admin.NamespaceTypes.QuotaList;
+import io.rollcall.admin.NamespaceTypes.UnservedNamespace;
+import io.rollcall.admin.NodeTypes.NodeList;
+import io.rollcall.admin.NodeTypes.TargetGroup;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.access.https.StreamedBody;
 import io.rollcall.server.admin.node.Machines;
-import io.rollcall.server.admin.node.NodeApi;
 import io.rollcall.server.admin.node.NodeCsv;
+import io.rollcall.server.admin.node.NodeFacade;
+import io.rollcall.server.admin.node.NodeJson;
 import io.rollcall.server.admin.node.NodeOrder;
 import io.rollcall.server.admin.node.NodeSelection;
 import io.rollcall.server.admin.node.NodeTableQuery;
@@ -24,9 +33,6 @@ import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.Parameters;
 import io.rollcall.server.admin.web.chart.ChartFacade;
 import io.rollcall.server.admin.web.json.JsonLists;
-import io.rollcall.server.admin.web.json.JsonObject;
-import io.rollcall.server.registry.advice.Issue;
-import io.rollcall.server.tenant.deletion.NamespaceDeleter;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +57,7 @@ public record NamespaceApi(Clock clock) {
         });
         routes.get("/api/v1/namespaces/{name}/quotas", NamespaceApi::quotas);
         routes.get("/api/v1/namespaces/{name}/history", ctx -> {
-            ChartFacade charts = Viewer.of(ctx).facade().charts();
+            ChartFacade charts = new ChartFacade(Viewer.of(ctx).facade());
             ctx.json(charts.history(ctx.pathParam("name"))
                     .map(history -> NamespaceJson.history(
                             history, charts.gatewayHistory().interval()))
@@ -60,13 +66,13 @@ public record NamespaceApi(Clock clock) {
         routes.get("/api/v1/namespaces/{name}/nodes", ctx -> {
             NamespaceDetail detail = requestedNamespace(ctx);
             NodeSelection selection = selectNodes(ctx, detail);
-            Nodes envelope = new Nodes(
+            NodeList envelope = new NodeList(
                     detail.summary().name(),
                     detail.summary().revision(),
                     selection.found().size(),
                     List.of());
             List<NodeRow> nodes = nodes(ctx, selection);
-            JsonLists.respond(ctx, envelope, nodes, NodeApi::json, rowBytes(nodes));
+            JsonLists.respond(ctx, envelope, nodes, NodeJson::of, rowBytes(nodes));
         });
         routes.get("/api/v1/namespaces/{name}/nodes.csv", ctx -> {
             NamespaceDetail detail = requestedNamespace(ctx);
@@ -83,12 +89,13 @@ public record NamespaceApi(Clock clock) {
     private static void list(Context ctx) {
         AdminFacade facade = Viewer.of(ctx).facade();
         NamespaceQuery query = NamespaceQuery.of(new Parameters(ctx), NamespaceOrder.NAME);
-        List<JsonObject> served = query.select(onMachines(facade, new Parameters(ctx).text("machine"))).stream()
-                .map(summary -> NamespaceJson.summary(summary, facade))
-                .toList();
-        List<Unserved> unserved =
-                facade.namespaces().unserved().stream().map(Unserved::of).toList();
-        ctx.json(new Namespaces(served, unserved, facade.gateway().issues()));
+        List<NamespaceSummary> served = query.select(onMachines(facade, new Parameters(ctx).text("machine")));
+        ctx.json(new NamespaceList(
+                Lists.transform(served, summary -> NamespaceJson.summary(summary, facade)),
+                Lists.transform(
+                        new NamespaceFacade(facade).unserved(),
+                        it -> new UnservedNamespace(it.name().value(), Parameters.enumValue(it.cause()), it.nodes())),
+                Lists.transform(facade.gateway().issues(), NamespaceJson::issue)));
     }
 
     /** Returns the namespaces that have a node on a matching machine, or all namespaces if the text is empty. */
@@ -106,28 +113,27 @@ public record NamespaceApi(Clock clock) {
     private void show(Context ctx) {
         Viewer viewer = Viewer.of(ctx);
         String name = ctx.pathParam("name");
-        JsonObject summary = NamespaceJson.summary(viewer.summary(name), viewer.facade());
-        ctx.json(NamespaceJson.withConfiguration(summary, name, viewer, clock.instant())
-                .put("xds", viewer.facade().namespaces().xds(name)));
+        ctx.json(new Namespace(
+                NamespaceJson.summary(viewer.summary(name), viewer.facade()),
+                NamespaceJson.configuration(name, viewer, clock.instant()),
+                new NamespaceFacade(viewer.facade()).xds(name)));
     }
 
     private static void quotas(Context ctx) {
         String name = ctx.pathParam("name");
-        List<QuotaReport> quotas = Viewer.of(ctx).facade().namespaces().quotas(name);
+        List<QuotaReport> quotas = new NamespaceFacade(Viewer.of(ctx).facade()).quotas(name);
         if (quotas.isEmpty()) {
             throw Viewer.of(ctx).notServed(name);
         }
-        ctx.json(new JsonObject()
-                .put("namespace", name)
-                .put("quotas", quotas.stream().map(NamespaceApi::quota).toList()));
+        ctx.json(new QuotaList(name, Lists.transform(quotas, NamespaceApi::quota)));
     }
 
-    private static JsonObject quota(QuotaReport usage) {
-        return new JsonObject()
-                .put("resource", usage.resource())
-                .put("quota", usage.setting())
-                .put("used", usage.used().isPresent() ? usage.used().getAsLong() : null)
-                .put("value", usage.limit());
+    private static Quota quota(QuotaReport usage) {
+        return new Quota(
+                usage.resource(),
+                usage.setting(),
+                usage.used().isPresent() ? usage.used().getAsLong() : null,
+                usage.limit());
     }
 
     /**
@@ -139,7 +145,7 @@ public record NamespaceApi(Clock clock) {
         String name = ctx.pathParam("name");
         // Check whether the node list is complete before reading it. In the opposite order, the list could become
         // complete between the two steps, and the incomplete copy would be served.
-        boolean isComplete = Viewer.of(ctx).facade().nodes().hasCompleteNodeList(name);
+        boolean isComplete = new NodeFacade(Viewer.of(ctx).facade()).hasCompleteNodeList(name);
         NamespaceDetail detail = requestedNamespace(ctx);
         TargetQuery query = TargetQuery.of(ctx.queryParamMap());
         if (!isComplete) {
@@ -149,12 +155,13 @@ public record NamespaceApi(Clock clock) {
         List<NodeView> nodes = detail.nodes().stream()
                 .filter(node -> query.portOf(node).isPresent())
                 .toList();
-        JsonLists.respond(ctx, nodes, node -> TargetGroup.of(name, node, query), bytes(nodes));
+        JsonLists.respond(ctx, nodes, node -> target(name, node, query), bytes(nodes));
     }
 
     private static NodeSelection selectNodes(Context ctx, NamespaceDetail detail) {
         return NodeSelection.of(
-                Viewer.of(ctx).facade().nodes().rows(detail), NodeTableQuery.of(new Parameters(ctx), NodeOrder.NODE));
+                new NodeFacade(Viewer.of(ctx).facade()).rows(detail),
+                NodeTableQuery.of(new Parameters(ctx), NodeOrder.NODE));
     }
 
     /**
@@ -196,23 +203,8 @@ public record NamespaceApi(Clock clock) {
         return Viewer.of(ctx).namespace(ctx.pathParam("name"));
     }
 
-    record Namespaces(List<JsonObject> namespaces, List<Unserved> unserved, List<Issue> gatewayIssues) {}
-
-    record Unserved(String name, String cause, int nodes) {
-        static Unserved of(NamespaceDeleter.Unserved stored) {
-            return new Unserved(stored.name().value(), Parameters.enumValue(stored.cause()), stored.nodes());
-        }
-    }
-
-    /** @param matched the total number of nodes that match the filter, before pagination */
-    record Nodes(String namespace, long revision, int matched, List<?> nodes) {}
-
-    /** An entry of the http_sd response. Add no fields, because Prometheus rejects a list with unknown fields. */
-    record TargetGroup(List<String> targets, Map<String, String> labels) {
-        static TargetGroup of(String namespace, NodeView node, TargetQuery query) {
-            String address =
-                    HostPort.text(node.details().host(), query.portOf(node).orElseThrow());
-            return new TargetGroup(List.of(address), TargetLabels.of(namespace, node));
-        }
+    private static TargetGroup target(String namespace, NodeView node, TargetQuery query) {
+        String address = HostPort.text(node.details().host(), query.portOf(node).orElseThrow());
+        return new TargetGroup(List.of(address), TargetLabels.of(namespace, node));
     }
 }

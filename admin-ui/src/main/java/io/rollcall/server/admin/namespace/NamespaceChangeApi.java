@@ -1,9 +1,19 @@
 package io.rollcall.server.admin.namespace;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
+import io.rollcall.admin.ClusterTypes.ClusterReset;
+import io.rollcall.admin.NamespaceTypes;
+import io.rollcall.admin.NamespaceTypes.CaRotation;
+import io.rollcall.admin.NamespaceTypes.DeletionResult;
+import io.rollcall.admin.NamespaceTypes.NamespaceChangeResult;
+import io.rollcall.admin.NamespaceTypes.NamespaceConfiguration;
+import io.rollcall.admin.NamespaceTypes.NamespaceDeletion;
+import io.rollcall.admin.NamespaceTypes.NewNamespace;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.AuditedActions;
@@ -12,7 +22,6 @@ import io.rollcall.server.admin.web.Operation.Done;
 import io.rollcall.server.admin.web.Parameters;
 import io.rollcall.server.admin.web.json.ActionRoutes;
 import io.rollcall.server.admin.web.json.JsonBody;
-import io.rollcall.server.admin.web.json.JsonObject;
 import io.rollcall.server.base.config.ConfigException;
 import io.rollcall.server.base.config.NamespaceDocument;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
@@ -25,6 +34,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -33,8 +43,6 @@ import java.util.concurrent.locks.ReentrantLock;
  * PATCH take the same {@link NamespaceDocument}, and differ only in their {@link Mode}.
  */
 public record NamespaceChangeApi(AuditedActions actions, Clock clock) {
-    private static final String DOCUMENT = "document";
-    private static final String FILES = "files";
     private static final int LARGE_BODY_BYTES = 256 << 10;
 
     /**
@@ -44,8 +52,6 @@ public record NamespaceChangeApi(AuditedActions actions, Clock clock) {
      */
     private static final Lock LARGE_BODIES = new ReentrantLock(true);
 
-    record Deletion(String namespace, boolean complete) {}
-
     public void register(RoutesConfig routes) {
         routes.post("/api/v1/namespaces", this::create);
         routes.put("/api/v1/namespaces/{name}", this::applyInTurn);
@@ -53,22 +59,27 @@ public record NamespaceChangeApi(AuditedActions actions, Clock clock) {
         routes.delete("/api/v1/namespaces/{name}", this::delete);
         routes.post("/api/v1/namespaces/{name}/rotate-ca", this::rotateCa);
         ActionRoutes recovery = new ActionRoutes(routes, actions);
-        recovery.post("/api/v1/namespaces/{name}/reset", NamespaceChangeApi::resetBootstrap, "epoch", "force");
+        recovery.post(
+                "/api/v1/namespaces/{name}/reset",
+                ClusterReset.class,
+                ClusterReset::reason,
+                NamespaceChangeApi::resetBootstrap);
         recovery.post(
                 "/api/v1/namespaces/{name}/clear-leader",
-                (ctx, body) -> NamespaceOperations.clearLeader(Viewer.of(ctx).summary(ctx.pathParam("name"))));
+                ctx -> NamespaceOperations.clearLeader(Viewer.of(ctx).summary(ctx.pathParam("name"))));
     }
 
     private void create(Context ctx) throws ChangeRefusedException {
         requireOnlyFlags(ctx, "dry_run");
-        JsonBody body = JsonBody.of(ctx, "name", DOCUMENT, FILES, JsonBody.REASON);
-        String name = body.parsed("name", RoleBindings::requireValidName).orElseThrow(() -> body.missing("name"));
+        NewNamespace request = JsonBody.of(ctx, NewNamespace.class);
+        String name = JsonBody.validated("name", () -> RoleBindings.requireValidName(request.name()));
+        NamespaceTypes.NamespaceChange body = request.change();
         perform(ctx, name, body, namespaces(ctx).change(document(name, body), Mode.CREATE));
     }
 
     private void update(Context ctx) throws ChangeRefusedException {
         requireOnlyFlags(ctx, "dry_run");
-        JsonBody body = JsonBody.of(ctx, DOCUMENT, FILES, JsonBody.REASON);
+        NamespaceTypes.NamespaceChange body = JsonBody.of(ctx, NamespaceTypes.NamespaceChange.class);
         NamespaceRecord seen = Viewer.of(ctx).record(ctx.pathParam("name"));
         perform(ctx, seen.name(), body, namespaces(ctx).update(seen, document(seen.name(), body)));
     }
@@ -92,7 +103,7 @@ public record NamespaceChangeApi(AuditedActions actions, Clock clock) {
     private void apply(Context ctx) throws ChangeRefusedException {
         requireOnlyFlags(ctx, "dry_run", "trust_only");
         String name = ctx.pathParam("name");
-        JsonBody body = JsonBody.of(ctx, DOCUMENT, FILES, JsonBody.REASON);
+        NamespaceTypes.NamespaceChange body = JsonBody.of(ctx, NamespaceTypes.NamespaceChange.class);
         Mode mode = new Parameters(ctx).flag("trust_only") ? Mode.WATCH : Mode.APPLY;
         perform(ctx, name, body, namespaces(ctx).change(document(name, body), mode));
     }
@@ -109,72 +120,71 @@ public record NamespaceChangeApi(AuditedActions actions, Clock clock) {
         });
     }
 
-    private static NamespaceDocument document(String name, JsonBody body) {
+    private static NamespaceDocument document(String name, NamespaceTypes.NamespaceChange body) {
         Map<String, byte[]> files = new HashMap<>();
-        body.tree(FILES)
-                .forEachEntry((path, content) -> files.put(
-                        path, body.validated(FILES, () -> Base64.getDecoder().decode(content.asText()))));
+        Objects.requireNonNullElse(body.files(), Map.<String, String>of())
+                .forEach((path, content) -> files.put(path, JsonBody.validated("files", () -> Base64.getDecoder()
+                        .decode(content))));
         try {
-            return NamespaceDocument.parse(name, body.tree(DOCUMENT), files);
+            return NamespaceDocument.parse(
+                    name,
+                    body.document() instanceof ObjectNode document ? document : JsonNodeFactory.instance.objectNode(),
+                    files);
         } catch (ConfigException e) {
             throw new BadRequestResponse(e.inOneLine());
         }
     }
 
-    private void perform(Context ctx, String name, JsonBody body, NamespaceChange change)
+    private void perform(Context ctx, String name, NamespaceTypes.NamespaceChange body, NamespaceChange change)
             throws ChangeRefusedException {
         boolean isDryRun = new Parameters(ctx).flag("dry_run");
-        Result result = NamespaceOperations.perform(ctx, actions, change, body.optionalReason(), isDryRun);
+        Result result = NamespaceOperations.perform(ctx, actions, change, JsonBody.reason(body.reason()), isDryRun);
         String update = result.changes().isEmpty() ? "unchanged" : "updated";
-        JsonObject reply = new JsonObject()
-                .put("name", name)
-                .put("result", result.isNew() ? "created" : update)
-                .put("changes", result.changes());
+        Viewer viewer = Viewer.of(ctx).refreshed();
         ctx.status(result.isNew() && !isDryRun ? HttpStatus.CREATED : HttpStatus.OK);
-        ctx.json(
-                isDryRun
-                        ? reply
-                        : NamespaceJson.withConfiguration(
-                                reply, name, Viewer.of(ctx).refreshed(), clock.instant()));
+        ctx.json(new NamespaceChangeResult(
+                name,
+                result.isNew() ? "created" : update,
+                result.changes(),
+                isDryRun ? null : NamespaceJson.origin(name, viewer.facade()),
+                isDryRun ? null : NamespaceJson.configuration(name, viewer, clock.instant())));
     }
 
     private void rotateCa(Context ctx) throws ChangeRefusedException {
-        JsonBody body = JsonBody.of(ctx, "immediately", "force", JsonBody.REASON);
-        String name = Viewer.of(ctx).managedNamespace(ctx.pathParam("name")).name();
-        if (body.flag("force") && body.flag("immediately")) {
+        CaRotation request = JsonBody.of(ctx, CaRotation.class);
+        Viewer viewer = Viewer.of(ctx);
+        String name = viewer.managedNamespace(ctx.pathParam("name")).name();
+        if (request.force() && request.immediately()) {
             throw new BadRequestResponse("force and immediately cannot be combined");
         }
-        Operation<ManagedNamespace> rotation = body.flag("force")
+        Operation<ManagedNamespace> rotation = request.force()
                 ? NamespaceOperations.forceRotation(name)
-                : NamespaceOperations.rotateCa(name, body.flag("immediately"));
-        actions.perform(ctx, rotation, body.optionalReason());
-        ctx.json(NamespaceJson.withConfiguration(new JsonObject(), name, Viewer.of(ctx), clock.instant()));
+                : NamespaceOperations.rotateCa(name, request.immediately());
+        actions.perform(ctx, rotation, JsonBody.reason(request.reason()));
+        ctx.json(new NamespaceConfiguration(
+                name,
+                NamespaceJson.origin(name, viewer.facade()),
+                NamespaceJson.configuration(name, viewer, clock.instant())));
     }
 
     private void delete(Context ctx) throws ChangeRefusedException {
-        JsonBody body = JsonBody.of(ctx, "confirm", "force", JsonBody.REASON);
+        NamespaceDeletion request = JsonBody.of(ctx, NamespaceDeletion.class);
         String name = NamespaceOperations.servedOrStoredNamespace(Viewer.of(ctx), ctx.pathParam("name"));
-        Operation<Boolean> operation = NamespaceOperations.delete(Viewer.of(ctx), name, body.flag("force"));
+        Operation<Boolean> operation = NamespaceOperations.delete(Viewer.of(ctx), name, request.force());
         actions.requireRole(ctx, operation);
-        if (!body.requiredText("confirm").equals(name)) {
-            throw body.invalid("confirm", "invalid value (expected: the namespace's name, " + name + ")");
+        if (!request.confirm().equals(name)) {
+            throw JsonBody.invalid("confirm", "invalid value (expected: the namespace's name, " + name + ")");
         }
-        boolean isComplete = actions.perform(ctx, operation, body.optionalReason());
-        ctx.status(isComplete ? HttpStatus.OK : HttpStatus.ACCEPTED).json(new Deletion(name, isComplete));
+        boolean isComplete = actions.perform(ctx, operation, JsonBody.reason(request.reason()));
+        ctx.status(isComplete ? HttpStatus.OK : HttpStatus.ACCEPTED).json(new DeletionResult(name, isComplete));
     }
 
-    /**
-     * Parses a request to reset a cluster. The request must name the epoch to end. Without it, a repeated request could
-     * also reset the new cluster that has formed since the first one.
-     */
-    private static Operation<Done> resetBootstrap(Context ctx, JsonBody body) {
+    private static Operation<Done> resetBootstrap(Context ctx, ClusterReset request) {
         return NamespaceOperations.resetBootstrap(
-                Viewer.of(ctx).summary(ctx.pathParam("name")).name(),
-                body.number("epoch", 1, Long.MAX_VALUE).orElseThrow(() -> body.missing("epoch")),
-                body.flag("force"));
+                Viewer.of(ctx).summary(ctx.pathParam("name")).name(), request.epoch(), request.force());
     }
 
     private static NamespaceFacade namespaces(Context ctx) {
-        return Viewer.of(ctx).facade().namespaces();
+        return new NamespaceFacade(Viewer.of(ctx).facade());
     }
 }

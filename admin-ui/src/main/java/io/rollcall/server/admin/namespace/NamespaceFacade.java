@@ -2,6 +2,7 @@ package io.rollcall.server.admin.namespace;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.rollcall.admin.NamespaceTypes.Xds;
 import io.rollcall.peer.BootstrapReset;
 import io.rollcall.peer.LeaderClearing;
 import io.rollcall.server.admin.backend.Backend;
@@ -55,9 +56,9 @@ public final class NamespaceFacade {
     private final Backend backend;
     private final RoleBindings access;
 
-    public NamespaceFacade(Backend backend, RoleBindings access) {
-        this.backend = backend;
-        this.access = access;
+    public NamespaceFacade(AdminFacade viewer) {
+        this.backend = viewer.backend();
+        this.access = viewer.access();
     }
 
     /** Returns whether this gateway has a master key, without which it cannot issue credentials. */
@@ -125,7 +126,7 @@ public final class NamespaceFacade {
      * Returns the status of a namespace's xDS clients. The report is empty if no xDS client has connected to the
      * namespace.
      */
-    public XdsReport xds(String namespace) {
+    public Xds xds(String namespace) {
         return XdsReport.of(
                 find(namespace).map(found -> backend.xds().status(found.name())).orElse(XdsStatus.EMPTY));
     }

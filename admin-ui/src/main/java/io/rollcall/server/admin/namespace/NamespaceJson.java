@@ -2,8 +2,21 @@ package io.rollcall.server.admin.namespace;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.rollcall.admin.ClusterTypes;
+import io.rollcall.admin.ClusterTypes.Cluster;
+import io.rollcall.admin.ClusterTypes.History;
+import io.rollcall.admin.ClusterTypes.Leader;
+import io.rollcall.admin.ClusterTypes.NodeCounts;
+import io.rollcall.admin.ClusterTypes.Status;
+import io.rollcall.admin.NamespaceTypes;
+import io.rollcall.admin.NamespaceTypes.Ca;
+import io.rollcall.admin.NamespaceTypes.Configuration;
+import io.rollcall.admin.NamespaceTypes.NamespaceEnrollment;
+import io.rollcall.admin.NamespaceTypes.Origin;
 import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.admin.incident.MuteApi;
+import io.rollcall.server.admin.jointoken.JoinTokenFacade;
+import io.rollcall.server.admin.node.IdentityFacade;
 import io.rollcall.server.admin.view.LeaderView;
 import io.rollcall.server.admin.view.NamespaceHistory;
 import io.rollcall.server.admin.view.NamespaceHistory.LeaderSpan;
@@ -11,8 +24,8 @@ import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.Parameters;
-import io.rollcall.server.admin.web.json.JsonObject;
 import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.tenant.identity.EnrolledIdentity;
 import io.rollcall.server.tenant.namespace.record.Authority;
@@ -26,66 +39,78 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
-/** Converts a namespace to JSON. */
+/** Converts a namespace to the API's records. */
 final class NamespaceJson {
 
     private NamespaceJson() {}
 
-    static JsonObject summary(NamespaceSummary namespace, AdminFacade facade) {
-        JsonObject json = withKind(new JsonObject(), namespace.name(), facade)
-                .put("throwaway", namespace.isThrowaway())
-                .put("faults_muted", namespace.areFaultsMuted());
-        return withCluster(json, namespace)
-                .put("leader_since", namespace.leader().map(LeaderView::since));
+    static NamespaceTypes.NamespaceSummary summary(NamespaceSummary namespace, AdminFacade facade) {
+        return new NamespaceTypes.NamespaceSummary(
+                namespace.name(),
+                origin(namespace.name(), facade),
+                namespace.isThrowaway(),
+                namespace.areFaultsMuted(),
+                cluster(namespace),
+                namespace.leader().map(LeaderView::since).orElse(null));
     }
 
-    /**
-     * Returns a cluster's status as JSON. {@code rollcall status} can also get the status from the gateway's gRPC port
-     * for nodes. It then builds the same JSON itself, without the field {@code mute}, so keep its code and this method
-     * in sync.
-     */
-    static JsonObject status(NamespaceSummary namespace, AdminFacade facade) {
-        return withCluster(new JsonObject().put("namespace", namespace.name()), namespace)
-                .put("registry_id", facade.registryId())
-                .put("gateway_uptime", facade.gateway().uptime().truncatedTo(ChronoUnit.SECONDS));
+    static Status status(NamespaceSummary namespace, AdminFacade facade) {
+        Duration uptime = facade.gateway().uptime().truncatedTo(ChronoUnit.SECONDS);
+        return new Status(namespace.name(), cluster(namespace), facade.registryId(), Durations.format(uptime));
     }
 
-    private static JsonObject withCluster(JsonObject json, NamespaceSummary namespace) {
+    private static Cluster cluster(NamespaceSummary namespace) {
         ClusterHealth cluster = namespace.cluster();
-        return json.put("health", cluster.health().label())
-                .put("since", cluster.since())
-                .put("mute", namespace.mute().map(MuteApi::json))
-                .put("expected", cluster.expected())
-                .put("software", cluster.software())
-                .put("revision", namespace.revision())
-                .put("epoch", namespace.epoch())
-                .put("run", namespace.run().orElse(null))
-                .put("bootstrap", Parameters.enumValue(namespace.bootstrap()))
-                .put("bootstrap_policy", namespace.bootstrapPolicy())
-                .put("term", namespace.term())
-                .put("leader", namespace.leader().map(node -> new Leader(node.nodeId(), node.host(), node.port())))
-                .put("conflict", namespace.conflict())
-                .put("nodes", cluster.counts())
-                .put("issues", namespace.issues());
+        return new Cluster(
+                cluster.health().label(),
+                cluster.since().orElse(null),
+                namespace.mute().map(MuteApi::json).orElse(null),
+                cluster.expected(),
+                cluster.software(),
+                namespace.revision(),
+                namespace.epoch(),
+                namespace.run().orElse(null),
+                Parameters.enumValue(namespace.bootstrap()),
+                namespace.bootstrapPolicy(),
+                namespace.term(),
+                namespace
+                        .leader()
+                        .map(node -> new Leader(node.nodeId(), node.host(), node.port()))
+                        .orElse(null),
+                namespace.conflict().orElse(null),
+                NodeCounts.of(cluster.counts()),
+                namespace.issues().stream().map(NamespaceJson::issue).toList());
     }
 
-    private static JsonObject withKind(JsonObject json, String name, AdminFacade facade) {
+    static ClusterTypes.Issue issue(Issue issue) {
+        return new ClusterTypes.Issue(
+                Parameters.enumValue(issue.severity()),
+                issue.cause(),
+                issue.summary(),
+                issue.since(),
+                issue.consequence(),
+                issue.remedy(),
+                issue.lastResort(),
+                issue.nodes(),
+                issue.message());
+    }
+
+    static Origin origin(String name, AdminFacade facade) {
         Optional<NamespaceRecord> record = facade.record(name);
-        return json.put("name", name)
-                .put("team", facade.teamOf(name).map(Team::name))
-                .put("managed", record.map(NamespaceRecord::issued).isPresent())
-                .put("imported", record.map(NamespaceRecord::source).equals(Optional.of(NamespaceRecord.Source.FILE)));
+        return new Origin(
+                facade.teamOf(name).map(Team::name).orElse(null),
+                record.map(NamespaceRecord::issued).isPresent(),
+                record.map(NamespaceRecord::source).equals(Optional.of(NamespaceRecord.Source.FILE)));
     }
 
-    /** Adds a namespace's kind and settings. For a managed namespace, also adds its document and its CAs. */
-    static JsonObject withConfiguration(JsonObject json, String name, Viewer viewer, Instant now) {
+    static Configuration configuration(String name, Viewer viewer, Instant now) {
         AdminFacade facade = viewer.facade();
         NamespaceRecord record = viewer.record(name);
-        Optional<ManagedNamespace> managed = Optional.ofNullable(record.managed());
-        return withKind(json, name, facade)
-                .put("settings", facade.namespaces().effectiveSettings(record).toJson())
-                .put("document", managed.map(any -> document(record, facade.namespaces())))
-                .put("enrollment", managed.map(namespace -> enrollment(namespace, facade, now)));
+        ManagedNamespace managed = record.managed();
+        return new Configuration(
+                new NamespaceFacade(facade).effectiveSettings(record).toJson(),
+                managed == null ? null : document(record, new NamespaceFacade(facade)),
+                managed == null ? null : enrollment(managed, facade, now));
     }
 
     /** Returns the explicitly set keys that the user may set, so that applying them changes nothing. */
@@ -99,59 +124,52 @@ final class NamespaceJson {
     }
 
     /** Describes a managed namespace, without its encrypted keys. */
-    private static JsonObject enrollment(ManagedNamespace namespace, AdminFacade facade, Instant now) {
-        List<EnrolledIdentity> identities = facade.identities().all(namespace.name());
-        List<JsonObject> cas = namespace.trusted(now).stream()
+    private static NamespaceEnrollment enrollment(ManagedNamespace namespace, AdminFacade facade, Instant now) {
+        List<EnrolledIdentity> identities = new IdentityFacade(facade).all(namespace.name());
+        List<Ca> cas = namespace.trusted(now).stream()
                 .map(ca -> authority(ca, namespace.signing(now)))
                 .toList();
         long enrolled = identities.stream()
                 .filter(identity -> identity.state(now) == EnrolledIdentity.State.ENROLLED)
                 .count();
         long outdated = identities.stream()
-                .filter(facade.identities().outdated(namespace.name(), now))
+                .filter(new IdentityFacade(facade).outdated(namespace.name(), now))
                 .count();
-        return new JsonObject()
-                .put("created_by", namespace.issuance().createdBy())
-                .put("created_at", namespace.issuance().createdAt())
-                .put("pod_credential_lifetime", Durations.format(namespace.podLifetime()))
-                .put(
-                        "kubernetes_join_token",
-                        facade.joinTokens()
-                                .kubernetesJoinToken(namespace.name())
-                                .map(JoinToken::format))
-                .put("kubernetes_audience", facade.joinTokens().kubernetesAudience(namespace.name()))
-                .put("cas", cas)
-                .put("identities", enrolled)
-                .put("outdated_identities", outdated);
+        return new NamespaceEnrollment(
+                namespace.issuance().createdBy(),
+                namespace.issuance().createdAt(),
+                Durations.format(namespace.podLifetime()),
+                new JoinTokenFacade(facade)
+                        .kubernetesJoinToken(namespace.name())
+                        .map(JoinToken::format)
+                        .orElse(null),
+                new JoinTokenFacade(facade).kubernetesAudience(namespace.name()),
+                cas,
+                (int) enrolled,
+                (int) outdated);
     }
 
-    private static JsonObject authority(Authority ca, Authority signing) {
+    private static Ca authority(Authority ca, Authority signing) {
         String notSigning = ca.generation() < signing.generation() ? "retiring" : "pending";
-        return new JsonObject()
-                .put("generation", ca.generation())
-                .put("state", ca.equals(signing) ? "signing" : notSigning)
-                .put("certificate", ca.certificate())
-                .put("signs_from", ca.signsFrom())
-                .put("retires_at", ca.retiresAt());
+        return new Ca(
+                ca.generation(),
+                ca.equals(signing) ? "signing" : notSigning,
+                ca.certificate(),
+                ca.signsFrom(),
+                ca.retiresAt());
     }
 
-    static JsonObject history(NamespaceHistory history, Duration interval) {
-        return new JsonObject()
-                .put("interval", interval)
-                .put("sampled_at", history.sampledAt())
-                .put(
-                        "leaders",
-                        history.leaders().stream().map(NamespaceJson::leader).toList())
-                .put("joined", history.joined().stream().toArray())
-                .put("left", history.left().stream().toArray());
+    static History history(NamespaceHistory history, Duration interval) {
+        return new History(
+                Durations.format(interval),
+                history.sampledAt(),
+                history.leaders().stream().map(NamespaceJson::leader).toList(),
+                history.joined().values().asList(),
+                history.left().values().asList());
     }
 
-    private static JsonObject leader(LeaderSpan span) {
-        return new JsonObject()
-                .put("since", span.since())
-                .put("node_id", span.node().isPresent() ? span.node().getAsInt() : null)
-                .put("term", span.term());
+    private static ClusterTypes.LeaderSpan leader(LeaderSpan span) {
+        return new ClusterTypes.LeaderSpan(
+                span.since(), span.node().isPresent() ? span.node().getAsInt() : null, span.term());
     }
-
-    record Leader(int nodeId, String host, int port) {}
 }

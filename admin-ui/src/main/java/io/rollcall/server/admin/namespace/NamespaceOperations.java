@@ -76,7 +76,7 @@ final class NamespaceOperations {
                 new UserAction("rotate-ca", namespace, namespace + (immediately ? ", immediately" : "")),
                 Role.ADMINISTRATOR,
                 immediately ? NamespaceName.GATEWAY : namespace,
-                (gateway, actor, reason) -> gateway.namespaces().rotateCa(actor, namespace, immediately));
+                (gateway, actor, reason) -> new NamespaceFacade(gateway).rotateCa(actor, namespace, immediately));
     }
 
     /** See {@link NamespaceFacade#forceRotation}. */
@@ -85,7 +85,7 @@ final class NamespaceOperations {
                 new UserAction("rotate-ca", namespace, namespace + ", next step forced"),
                 Role.ADMINISTRATOR,
                 namespace,
-                (gateway, actor, reason) -> gateway.namespaces().forceRotation(actor, namespace));
+                (gateway, actor, reason) -> new NamespaceFacade(gateway).forceRotation(actor, namespace));
     }
 
     /** See {@link NamespaceFacade#resetBootstrap}. */
@@ -95,7 +95,7 @@ final class NamespaceOperations {
                 Role.OPERATOR,
                 namespace,
                 (gateway, actor, reason) ->
-                        gateway.namespaces().resetBootstrap(actor, namespace, epoch, force, reason));
+                        new NamespaceFacade(gateway).resetBootstrap(actor, namespace, epoch, force, reason));
     }
 
     /** See {@link NamespaceFacade#clearLeader}. */
@@ -105,7 +105,7 @@ final class NamespaceOperations {
                 new UserAction("clear-leader", name, name + ", term " + namespace.term()),
                 Role.OPERATOR,
                 name,
-                (gateway, actor, reason) -> gateway.namespaces().clearLeader(actor, name, reason));
+                (gateway, actor, reason) -> new NamespaceFacade(gateway).clearLeader(actor, name, reason));
     }
 
     /**
@@ -116,8 +116,9 @@ final class NamespaceOperations {
         AdminFacade facade = viewer.facade();
         if (facade.summary(name).isEmpty()
                 && facade.managed(name).isEmpty()
-                && facade.namespaces().unserved().stream()
-                        .noneMatch(stored -> stored.name().value().equals(name))) {
+                && new NamespaceFacade(facade)
+                        .unserved().stream()
+                                .noneMatch(stored -> stored.name().value().equals(name))) {
             throw viewer.notServed(name);
         }
         return name;
@@ -125,11 +126,10 @@ final class NamespaceOperations {
 
     /** See {@link NamespaceFacade#delete}. */
     static Operation<Boolean> delete(Viewer viewer, String namespace, boolean force) {
-        return viewer.facade()
-                .namespaces()
+        return new NamespaceFacade(viewer.facade())
                 .permissionToDelete(namespace)
                 .operation(
                         new UserAction("delete-namespace", namespace, namespace + (force ? ", forced" : "")),
-                        (gateway, actor, reason) -> gateway.namespaces().delete(actor, namespace, force));
+                        (gateway, actor, reason) -> new NamespaceFacade(gateway).delete(actor, namespace, force));
     }
 }

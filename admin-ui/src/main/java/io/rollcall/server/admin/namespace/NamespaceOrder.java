@@ -4,7 +4,7 @@ import static java.util.Comparator.naturalOrder;
 import static java.util.Comparator.nullsLast;
 
 import io.rollcall.server.admin.view.NamespaceSummary;
-import io.rollcall.server.admin.view.NaturalOrder;
+import io.rollcall.text.NaturalOrder;
 import java.util.Comparator;
 
 /** The sort orders of the namespace list. Ties are broken by name. */

@@ -1,6 +1,9 @@
 package io.rollcall.server.admin.namespace;
 
 import io.javalin.config.RoutesConfig;
+import io.rollcall.server.admin.event.EventFacade;
+import io.rollcall.server.admin.incident.IncidentFacade;
+import io.rollcall.server.admin.node.NodeFacade;
 import io.rollcall.server.admin.node.NodeOrder;
 import io.rollcall.server.admin.node.NodeSelection;
 import io.rollcall.server.admin.node.NodeTableQuery;
@@ -47,25 +50,25 @@ public record NamespacePage(Pages pages, Clock clock) {
     private View view(Viewer viewer, String name, NodeTableQuery query) {
         AdminFacade facade = viewer.facade();
         NamespaceDetail detail = viewer.namespace(name);
-        ChartFacade charts = facade.charts();
+        ChartFacade charts = new ChartFacade(facade);
         GatewayView gateway = facade.gateway();
         Instant now = clock.instant();
         NamespaceModel model = new NamespaceModel(
                 detail,
-                NodeSelection.of(facade.nodes().rows(detail), query),
-                facade.namespaces().quotas(name),
-                facade.events()
+                NodeSelection.of(new NodeFacade(facade).rows(detail), query),
+                new NamespaceFacade(facade).quotas(name),
+                new EventFacade(facade)
                         .folded(EventQuery.newest(MAX_CHANGES)
                                 .inNamespace(name)
                                 .ofKinds(EventKind.ACTIVITY)
                                 .as(EventView.HISTORY)),
                 FleetMap.of(
                         RingDiagram.fits(detail.summary().cluster()) ? List.of() : List.of(detail.summary()), charts),
-                facade.incidents().of(name, Instant.MIN, MAX_PERIODS).orElseThrow(() -> viewer.notServed(name)),
+                new IncidentFacade(facade).of(name, Instant.MIN, MAX_PERIODS).orElseThrow(() -> viewer.notServed(name)),
                 charts.history(name)
                         .map(hour -> HourCharts.of(hour, charts.gatewayHistory().interval(), gateway, now)),
                 facade.managed(name).isPresent(),
-                facade.namespaces().idleStatus(name, detail.summary().cluster(), now),
+                new NamespaceFacade(facade).idleStatus(name, detail.summary().cluster(), now),
                 viewer.access(),
                 gateway,
                 now);
@@ -82,9 +85,6 @@ public record NamespacePage(Pages pages, Clock clock) {
                 new Part("namespace-cells", "fleet/cells.jte", model.map()),
                 new Part("namespace-history", "namespace/history.jte", model),
                 new Part("namespace-side", "namespace/side.jte", model),
-                new Part(
-                        "namespace-xds",
-                        "namespace/xds.jte",
-                        facade.namespaces().xds(name)));
+                new Part("namespace-xds", "namespace/xds.jte", new NamespaceFacade(facade).xds(name)));
     }
 }

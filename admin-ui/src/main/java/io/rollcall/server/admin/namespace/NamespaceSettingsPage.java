@@ -3,6 +3,7 @@ package io.rollcall.server.admin.namespace;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
+import io.rollcall.server.admin.node.NodeFacade;
 import io.rollcall.server.admin.view.NamespaceDetail;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.AdminFacade;
@@ -59,7 +60,7 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
             show(ctx.status(HttpStatus.CONFLICT), FormVersion.INPUT_KEPT);
             return;
         }
-        NamespaceFacade namespaces = Viewer.of(ctx).facade().namespaces();
+        NamespaceFacade namespaces = new NamespaceFacade(Viewer.of(ctx).facade());
         NamespaceForm.submit(
                         ctx,
                         actions,
@@ -74,7 +75,7 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
 
     private void show(Context ctx, String refusal) {
         Viewer viewer = Viewer.of(ctx);
-        NamespaceFacade namespaces = viewer.facade().namespaces();
+        NamespaceFacade namespaces = new NamespaceFacade(viewer.facade());
         NamespaceRecord namespace = viewer.record(ctx.pathParam("name"));
         boolean isImported = namespace.source() == NamespaceRecord.Source.FILE;
         NamespaceForm form = new NamespaceForm(
@@ -98,8 +99,7 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
     }
 
     private static String delay(Viewer viewer, NamespaceRecord namespace) {
-        Duration saved = viewer.facade()
-                .namespaces()
+        Duration saved = new NamespaceFacade(viewer.facade())
                 .defaults(namespace.kind())
                 .withAll(namespace.settings())
                 .get(NamespaceKey.NODE_TIMEOUT);
@@ -121,9 +121,9 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
         Optional<AuthoritiesModel> enrollment = facade.managed(name)
                 .map(managed -> new AuthoritiesModel(
                         managed,
-                        facade.nodes().rows(detail),
+                        new NodeFacade(facade).rows(detail),
                         viewer.access(),
-                        facade.namespaces().permissionToDelete(name).isGranted(),
+                        new NamespaceFacade(facade).permissionToDelete(name).isGranted(),
                         clock.instant()));
         Cards cards = new Cards(detail.summary(), enrollment, viewer.access().allows(Role.OPERATOR, name));
         ApiEquivalent api = new ApiEquivalent("/api/v1/namespaces/" + name, "rollcall namespace show " + name);

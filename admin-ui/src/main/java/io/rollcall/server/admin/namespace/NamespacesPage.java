@@ -26,7 +26,7 @@ public record NamespacesPage(Pages pages) {
     private static View view(Viewer viewer, NamespaceQuery query) {
         AdminFacade facade = viewer.facade();
         boolean mayManage = viewer.access().allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
-        UnservedModel unserved = new UnservedModel(facade.namespaces().unserved(), mayManage);
+        UnservedModel unserved = new UnservedModel(new NamespaceFacade(facade).unserved(), mayManage);
         List<NamespaceSummary> all = facade.summaries();
         NamespacesModel model = NamespacesModel.of("/namespaces", query, all, facade);
         ApiEquivalent api =

@@ -6,6 +6,7 @@ import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.admin.web.Formats;
 import io.rollcall.server.registry.health.NodeHealth;
+import io.rollcall.text.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -77,10 +78,11 @@ public enum NodeColumn {
                 List.of(
                         row.enrollment()
                                 .map(it -> List.of(it.state(), it.identity().ephemeral(), it.isOutdated())),
-                        row.certificateExpiry().map(expiry -> Formats.duration(Duration.between(now, expiry))));
+                        row.certificateExpiry().map(expiry -> Durations.describe(Duration.between(now, expiry))));
             case DETAILS -> details(row);
             case JOINED ->
-                List.of(row.registration().map(node -> Formats.ago(node.entry().joinedAt(), now)));
+                List.of(row.registration()
+                        .map(node -> Durations.ago(node.entry().joinedAt(), now)));
         };
     }
 
@@ -94,9 +96,9 @@ public enum NodeColumn {
         NodeView node = row.registration().orElse(null);
         if (node == null) {
             return row.health()
-                    .map(missing -> Formats.ago(missing.since(), now))
+                    .map(missing -> Durations.ago(missing.since(), now))
                     .orElseGet(() -> "renewed "
-                            + Formats.ago(
+                            + Durations.ago(
                                     row.enrollment().orElseThrow().identity().renewedAt(), now));
         } else if (!node.hasHeartbeatSince(gatewayStart)) {
             return "none yet";

@@ -31,7 +31,11 @@ public final class IdentityFacade {
     private final Backend backend;
     private final RoleBindings access;
 
-    public IdentityFacade(Backend backend, RoleBindings access) {
+    public IdentityFacade(AdminFacade viewer) {
+        this(viewer.backend(), viewer.access());
+    }
+
+    IdentityFacade(Backend backend, RoleBindings access) {
         this.backend = backend;
         this.access = access;
     }

@@ -3,13 +3,13 @@ package io.rollcall.server.admin.node;
 import com.google.common.base.CharMatcher;
 import io.rollcall.net.Host;
 import io.rollcall.server.admin.view.NamespaceSummary;
-import io.rollcall.server.admin.view.NaturalOrder;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.registry.health.NodeHealth;
 import io.rollcall.server.tenant.identity.EnrolledIdentity;
 import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import io.rollcall.server.tenant.team.Team;
+import io.rollcall.text.NaturalOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -89,7 +89,7 @@ public final class Machines {
     private static void addNodes(AdminFacade facade, NamespaceSummary cluster, Map<Key, List<Node>> groups) {
         String teamId = facade.record(cluster.name()).map(NamespaceRecord::team).orElse("");
         Map<Integer, EnrolledIdentity> enrolled = new HashMap<>();
-        for (EnrolledIdentity identity : facade.identities().all(cluster.name())) {
+        for (EnrolledIdentity identity : new IdentityFacade(facade).all(cluster.name())) {
             identity.name().nodeId().ifPresent(id -> enrolled.put(id, identity));
         }
         Stream<Node> known = cluster.cluster().nodes().map(node -> new Node(cluster, node.id(), Optional.of(node)));

@@ -2,6 +2,7 @@ package io.rollcall.server.admin.node;
 
 import io.javalin.http.NotFoundResponse;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
+import io.rollcall.server.admin.security.SecurityFacade;
 import io.rollcall.server.admin.view.IdentityRow;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.viewer.Actor;
@@ -80,7 +81,8 @@ public enum NodeAction {
 
     private static Effect<Optional<String>> eviction(String namespace, NodeRow row) {
         return (gateway, actor, reason) -> {
-            gateway.nodes().evictNode(actor, namespace, row.identity().nodeId().orElseThrow());
+            new NodeFacade(gateway)
+                    .evictNode(actor, namespace, row.identity().nodeId().orElseThrow());
             return Optional.empty();
         };
     }
@@ -93,10 +95,10 @@ public enum NodeAction {
         return (gateway, actor, reason) -> {
             OptionalInt node = row.identity().nodeId();
             if (node.isPresent()) {
-                gateway.nodes().removeStoppedNode(actor, namespace, node.getAsInt());
+                new NodeFacade(gateway).removeStoppedNode(actor, namespace, node.getAsInt());
             }
             if (row.enrollment().isPresent()) {
-                gateway.identities().forget(actor, row.enrollment().get().identity());
+                new IdentityFacade(gateway).forget(actor, row.enrollment().get().identity());
             }
             return Optional.empty();
         };
@@ -115,7 +117,7 @@ public enum NodeAction {
                 IdentityRow enrolled = row.enrollment()
                         .orElseThrow(
                                 () -> new ChangeRefusedException(row.identity() + " is not enrolled in " + namespace));
-                return gateway.identities().revoke(actor, enrolled.identity(), reason);
+                return new IdentityFacade(gateway).revoke(actor, enrolled.identity(), reason);
             }
             if (row.health().isPresent()) {
                 deregister(gateway, actor, namespace, node.orElseThrow());
@@ -127,7 +129,7 @@ public enum NodeAction {
     private static void deregister(AdminFacade gateway, Actor actor, String namespace, int node)
             throws ChangeRefusedException {
         try {
-            gateway.identities().removeRevokedNode(actor, namespace, node);
+            new IdentityFacade(gateway).removeRevokedNode(actor, namespace, node);
         } catch (ChangeRefusedException e) {
             throw ChangeRefusedException.withMessage(
                     "refused",
@@ -138,19 +140,20 @@ public enum NodeAction {
 
     private static void blockCertificates(AdminFacade gateway, Actor actor, String namespace, int node, String reason)
             throws IOException, ChangeRefusedException {
-        Set<MemberCertificate> certificates = gateway.nodes().report(namespace, node).stream()
-                .flatMap(report -> report.connections().stream())
-                .map(open -> new MemberCertificate(
-                        namespace + "/node/" + node, open.certificate().serial()))
-                .collect(Collectors.toCollection(HashSet::new));
+        Set<MemberCertificate> certificates = new NodeFacade(gateway)
+                .report(namespace, node).stream()
+                        .flatMap(report -> report.connections().stream())
+                        .map(open -> new MemberCertificate(
+                                namespace + "/node/" + node, open.certificate().serial()))
+                        .collect(Collectors.toCollection(HashSet::new));
         if (certificates.isEmpty()) {
             throw new ChangeRefusedException("node " + node + " is not connected to this gateway, so its"
                     + " certificate is unknown; revoke the certificate at its CA, or enter its serial number on the"
                     + " console's Security page");
         }
-        gateway.security().blocks().forEach(block -> certificates.remove(block.certificate()));
+        new SecurityFacade(gateway).blocks().forEach(block -> certificates.remove(block.certificate()));
         for (MemberCertificate certificate : certificates) {
-            gateway.security().block(actor, certificate, reason);
+            new SecurityFacade(gateway).block(actor, certificate, reason);
         }
     }
 

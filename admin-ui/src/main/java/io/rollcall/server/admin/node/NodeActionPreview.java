@@ -47,8 +47,7 @@ final class NodeActionPreview {
     }
 
     static ActionForm of(Viewer viewer, String namespace, NodeAction action, List<NodeRow> rows, Instant now) {
-        List<String> usableTokens = viewer.facade()
-                .identities()
+        List<String> usableTokens = new IdentityFacade(viewer.facade())
                 .usableJoinTokens(namespace, now)
                 .filter(id -> rows.stream()
                         .anyMatch(row ->

@@ -6,6 +6,7 @@ import io.javalin.http.Context;
 import io.javalin.http.HttpResponseException;
 import io.javalin.http.NotFoundResponse;
 import io.javalin.http.ServiceUnavailableResponse;
+import io.rollcall.admin.NodeTypes.ChangedNode;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.ActionForm;
@@ -18,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Performs a {@link NodeAction} on the selected nodes. Each node gets its own audit record, and counts as one action
@@ -35,9 +35,6 @@ public record NodeActions(AuditedActions actions, Ticker ticker, Clock clock) {
      */
     private static final Duration MAX_DURATION = Duration.ofSeconds(20);
 
-    /** @param revokedJoinTokenId see {@link IdentityFacade#revoke} */
-    public record Changed(String identity, @Nullable String revokedJoinTokenId) {}
-
     /**
      * Looks up the selected nodes in the node list of the request's namespace. Responds with 400 if the selection is
      * empty, too large or malformed, and with 404 if one of its nodes is not in that list.
@@ -53,8 +50,7 @@ public record NodeActions(AuditedActions actions, Ticker ticker, Clock clock) {
         return selection.stream()
                 .map(NodeActions::parse)
                 .distinct()
-                .map(name -> viewer.facade()
-                        .nodes()
+                .map(name -> new NodeFacade(viewer.facade())
                         .row(namespace, name)
                         .orElseThrow(() -> new NotFoundResponse(name + " is not listed in " + namespace + ".")))
                 .toList();
@@ -84,17 +80,17 @@ public record NodeActions(AuditedActions actions, Ticker ticker, Clock clock) {
     /**
      * Changes the nodes in order, and stops at the first failure. The error message names the nodes already changed.
      */
-    public List<Changed> perform(Context ctx, NodeAction action, List<NodeRow> rows, String reason)
+    public List<ChangedNode> perform(Context ctx, NodeAction action, List<NodeRow> rows, String reason)
             throws ChangeRefusedException {
         long start = ticker.read();
-        List<Changed> done = new ArrayList<>();
+        List<ChangedNode> done = new ArrayList<>();
         for (NodeRow row : rows) {
             try {
                 if (ticker.read() - start > MAX_DURATION.toNanos()) {
                     throw new ServiceUnavailableResponse("The request took too long. Repeat it for the other nodes.");
                 }
                 Optional<String> token = actions.perform(ctx, action.on(ctx.pathParam("name"), row), reason);
-                done.add(new Changed(row.identity().toString(), token.orElse(null)));
+                done.add(new ChangedNode(row.identity().toString(), token.orElse(null)));
             } catch (ChangeRefusedException | HttpResponseException e) {
                 if (done.isEmpty()) {
                     throw e;
@@ -102,7 +98,7 @@ public record NodeActions(AuditedActions actions, Ticker ticker, Clock clock) {
                 throw ChangeRefusedException.withMessage(
                         "partially_applied",
                         "The action succeeded for "
-                                + done.stream().map(Changed::identity).collect(Collectors.joining(", "))
+                                + done.stream().map(ChangedNode::identity).collect(Collectors.joining(", "))
                                 + ", and stopped at " + row.identity() + ". For that node: " + e.getMessage());
             }
         }

@@ -39,9 +39,9 @@ public final class NodeFacade {
     private final Backend backend;
     private final RoleBindings access;
 
-    public NodeFacade(Backend backend, RoleBindings access) {
-        this.backend = backend;
-        this.access = access;
+    public NodeFacade(AdminFacade viewer) {
+        this.backend = viewer.backend();
+        this.access = viewer.access();
     }
 
     /**
@@ -51,8 +51,7 @@ public final class NodeFacade {
     public List<NodeRow> rows(NamespaceDetail detail) {
         String name = detail.summary().name();
         ClusterHealth cluster = detail.summary().cluster();
-        return rows(
-                name, cluster, cluster.notReady(), detail.nodes(), identities().all(name));
+        return rows(name, cluster, cluster.notReady(), detail.nodes(), new IdentityFacade(backend, access).all(name));
     }
 
     private List<NodeRow> rows(
@@ -77,7 +76,7 @@ public final class NodeFacade {
         }
         boolean isClustered = backend.cluster().status().isPresent();
         Instant now = backend.clock().instant();
-        Predicate<EnrolledIdentity> outdated = identities().outdated(name, now);
+        Predicate<EnrolledIdentity> outdated = new IdentityFacade(backend, access).outdated(name, now);
         for (EnrolledIdentity identity : identities) {
             Optional<NodeRow> node = Optional.ofNullable(rows.get(identity.name()));
             // A gateway keeps the time of an identity's last renewal in memory, and normally writes it to the store at
@@ -109,7 +108,7 @@ public final class NodeFacade {
                     .map(listed -> backend.views().of(found.name(), state, listed))
                     .toList();
             List<EnrolledIdentity> enrolled =
-                    identities().find(name, identity).stream().toList();
+                    new IdentityFacade(backend, access).find(name, identity).stream().toList();
             Stream<NodeHealth> known =
                     identity.nodeId().stream().mapToObj(cluster::node).flatMap(Optional::stream);
             return rows(name, cluster, known, node, enrolled).stream().findFirst();
@@ -185,9 +184,5 @@ public final class NodeFacade {
 
     private Optional<NamespaceRegistry> find(String name) {
         return access.visible(name).flatMap(backend.registry()::find);
-    }
-
-    private IdentityFacade identities() {
-        return new IdentityFacade(backend, access);
     }
 }

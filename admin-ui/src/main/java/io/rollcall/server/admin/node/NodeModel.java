@@ -20,6 +20,7 @@ import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.health.NodeHealth;
 import io.rollcall.server.tenant.blocklist.CertificateBlock;
+import io.rollcall.text.Durations;
 import io.rollcall.text.Printable;
 import java.time.Duration;
 import java.time.Instant;
@@ -103,9 +104,9 @@ public record NodeModel(
         NodeReport details = report.get();
         NodeView node = details.node();
         String heartbeatAge = Formats.age(node.heartbeatAge());
-        String timeout = Formats.duration(details.nodeTimeout());
+        String timeout = Durations.describe(details.nodeTimeout());
         if (!node.hasHeartbeatSince(gateway.startedAt())) {
-            return "No heartbeat since the gateway started " + Formats.ago(gateway.startedAt(), now)
+            return "No heartbeat since the gateway started " + Durations.ago(gateway.startedAt(), now)
                     + (node.status() == NodeStatus.FAILED
                             ? ". The node had already failed when the gateway started."
                             : ". The node's lease will expire if no heartbeat arrives within " + timeout

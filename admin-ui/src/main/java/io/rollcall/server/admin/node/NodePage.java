@@ -3,6 +3,8 @@ package io.rollcall.server.admin.node;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
+import io.rollcall.server.admin.event.EventFacade;
+import io.rollcall.server.admin.security.SecurityFacade;
 import io.rollcall.server.admin.view.Diagnosis;
 import io.rollcall.server.admin.view.Diagnosis.Problem;
 import io.rollcall.server.admin.view.EventKind;
@@ -56,18 +58,18 @@ public record NodePage(Pages pages, boolean isClustered, Clock clock) {
                 .inNamespace(namespace)
                 .aboutNode(id)
                 .as(EventView.HISTORY);
-        FoldedEvents events = facade.events().foldedWithEpochs(nodeEvents.ofKinds(EventKind.ACTIVITY));
-        Optional<NodeReport> report = facade.nodes().report(namespace, id);
+        FoldedEvents events = new EventFacade(facade).foldedWithEpochs(nodeEvents.ofKinds(EventKind.ACTIVITY));
+        Optional<NodeReport> report = new NodeFacade(facade).report(namespace, id);
         Optional<ManagedNamespace> managed = facade.managed(namespace);
-        Optional<NodeRow> row = facade.nodes().row(namespace, IdentityName.node(id));
+        Optional<NodeRow> row = new NodeFacade(facade).row(namespace, IdentityName.node(id));
         if (row.isEmpty() && events.rows().isEmpty()) {
             // The only events of a node that has never been admitted are its refusals.
-            events = facade.events().foldedWithEpochs(nodeEvents);
+            events = new EventFacade(facade).foldedWithEpochs(nodeEvents);
             if (events.rows().isEmpty()) {
                 throw noSuchNode();
             }
         }
-        Diagnosis diagnosis = facade.nodes().diagnosis(namespace, id);
+        Diagnosis diagnosis = new NodeFacade(facade).diagnosis(namespace, id);
         // The page says each thing once. An issue reports missing heartbeats, and the problem explains a refusal.
         Optional<Problem> problem = diagnosis.problem().filter(it -> diagnosis.stage() != Diagnosis.Stage.HEARTBEAT);
         NodeModel model = new NodeModel(
@@ -78,14 +80,17 @@ public record NodePage(Pages pages, boolean isClustered, Clock clock) {
                 managed.isPresent(),
                 row,
                 problem,
-                facade.nodes().issues(namespace, id).stream()
-                        .filter(issue -> problem.isEmpty() || !issue.cause().equals("refused"))
-                        .toList(),
+                new NodeFacade(facade)
+                        .issues(namespace, id).stream()
+                                .filter(issue ->
+                                        problem.isEmpty() || !issue.cause().equals("refused"))
+                                .toList(),
                 isClustered,
                 events,
-                facade.security().blocks().stream()
-                        .filter(block -> block.certificate().member().equals(NodeModel.member(namespace, id)))
-                        .toList(),
+                new SecurityFacade(facade)
+                        .blocks().stream()
+                                .filter(block -> block.certificate().member().equals(NodeModel.member(namespace, id)))
+                                .toList(),
                 viewer.access(),
                 facade.gateway(),
                 clock.instant());

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.overview;
 
+import io.rollcall.server.admin.namespace.NamespaceFacade;
 import io.rollcall.server.admin.view.BackupView;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.Viewer;
@@ -47,7 +48,9 @@ public record GettingStarted(Step step, String address, boolean mayCreate, Optio
             return Step.NONE;
         }
         if (namespaces.isEmpty()) {
-            return viewer.facade().namespaces().canIssueCredentials() ? Step.CREATE_NAMESPACE : Step.DECLARE_NAMESPACE;
+            return new NamespaceFacade(viewer.facade()).canIssueCredentials()
+                    ? Step.CREATE_NAMESPACE
+                    : Step.DECLARE_NAMESPACE;
         }
         return namespaces.stream()
                         .anyMatch(namespace ->

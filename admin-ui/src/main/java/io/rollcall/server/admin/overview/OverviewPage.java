@@ -1,6 +1,8 @@
 package io.rollcall.server.admin.overview;
 
 import io.javalin.config.RoutesConfig;
+import io.rollcall.server.admin.gateway.GatewayFacade;
+import io.rollcall.server.admin.incident.IncidentFacade;
 import io.rollcall.server.admin.view.BackupView;
 import io.rollcall.server.admin.view.GatewayView;
 import io.rollcall.server.admin.view.NamespaceHistory;
@@ -45,10 +47,10 @@ public record OverviewPage(Pages pages, Clock clock) {
         Instant now = clock.instant();
         GatewayView gateway = facade.gateway();
         List<NamespaceSummary> namespaces = facade.summaries();
-        ChartFacade charts = facade.charts();
+        ChartFacade charts = new ChartFacade(facade);
         Map<String, NamespaceHistory> histories = histories(namespaces, charts);
         boolean isEmpty = namespaces.stream().allMatch(namespace -> namespace.nodes() == 0);
-        Optional<BackupView> backup = facade.gateways().backup();
+        Optional<BackupView> backup = new GatewayFacade(facade).backup();
         Totals totals =
                 new Totals(namespaces, charts.gatewayHistory(), viewer.access().canViewAll(), backup);
         ApiEquivalent api = new ApiEquivalent("/api/v1/namespaces");
@@ -63,7 +65,10 @@ public record OverviewPage(Pages pages, Clock clock) {
                         "overview-next",
                         "overview/next.jte",
                         GettingStarted.of(viewer, namespaces, gateway.address(), backup)),
-                new Part("overview-incidents", "overview/incidents.jte", RecentIncidents.of(facade.incidents(), now)),
+                new Part(
+                        "overview-incidents",
+                        "overview/incidents.jte",
+                        RecentIncidents.of(new IncidentFacade(facade), now)),
                 // The node grid is split into two parts. "overview-map" is the container, which a refresh never
                 // replaces. "overview-cells" holds the data, which a refresh does replace, and which fleet.js then
                 // draws into the container.

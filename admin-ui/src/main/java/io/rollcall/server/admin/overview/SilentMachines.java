@@ -1,7 +1,9 @@
 package io.rollcall.server.admin.overview;
 
 import io.rollcall.net.Host;
+import io.rollcall.server.admin.node.IdentityFacade;
 import io.rollcall.server.admin.node.Machines;
+import io.rollcall.server.admin.node.NodeFacade;
 import io.rollcall.server.admin.view.IssueRow;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.AdminFacade;
@@ -96,7 +98,7 @@ final class SilentMachines {
         if (namespace.cluster().machine(node.id()).pod().isPresent()) {
             return Optional.empty();
         }
-        return facade.identities()
+        return new IdentityFacade(facade)
                 .find(namespace.name(), IdentityName.node(node.id()))
                 .map(EnrolledIdentity::machineName)
                 .or(() ->
@@ -121,7 +123,7 @@ final class SilentMachines {
             if (!others.removeAll(explained.getOrDefault(namespace.name(), List.of()))) {
                 rows.add(new IssueRow(cluster.issue(), List.of(namespace)));
             } else if (!others.isEmpty()) {
-                rows.add(new IssueRow(facade.nodes().issueOf(namespace, others), List.of(namespace)));
+                rows.add(new IssueRow(new NodeFacade(facade).issueOf(namespace, others), List.of(namespace)));
             }
         }
         return rows;

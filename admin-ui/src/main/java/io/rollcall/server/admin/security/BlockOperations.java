@@ -19,7 +19,7 @@ final class BlockOperations {
                 action("block-certificate", certificate),
                 Role.ADMINISTRATOR,
                 certificate.namespace(),
-                (gateway, actor, reason) -> gateway.security().block(actor, certificate, reason));
+                (gateway, actor, reason) -> new SecurityFacade(gateway).block(actor, certificate, reason));
     }
 
     /**
@@ -27,11 +27,12 @@ final class BlockOperations {
      * viewer may not see the entry.
      */
     static CertificateBlock existingBlock(Viewer viewer, String member, String serial) {
-        return viewer.facade().security().blocks().stream()
-                .filter(block -> block.certificate().member().equals(member)
-                        && block.certificate().serial().equals(serial))
-                .findFirst()
-                .orElseThrow(() -> new NotFoundResponse("This certificate is not blocked."));
+        return new SecurityFacade(viewer.facade())
+                .blocks().stream()
+                        .filter(block -> block.certificate().member().equals(member)
+                                && block.certificate().serial().equals(serial))
+                        .findFirst()
+                        .orElseThrow(() -> new NotFoundResponse("This certificate is not blocked."));
     }
 
     static Operation<Done> unblock(CertificateBlock block) {
@@ -39,7 +40,7 @@ final class BlockOperations {
                 action("unblock-certificate", block.certificate()),
                 Role.ADMINISTRATOR,
                 block.certificate().namespace(),
-                (gateway, actor, reason) -> gateway.security().unblock(actor, block));
+                (gateway, actor, reason) -> new SecurityFacade(gateway).unblock(actor, block));
     }
 
     private static UserAction action(String name, MemberCertificate certificate) {

@@ -25,7 +25,7 @@ public record BlockPages(ActionPage page) {
         routes.get("/certificates/block", ctx -> {
             Parameters parameters = new Parameters(ctx);
             ActionForm form = blockForm(parameters.text(MEMBER), parameters.text(SERIAL));
-            if (!Viewer.of(ctx).facade().security().blockable().isEmpty()) {
+            if (!new SecurityFacade(Viewer.of(ctx).facade()).blockable().isEmpty()) {
                 page.show(ctx, form);
             } else {
                 page.showObstacle(

@@ -1,7 +1,7 @@
 package io.rollcall.server.admin.security;
 
+import io.rollcall.admin.SecurityTypes.RefusalCount;
 import io.rollcall.server.admin.view.GatewayEvent;
-import io.rollcall.server.admin.view.RefusalCount;
 import java.util.List;
 
 /**

@@ -1,16 +1,23 @@
 package io.rollcall.server.admin.security;
 
+import com.google.common.collect.Lists;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
+import io.rollcall.admin.SecurityTypes;
+import io.rollcall.admin.SecurityTypes.Block;
+import io.rollcall.admin.SecurityTypes.BlockedCertificate;
+import io.rollcall.admin.SecurityTypes.CertificateRequest;
+import io.rollcall.admin.SecurityTypes.Security;
+import io.rollcall.server.admin.event.EventFacade;
+import io.rollcall.server.admin.view.CertificateValidity;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.AuditedActions;
 import io.rollcall.server.admin.web.Operation;
 import io.rollcall.server.admin.web.Operation.Done;
 import io.rollcall.server.admin.web.json.ActionRoutes;
-import io.rollcall.server.admin.web.json.JsonBody;
-import io.rollcall.server.admin.web.json.JsonObject;
+import io.rollcall.server.tenant.blocklist.CertificateBlock;
 import io.rollcall.server.tenant.blocklist.MemberCertificate;
 
 /**
@@ -21,28 +28,43 @@ public record SecurityApi(AuditedActions actions) {
         ActionRoutes changes = new ActionRoutes(routes, actions);
         changes.post(
                 "/api/v1/certificates/block",
-                (ctx, body) -> BlockOperations.block(certificate(body)),
-                "member",
-                "serial");
-        changes.post("/api/v1/certificates/unblock", SecurityApi::unblock, "member", "serial");
+                CertificateRequest.class,
+                CertificateRequest::reason,
+                (ctx, request) -> BlockOperations.block(certificate(request)));
+        changes.post(
+                "/api/v1/certificates/unblock",
+                CertificateRequest.class,
+                CertificateRequest::reason,
+                SecurityApi::unblock);
         routes.get("/api/v1/security", ctx -> {
             AdminFacade gateway = Viewer.of(ctx).facade();
-            ctx.json(new JsonObject()
-                    .put("credentials", gateway.security().credentials())
-                    .put("blocks", gateway.security().blocks())
-                    .put("refusals", gateway.events().refusals()));
+            ctx.json(new Security(
+                    Lists.transform(new SecurityFacade(gateway).credentials(), SecurityApi::json),
+                    Lists.transform(new SecurityFacade(gateway).blocks(), SecurityApi::json),
+                    new EventFacade(gateway).refusals()));
         });
     }
 
-    private static Operation<Done> unblock(Context ctx, JsonBody body) {
-        MemberCertificate certificate = certificate(body);
+    private static SecurityTypes.CertificateValidity json(CertificateValidity it) {
+        return new SecurityTypes.CertificateValidity(
+                it.namespace(), it.subject(), it.serial(), it.validFrom(), it.expiresAt());
+    }
+
+    private static Block json(CertificateBlock block) {
+        MemberCertificate blocked = block.certificate();
+        return new Block(
+                new BlockedCertificate(blocked.member(), blocked.serial()), block.by(), block.at(), block.reason());
+    }
+
+    private static Operation<Done> unblock(Context ctx, CertificateRequest request) {
+        MemberCertificate certificate = certificate(request);
         return BlockOperations.unblock(
                 BlockOperations.existingBlock(Viewer.of(ctx), certificate.member(), certificate.serial()));
     }
 
-    private static MemberCertificate certificate(JsonBody body) {
+    private static MemberCertificate certificate(CertificateRequest request) {
         try {
-            return new MemberCertificate(body.requiredText("member"), body.requiredText("serial"));
+            return new MemberCertificate(request.member(), request.serial());
         } catch (IllegalArgumentException e) {
             throw new BadRequestResponse(String.valueOf(e.getMessage())); // The message names the field.
         }

@@ -53,10 +53,9 @@ public final class SecurityFacade {
 
     private final RoleBindings access;
 
-    public SecurityFacade(Backend backend, RoleBindings access) {
-        this.backend = backend;
-
-        this.access = access;
+    public SecurityFacade(AdminFacade viewer) {
+        this.backend = viewer.backend();
+        this.access = viewer.access();
     }
 
     /**

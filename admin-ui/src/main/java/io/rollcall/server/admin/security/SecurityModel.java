@@ -2,6 +2,7 @@ package io.rollcall.server.admin.security;
 
 import io.rollcall.server.admin.event.EventFacade;
 import io.rollcall.server.admin.event.EventsModel;
+import io.rollcall.server.admin.gateway.GatewayFacade;
 import io.rollcall.server.admin.view.BackupView;
 import io.rollcall.server.admin.view.CertificateValidity;
 import io.rollcall.server.admin.view.EventKind;
@@ -43,9 +44,9 @@ public record SecurityModel(
     private static final int MAX_REFUSALS = 1_000;
 
     static SecurityModel of(Viewer viewer, Instant now) {
-        EventFacade log = viewer.facade().events();
-        List<CertificateValidity> credentials = viewer.facade().security().credentials();
-        List<CertificateBlock> blocks = viewer.facade().security().blocks();
+        EventFacade log = new EventFacade(viewer.facade());
+        List<CertificateValidity> credentials = new SecurityFacade(viewer.facade()).credentials();
+        List<CertificateBlock> blocks = new SecurityFacade(viewer.facade()).blocks();
         List<GatewayEvent> reloads = newest(log, EventKind.CONFIGURATION, MAX_RELOADS);
         List<GatewayEvent> refusals = newest(log, EventKind.REFUSAL, MAX_REFUSALS);
         List<RefusedCallers> refused = log.refusals().stream()
@@ -55,10 +56,10 @@ public record SecurityModel(
                 credentials,
                 blocks,
                 viewer.access(),
-                viewer.facade().security().blockable(),
+                new SecurityFacade(viewer.facade()).blockable(),
                 reloads,
                 refused,
-                viewer.facade().gateways().backup(),
+                new GatewayFacade(viewer.facade()).backup(),
                 now);
     }
 

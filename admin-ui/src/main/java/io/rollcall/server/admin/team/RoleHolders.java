@@ -1,6 +1,7 @@
 package io.rollcall.server.admin.team;
 
 import com.google.common.collect.Streams;
+import io.rollcall.admin.TeamTypes.RoleHolder;
 import io.rollcall.server.admin.account.Accounts;
 import io.rollcall.server.admin.account.ApiTokens;
 import io.rollcall.server.admin.viewer.Role;
@@ -15,7 +16,6 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the accounts, API tokens and OIDC groups that have roles in a team.
@@ -23,15 +23,6 @@ import org.jspecify.annotations.Nullable;
  * @param oidcRoles the rules in this gateway's setting {@code oidc-roles}, which grant roles to OIDC groups
  */
 public record RoleHolders(Accounts accounts, ApiTokens tokens, List<RoleMapping> oidcRoles) {
-    /**
-     * An account, API token or OIDC group that has a role in a team, or in one of the team's namespaces.
-     *
-     * @param kind {@code account}, {@code api_token} or {@code oidc_group}
-     * @param namespace null for a role in the whole team
-     */
-    public record RoleHolder(
-            String kind, String name, String role, @Nullable String namespace) {}
-
     /**
      * Checks that no role would outlast the team, and then apply to a later team of the same name.
      *

@@ -1,6 +1,7 @@
 package io.rollcall.server.admin.team;
 
 import com.google.common.collect.Comparators;
+import io.rollcall.admin.TeamTypes.TeamUsage;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.viewer.Actor;
 import io.rollcall.server.admin.viewer.AdminFacade;
@@ -31,17 +32,9 @@ public final class TeamFacade {
     private final Backend backend;
     private final RoleBindings access;
 
-    /**
-     * The health of one namespace, and how much it uses of its quotas for nodes and connections.
-     *
-     * @param connections the number of the namespace's connections to this gateway
-     */
-    public record Usage(
-            String namespace, String health, int nodes, int maxNodes, int connections, int maxConnections) {}
-
-    public TeamFacade(Backend backend, RoleBindings access) {
-        this.backend = backend;
-        this.access = access;
+    public TeamFacade(AdminFacade viewer) {
+        this.backend = viewer.backend();
+        this.access = viewer.access();
     }
 
     /** Returns the user's teams, ordered by name. */
@@ -61,16 +54,16 @@ public final class TeamFacade {
     /**
      * Returns the quota usage of each of the team's namespaces. Namespaces that the gateway does not serve are omitted.
      */
-    public List<Usage> usage(Team team) {
+    public List<TeamUsage> usage(Team team) {
         return namespaces(team).stream()
                 .flatMap(name -> backend.registry().find(new NamespaceName(name)).stream())
                 .map(this::usageOf)
                 .toList();
     }
 
-    private Usage usageOf(NamespaceRegistry namespace) {
+    private TeamUsage usageOf(NamespaceRegistry namespace) {
         Settings limits = backend.quotaUsage().quotas().effective(namespace.name());
-        return new Usage(
+        return new TeamUsage(
                 namespace.name().value(),
                 ClusterHealth.of(backend.registry(), namespace).health().label(),
                 namespace.state().liveCount(),

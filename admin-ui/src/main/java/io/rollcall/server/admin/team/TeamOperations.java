@@ -16,9 +16,7 @@ public record TeamOperations(RoleHolders roleHolders) {
 
     /** Returns the team in the request's path. Responds with 404 if there is none that the user may see. */
     public static Team requested(Context ctx) {
-        return Viewer.of(ctx)
-                .facade()
-                .teams()
+        return new TeamFacade(Viewer.of(ctx).facade())
                 .find(ctx.pathParam("team"))
                 .orElseThrow(
                         () -> new NotFoundResponse("Team not found. It does not exist, or you have no role in it."));
@@ -30,7 +28,7 @@ public record TeamOperations(RoleHolders roleHolders) {
                         name + ": max-namespaces " + maxNamespaces + (adopt ? ", adopting " + name + "-*" : "")),
                 Role.ADMINISTRATOR,
                 NamespaceName.GATEWAY,
-                (gateway, actor, reason) -> gateway.teams().create(actor, name, maxNamespaces, adopt));
+                (gateway, actor, reason) -> new TeamFacade(gateway).create(actor, name, maxNamespaces, adopt));
     }
 
     public Operation<Done> configure(Team seen, int maxNamespaces) {
@@ -39,7 +37,7 @@ public record TeamOperations(RoleHolders roleHolders) {
                         seen.name() + ": max-namespaces " + maxNamespaces + " (was " + seen.maxNamespaces() + ")"),
                 Role.ADMINISTRATOR,
                 NamespaceName.GATEWAY,
-                (gateway, actor, reason) -> gateway.teams().setMaxNamespaces(actor, seen, maxNamespaces));
+                (gateway, actor, reason) -> new TeamFacade(gateway).setMaxNamespaces(actor, seen, maxNamespaces));
     }
 
     public Operation<Done> delete(Team seen) {
@@ -47,6 +45,6 @@ public record TeamOperations(RoleHolders roleHolders) {
                 AccountChange.DELETE_TEAM.action(seen.name()),
                 Role.ADMINISTRATOR,
                 NamespaceName.GATEWAY,
-                (gateway, actor, reason) -> gateway.teams().delete(actor, seen, roleHolders));
+                (gateway, actor, reason) -> new TeamFacade(gateway).delete(actor, seen, roleHolders));
     }
 }

@@ -9,6 +9,7 @@ import com.google.common.primitives.Ints;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
+import io.rollcall.admin.TeamTypes.RoleHolder;
 import io.rollcall.server.admin.namespace.NamespaceOrder;
 import io.rollcall.server.admin.namespace.NamespaceQuery;
 import io.rollcall.server.admin.namespace.NamespacesModel;
@@ -67,7 +68,7 @@ public record TeamPages(TeamOperations operations, ActionPage page) {
             Team team,
             int namespaces,
             NamespacesModel clusters,
-            Optional<List<RoleHolders.RoleHolder>> roles,
+            Optional<List<RoleHolder>> roles,
             List<Creation> creations,
             List<NamespaceDeletion.Entry> deletions,
             String deleted,
@@ -128,7 +129,8 @@ public record TeamPages(TeamOperations operations, ActionPage page) {
     private void showList(Context ctx, String refusal) {
         AdminFacade facade = Viewer.of(ctx).facade();
         ListModel model = new ListModel(
-                facade.teams().all().stream().map(team -> row(facade, team)).toList(),
+                new TeamFacade(facade)
+                        .all().stream().map(team -> row(facade, team)).toList(),
                 Viewer.isGlobalAdministrator(ctx),
                 form(ctx, Team.DEFAULT_MAX_NAMESPACES, refusal));
         page.pages().renderStatic(ctx, "Teams", "teams", "teams.jte", model);
@@ -137,7 +139,7 @@ public record TeamPages(TeamOperations operations, ActionPage page) {
     private static Row row(AdminFacade facade, Team team) {
         return new Row(
                 team,
-                facade.teams().namespaces(team).size(),
+                new TeamFacade(facade).namespaces(team).size(),
                 clusters(facade, team).stream()
                         .map(NamespaceSummary::health)
                         .sorted()
@@ -145,15 +147,16 @@ public record TeamPages(TeamOperations operations, ActionPage page) {
     }
 
     private static List<NamespaceSummary> clusters(AdminFacade facade, Team team) {
-        return facade.teams().namespaces(team).stream()
-                .flatMap(name -> facade.summary(name).stream())
-                .toList();
+        return new TeamFacade(facade)
+                .namespaces(team).stream()
+                        .flatMap(name -> facade.summary(name).stream())
+                        .toList();
     }
 
     private void show(Context ctx, String refusal) {
         Team team = TeamOperations.requested(ctx);
         AdminFacade facade = Viewer.of(ctx).facade();
-        TeamFacade teams = facade.teams();
+        TeamFacade teams = new TeamFacade(facade);
         NamespaceQuery query = NamespaceQuery.of(new Parameters(ctx), NamespaceOrder.SEVERITY);
         String deleted = new Parameters(ctx).text("deleted");
         Model model = new Model(
@@ -170,13 +173,14 @@ public record TeamPages(TeamOperations operations, ActionPage page) {
     }
 
     private List<Creation> latestCreations(Viewer viewer, Team team) {
-        Stream<Creation> namespaces = viewer.facade().teams().namespaces(team).stream()
-                .flatMap(name -> viewer.facade().managed(name).stream())
-                .map(namespace -> new Creation(
-                        "namespace",
-                        namespace.name(),
-                        namespace.issuance().creatorLabel(),
-                        namespace.issuance().createdAt()));
+        Stream<Creation> namespaces = new TeamFacade(viewer.facade())
+                .namespaces(team).stream()
+                        .flatMap(name -> viewer.facade().managed(name).stream())
+                        .map(namespace -> new Creation(
+                                "namespace",
+                                namespace.name(),
+                                namespace.issuance().creatorLabel(),
+                                namespace.issuance().createdAt()));
         Stream<Creation> tokens = operations.roleHolders().tokens().all().stream()
                 .filter(token ->
                         token.owner().isManagedBy(viewer) && !token.owner().isPerson())

@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.view;
 
-import java.time.Instant;
+import io.rollcall.admin.NodeTypes.LastRefusal;
 import java.util.Optional;
 
 /**
@@ -29,17 +29,7 @@ public record Diagnosis(Stage stage, Optional<Problem> problem) {
      * @param refusal the refused request that revealed the problem, or empty if the gateway inferred the problem from
      *     the node's state
      */
-    public record Problem(String summary, String remedy, Optional<RefusalView> refusal) {}
-
-    /**
-     * The details of a node's request that the gateway refused.
-     *
-     * @param reason an error reason, such as {@code TOKEN_EXPIRED}
-     * @param address the caller's address, or empty if the caller may belong to another tenant
-     * @param verified whether the caller's identity was verified. It is false after a failed TLS handshake, because any
-     *     client can claim to be the node in a handshake.
-     */
-    public record RefusalView(String reason, Instant time, String address, boolean verified) {}
+    public record Problem(String summary, String remedy, Optional<LastRefusal> refusal) {}
 
     public static Diagnosis failed(Stage stage, String summary, String remedy) {
         return new Diagnosis(stage, Optional.of(new Problem(summary, remedy, Optional.empty())));

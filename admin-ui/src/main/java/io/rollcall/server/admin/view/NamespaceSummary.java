@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.view;
 
+import io.rollcall.admin.ClusterTypes.LeaderConflict;
 import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.advice.Severity;
@@ -36,7 +37,7 @@ public record NamespaceSummary(
         boolean hasDisks,
         Optional<LeaderView> leader,
         long term,
-        Optional<Conflict> conflict,
+        Optional<LeaderConflict> conflict,
         ClusterHealth cluster,
         Optional<Mute> mute,
         boolean isThrowaway,
@@ -49,9 +50,6 @@ public record NamespaceSummary(
                             .map(NodeHealth.Reason::code),
                     Stream.of("refused", "restart_loop", "flapping", "no_leader"))
             .collect(Collectors.toUnmodifiableSet());
-
-    /** Two nodes were reported as the leader. The fields are those of the proto message {@code LeaderConflict}. */
-    public record Conflict(long term, int leaderId, int claimantId, int reportedBy) {}
 
     public NamespaceSummary {
         issues = List.copyOf(issues);

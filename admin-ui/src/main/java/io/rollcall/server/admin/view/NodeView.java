@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.view;
 
+import io.rollcall.admin.NodeTypes.ClaimView;
 import io.rollcall.server.access.expiry.LikelyCause;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;

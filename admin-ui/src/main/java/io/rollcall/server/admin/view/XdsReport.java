@@ -1,46 +1,22 @@
 package io.rollcall.server.admin.view;
 
+import io.rollcall.admin.NamespaceTypes.ExcludedNode;
+import io.rollcall.admin.NamespaceTypes.Xds;
+import io.rollcall.admin.NamespaceTypes.XdsNack;
 import io.rollcall.server.api.xds.XdsStatus;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.Caller.NodeCaller;
 import io.rollcall.server.base.identity.Caller.OperatorCaller;
 import io.rollcall.server.base.identity.Caller.ReaderCaller;
 import io.rollcall.server.store.audit.Nack;
-import java.time.Instant;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The status of a namespace's xDS clients.
- *
- * @param streams the number of open xDS streams
- * @param excludedNodes the nodes that are excluded from xDS responses
- * @param nacks the number of responses that clients have rejected since the gateway started
- * @param lastNack the most recent rejection, or null if there was none
- */
-public record XdsReport(
-        int streams,
-        List<ExcludedNode> excludedNodes,
-        long nacks,
-        @Nullable XdsNack lastNack) {
-    /**
-     * A node that is excluded from xDS responses.
-     *
-     * @param reason a short phrase, such as "registered by host name"
-     */
-    public record ExcludedNode(int nodeId, String reason) {}
+/** Describes a namespace's xDS clients for the pages and the API. */
+public final class XdsReport {
+    private XdsReport() {}
 
-    /**
-     * An xDS client's rejection of a response.
-     *
-     * @param client the client's name, such as {@code node 7}
-     * @param resources the rejected resource type, such as {@code endpoints}
-     * @param message the client's error message
-     */
-    public record XdsNack(Instant at, String client, String resources, String message) {}
-
-    public static XdsReport of(XdsStatus status) {
-        return new XdsReport(
+    public static Xds of(XdsStatus status) {
+        return new Xds(
                 status.streams(),
                 status.excludedNodes().entrySet().stream()
                         .map(node -> new ExcludedNode(node.getKey().value(), node.getValue()))

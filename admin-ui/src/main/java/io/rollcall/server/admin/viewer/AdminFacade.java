@@ -1,23 +1,14 @@
 package io.rollcall.server.admin.viewer;
 
+import io.rollcall.admin.ClusterTypes.LeaderConflict;
 import io.rollcall.process.Version;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.backend.advice.NamespaceIssues;
-import io.rollcall.server.admin.event.EventFacade;
-import io.rollcall.server.admin.gateway.GatewayFacade;
-import io.rollcall.server.admin.incident.IncidentFacade;
-import io.rollcall.server.admin.jointoken.JoinTokenFacade;
-import io.rollcall.server.admin.namespace.NamespaceFacade;
-import io.rollcall.server.admin.node.IdentityFacade;
-import io.rollcall.server.admin.node.NodeFacade;
-import io.rollcall.server.admin.security.SecurityFacade;
-import io.rollcall.server.admin.team.TeamFacade;
 import io.rollcall.server.admin.view.BootstrapPhase;
 import io.rollcall.server.admin.view.GatewayView;
 import io.rollcall.server.admin.view.LeaderView;
 import io.rollcall.server.admin.view.NamespaceDetail;
 import io.rollcall.server.admin.view.NamespaceSummary;
-import io.rollcall.server.admin.web.chart.ChartFacade;
 import io.rollcall.server.base.alarm.Alarm;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -38,7 +29,7 @@ import java.util.Optional;
 
 /**
  * The gateway as one user may see and change it. Pages and API routes reach the core only through this class and the
- * facades that it returns (I1). Every query treats the namespaces that the user may not view as nonexistent, and every
+ * facades that are built from it (I1). Every query treats the namespaces that the user may not view as nonexistent, and every
  * change first checks the user's role. This class has the queries that most pages need, and each subject's package has
  * the facade for the rest.
  *
@@ -129,7 +120,10 @@ public final class AdminFacade {
 
     /** Returns the sorted names of the teams that {@link #teamRoles} accepts. */
     public List<String> teamNames() {
-        return teams().all().stream().map(Team::name).toList();
+        return backend.tenants().teams().all().stream()
+                .filter(team -> access.allowsInTeam(Role.VIEWER, team.id()))
+                .map(Team::name)
+                .toList();
     }
 
     /** @throws IllegalArgumentException if one of the teams does not exist; the message is meant for the user */
@@ -141,44 +135,9 @@ public final class AdminFacade {
                 .reduce(RoleBindings.NONE, RoleBindings::union);
     }
 
-    public NamespaceFacade namespaces() {
-        return new NamespaceFacade(backend, access);
-    }
-
-    public NodeFacade nodes() {
-        return new NodeFacade(backend, access);
-    }
-
-    public IdentityFacade identities() {
-        return new IdentityFacade(backend, access);
-    }
-
-    public JoinTokenFacade joinTokens() {
-        return new JoinTokenFacade(backend, access);
-    }
-
-    public TeamFacade teams() {
-        return new TeamFacade(backend, access);
-    }
-
-    public EventFacade events() {
-        return new EventFacade(backend, access);
-    }
-
-    public IncidentFacade incidents() {
-        return new IncidentFacade(backend, access);
-    }
-
-    public SecurityFacade security() {
-        return new SecurityFacade(backend, access);
-    }
-
-    public GatewayFacade gateways() {
-        return new GatewayFacade(backend, access);
-    }
-
-    public ChartFacade charts() {
-        return new ChartFacade(backend, access);
+    /** Returns the components that check no permissions. Only facades may call this, which a test enforces. */
+    public Backend backend() {
+        return backend;
     }
 
     /**
@@ -317,10 +276,10 @@ public final class AdminFacade {
                 state.leader().since());
     }
 
-    private static Optional<NamespaceSummary.Conflict> conflict(LeaderRegister leader) {
+    private static Optional<LeaderConflict> conflict(LeaderRegister leader) {
         NodeId incumbent = leader.incumbent();
         return Optional.ofNullable(leader.conflict())
-                .map(conflict -> new NamespaceSummary.Conflict(
+                .map(conflict -> new LeaderConflict(
                         conflict.term(),
                         incumbent == null ? 0 : incumbent.value(),
                         conflict.claimant().value(),

@@ -5,6 +5,7 @@ import io.javalin.http.Context;
 import io.javalin.http.Header;
 import io.javalin.http.HttpResponseException;
 import io.javalin.http.HttpStatus;
+import io.rollcall.admin.ApiError;
 import io.rollcall.server.access.https.Problem;
 import io.rollcall.server.access.https.limits.LimitExceededException;
 import io.rollcall.server.base.logging.GatewayLog;
@@ -31,7 +32,7 @@ public record ErrorPages(Pages pages) {
                     ? HttpStatus.NOT_FOUND
                     : HttpStatus.CONFLICT;
             if (Problem.isJson(ctx)) {
-                ctx.status(status).json(new Problem(refusal.reason(), message));
+                ctx.status(status).json(new ApiError(refusal.reason(), message));
             } else {
                 respond(ctx, status, message);
             }

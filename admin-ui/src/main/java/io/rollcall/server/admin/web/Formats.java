@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.web;
 
+import io.rollcall.text.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -39,39 +40,10 @@ public final class Formats {
 
     private Formats() {}
 
-    /**
-     * Formats a duration, such as "6.2 s", "45 s", "3 min", "2 h 5 min", "9 days"; a negative duration counts as zero.
-     */
-    public static String duration(Duration duration) {
-        long millis = Math.max(0, duration.toMillis());
-        long seconds = millis / 1_000;
-        if (seconds < 10) {
-            // Omit the decimal for whole seconds, so that a configured timeout is shown as "5 s" rather than "5.0 s".
-            return millis % 1_000 == 0 ? seconds + " s" : seconds + "." + millis % 1_000 / 100 + " s";
-        }
-        if (seconds < 100) {
-            return seconds + " s";
-        }
-        long minutes = seconds / 60;
-        if (minutes < 60) {
-            return minutes + " min";
-        }
-        long hours = minutes / 60;
-        if (hours < 48) {
-            return minutes % 60 == 0 ? hours + " h" : hours + " h " + minutes % 60 + " min";
-        }
-        return hours / 24 + " days";
-    }
-
     /** Formats a measured duration, such as "6.2 s" or "0.0 s". Values below ten seconds always have one decimal. */
     public static String age(Duration age) {
         long millis = Math.max(0, age.toMillis());
-        return millis < 10_000 ? millis / 1_000 + "." + millis % 1_000 / 100 + " s" : duration(age);
-    }
-
-    /** Formats the time since an instant, such as "18 s ago" or "3 min ago". Fractions of a second are dropped. */
-    public static String ago(Instant instant, Instant now) {
-        return duration(Duration.ofSeconds(Duration.between(instant, now).toSeconds())) + " ago";
+        return millis < 10_000 ? millis / 1_000 + "." + millis % 1_000 / 100 + " s" : Durations.describe(age);
     }
 
     /** Formats a number with a narrow no-break space as the thousands separator, such as "18 204". */

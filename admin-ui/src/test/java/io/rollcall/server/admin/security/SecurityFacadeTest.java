@@ -7,6 +7,7 @@ import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.admin.TestBackend;
 import io.rollcall.server.admin.viewer.Actor;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.base.config.TestQuotas;
@@ -74,8 +75,8 @@ class SecurityFacadeTest {
         ManagedNamespaces managed =
                 new ManagedNamespaces(namespaces, Optional.empty(), () -> "", new SecureRandom(), clock);
         EnrollmentState state = new EnrollmentState(managed, null, null, null, null);
-        return new SecurityFacade(
-                TestBackend.of(blocklist, quotas, state, clock), RoleBindings.everywhere(Role.ADMINISTRATOR));
+        return new SecurityFacade(AdminFacade.Factory.of(TestBackend.of(blocklist, quotas, state, clock))
+                .forRoles(RoleBindings.everywhere(Role.ADMINISTRATOR)));
     }
 
     @AfterEach

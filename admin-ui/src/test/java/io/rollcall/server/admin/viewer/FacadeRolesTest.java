@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.common.base.Throwables;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.rollcall.server.admin.FakeRecordStore;
 import io.rollcall.server.admin.TestBackend;
+import io.rollcall.server.admin.namespace.NamespaceFacade;
 import io.rollcall.server.admin.team.TeamFacade;
 import io.rollcall.server.base.config.NamespaceDocument;
 import io.rollcall.server.base.config.NamespaceKey;
@@ -94,13 +97,15 @@ class FacadeRolesTest {
 
     @Test
     void i1_everyChange_requiresItsRole() {
-        List<Method> subjects = Stream.of(AdminFacade.class.getMethods())
-                .filter(method -> method.getParameterCount() == 0
-                        && method.getReturnType().getName().endsWith("Facade"))
-                .toList();
+        List<Class<?>> subjects = new ClassFileImporter()
+                .importPackages("io.rollcall.server.admin").stream()
+                        .filter(type -> type.getSimpleName().endsWith("Facade")
+                                && type.tryGetConstructor(AdminFacade.class).isPresent())
+                        .<Class<?>>map(JavaClass::reflect)
+                        .toList();
         int checked = 0;
-        for (Method subject : subjects) {
-            for (Method method : subject.getReturnType().getMethods()) {
+        for (Class<?> subject : subjects) {
+            for (Method method : subject.getMethods()) {
                 if (List.of(method.getParameterTypes()).contains(Actor.class)
                         || List.of(method.getExceptionTypes()).contains(ChangeRefusedException.class)) {
                     Object[] arguments = Stream.of(method.getParameterTypes())
@@ -109,8 +114,9 @@ class FacadeRolesTest {
                     check(
                             method.getName(),
                             BY_OPERATORS.contains(method.getName()) ? Role.OPERATOR : Role.ADMINISTRATOR,
-                            GATEWAY_WIDE.contains(method.getName()) || subject.getReturnType() == TeamFacade.class,
-                            facade -> method.invoke(subject.invoke(facade), arguments));
+                            GATEWAY_WIDE.contains(method.getName()) || subject == TeamFacade.class,
+                            facade -> method.invoke(
+                                    subject.getConstructor(AdminFacade.class).newInstance(facade), arguments));
                     checked++;
                 }
             }
@@ -125,11 +131,11 @@ class FacadeRolesTest {
                     new NamespaceDocument(new NamespaceName("alpha"), null, NamespaceSettings.NONE, Set.of(key), null);
             boolean isGatewayWide = !Set.of("bootstrap-policy", "heartbeat-interval", "node-timeout")
                     .contains(key.name());
-            check(key.name(), Role.ADMINISTRATOR, isGatewayWide, facade -> facade.namespaces()
+            check(key.name(), Role.ADMINISTRATOR, isGatewayWide, facade -> new NamespaceFacade(facade)
                     .update(NAMESPACE, reset)
                     .apply(ANA, Step.STORE));
             for (Mode mode : Mode.values()) {
-                check(key + " " + mode, Role.ADMINISTRATOR, true, facade -> facade.namespaces()
+                check(key + " " + mode, Role.ADMINISTRATOR, true, facade -> new NamespaceFacade(facade)
                         .change(reset, mode)
                         .apply(ANA, Step.STORE));
             }

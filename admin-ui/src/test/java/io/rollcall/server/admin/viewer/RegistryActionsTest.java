@@ -8,6 +8,9 @@ import io.rollcall.peer.AdministratorAction;
 import io.rollcall.peer.NodeRemoval;
 import io.rollcall.server.admin.TestBackend;
 import io.rollcall.server.admin.backend.RegistryActions;
+import io.rollcall.server.admin.namespace.NamespaceFacade;
+import io.rollcall.server.admin.node.IdentityFacade;
+import io.rollcall.server.admin.node.NodeFacade;
 import io.rollcall.server.base.error.NoOwnerRetry;
 import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.base.identity.Caller;
@@ -91,32 +94,32 @@ class RegistryActionsTest {
 
     @Test
     void aRemovedNode_isGoneWhenTheCallReturns_andTheChangeNamesTheAdministrator() throws Exception {
-        facade.nodes().evictNode(ANA, "alpha", 1);
+        new NodeFacade(facade).evictNode(ANA, "alpha", 1);
         assertThat(state().node(NodeId.of(1))).isEmpty();
         assertThat(auditedIdentities).last().satisfies(identity -> {
             assertThat(identity.id()).isEqualTo("console/ana");
             assertThat(identity.address()).isEqualTo("10.4.7.2");
         });
-        assertThatThrownBy(() -> facade.nodes().evictNode(ANA, "alpha", 1))
+        assertThatThrownBy(() -> new NodeFacade(facade).evictNode(ANA, "alpha", 1))
                 .isInstanceOf(ChangeRefusedException.class)
                 .hasMessage("Node 1 no longer exists.");
     }
 
     @Test
     void aReset_needsForceWhileNodesAreRunning_andWorksOncePerEpoch() throws Exception {
-        assertThatThrownBy(() -> facade.namespaces().resetBootstrap(ANA, "alpha", 1, false, "moved"))
+        assertThatThrownBy(() -> new NamespaceFacade(facade).resetBootstrap(ANA, "alpha", 1, false, "moved"))
                 .isInstanceOf(ChangeRefusedException.class)
                 .hasMessageContaining("2 nodes are still running");
-        facade.namespaces().resetBootstrap(ANA, "alpha", 1, true, "moved");
+        new NamespaceFacade(facade).resetBootstrap(ANA, "alpha", 1, true, "moved");
         assertThat(state().bootstrap().epoch()).isEqualTo(2);
-        assertThatThrownBy(() -> facade.namespaces().resetBootstrap(ANA, "alpha", 1, true, "moved"))
+        assertThatThrownBy(() -> new NamespaceFacade(facade).resetBootstrap(ANA, "alpha", 1, true, "moved"))
                 .isInstanceOf(ChangeRefusedException.class)
                 .hasMessageContaining("epoch: 1 (expected: 2");
     }
 
     @Test
     void anUnknownNamespace_isRefusedWithoutAnInternalError() {
-        assertThatThrownBy(() -> facade.nodes().evictNode(ANA, "no such name", 1))
+        assertThatThrownBy(() -> new NodeFacade(facade).evictNode(ANA, "no such name", 1))
                 .isInstanceOf(ChangeRefusedException.class)
                 .hasMessageContaining("the namespace is no longer served");
     }
@@ -159,7 +162,7 @@ class RegistryActionsTest {
 
     @Test
     void aForgottenNodeThatHasEnrolledAgain_isNotRemoved() throws Exception {
-        facade.identities().removeRevokedNode(ANA, "alpha", 1);
+        new IdentityFacade(facade).removeRevokedNode(ANA, "alpha", 1);
 
         assertThat(state().node(NodeId.of(1))).isPresent();
     }

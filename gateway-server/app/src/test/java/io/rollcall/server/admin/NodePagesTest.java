@@ -6,12 +6,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.access.cert.HandshakeFailure;
 import io.rollcall.server.access.cert.PresentedCertificate;
-import io.rollcall.server.admin.web.Formats;
 import io.rollcall.server.base.alarm.Alarm;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Registrations;
+import io.rollcall.text.Durations;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -310,9 +310,9 @@ class NodePagesTest extends GatewayConsoleTest {
                     .isNotEmpty()
                     .allMatch(text -> text.endsWith(" ago"));
         }
-        assertThat(Formats.ago(Instant.EPOCH, Instant.ofEpochMilli(18_900))).isEqualTo("18 s ago");
-        assertThat(Formats.ago(Instant.EPOCH, Instant.ofEpochMilli(6_200))).isEqualTo("6 s ago");
-        assertThat(Formats.ago(Instant.ofEpochMilli(300), Instant.EPOCH)).isEqualTo("0 s ago");
+        assertThat(Durations.ago(Instant.EPOCH, Instant.ofEpochMilli(18_900))).isEqualTo("18 s ago");
+        assertThat(Durations.ago(Instant.EPOCH, Instant.ofEpochMilli(6_200))).isEqualTo("6 s ago");
+        assertThat(Durations.ago(Instant.ofEpochMilli(300), Instant.EPOCH)).isEqualTo("0 s ago");
     }
 
     /**

@@ -84,11 +84,8 @@ class ArchitectureTest {
             .ignoreDependency(type(RegistryPart.class), DescribedPredicate.alwaysTrue());
 
     @ArchTest
-    static final ArchRule consolePackages_haveNoCycles = slices().matching("io.rollcall.server.admin.(*)..")
-            .should()
-            .beFreeOfCycles()
-            // The root facade creates the facade of each subject, which lives beside the pages that use it.
-            .ignoreDependency(type(AdminFacade.class), JavaClass.Predicates.simpleNameEndingWith("Facade"));
+    static final ArchRule consolePackages_haveNoCycles =
+            slices().matching("io.rollcall.server.admin.(*)..").should().beFreeOfCycles();
 
     @ArchTest
     static final ArchRule registry_usesNoWireProtocolAndNoStorage = noClasses()
@@ -235,7 +232,12 @@ class ArchitectureTest {
             .and(are("not part of a facade", type -> !type.getName()
                     .matches(".*(Facade|NamespaceChange|NamespacePermission)(\\$.*)?")))
             .should()
-            .dependOnClassesThat(are("behind the facade", ArchitectureTest::isBehindTheFacade));
+            .dependOnClassesThat(are("behind the facade", ArchitectureTest::isBehindTheFacade))
+            .orShould()
+            .accessTargetWhere(DescribedPredicate.describe(
+                    "is the facade's backend",
+                    access -> access.getTargetOwner().isEquivalentTo(AdminFacade.class)
+                            && access.getName().equals("backend")));
 
     @ArchTest
     static final ArchRule onlyAuthentication_choosesTheRolesOfAFacade = noClasses()

@@ -137,7 +137,7 @@ public final class EmbeddedGateway {
     /** Applies the namespaces of a single gateway's configuration file, without an audit record. */
     public void apply(Path file) {
         // Reading the file gives each namespace an explicit policy, which must not override this gateway's option.
-        NamespaceFacade namespaces = enrollment().namespaces();
+        NamespaceFacade namespaces = new NamespaceFacade(enrollment());
         String policy = namespaces.defaults(NamespaceKind.EXTERNAL).get(NamespaceKey.BOOTSTRAP_POLICY);
         GatewayConfig source = new ConfigSource(file, Map.of(Setting.BOOTSTRAP_POLICY.name(), policy)).read();
         try {

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.hash.Hashing;
 import io.rollcall.protocol.JoinToken;
+import io.rollcall.server.admin.jointoken.JoinTokenFacade;
+import io.rollcall.server.admin.node.IdentityFacade;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import io.rollcall.systemtests.admin.ApiClient.Response;
@@ -133,7 +135,10 @@ class AdminApiIT {
                 .doesNotContain(
                         TOKEN,
                         token.secret().orElseThrow().value(),
-                        backend.admin().joinTokens().all("schemas").get(0).secretHash(),
+                        new JoinTokenFacade(backend.admin())
+                                .all("schemas")
+                                .get(0)
+                                .secretHash(),
                         backend.admin()
                                 .managed("schemas")
                                 .orElseThrow()
@@ -232,7 +237,7 @@ class AdminApiIT {
      */
     private void populate(String namespace) throws Exception {
         IdentityName node = IdentityName.node(1);
-        if (backend.admin().identities().find(namespace, node).isPresent()) {
+        if (new IdentityFacade(backend.admin()).find(namespace, node).isPresent()) {
             backend.forget(namespace, node);
         }
         try (MemberChannel channel = new EnrollmentClient(namespace)
@@ -240,7 +245,9 @@ class AdminApiIT {
                 .connect(gateway)) {
             NodeCalls.register(channel, 1, ++incarnation);
         }
-        if (backend.admin().identities().find(namespace, IdentityName.node(2)).isEmpty()) {
+        if (new IdentityFacade(backend.admin())
+                .find(namespace, IdentityName.node(2))
+                .isEmpty()) {
             new EnrollmentClient(namespace).enroll(gateway, backend.token(namespace, "node/2"));
         }
         backend.token(namespace, 1);
@@ -249,7 +256,7 @@ class AdminApiIT {
     /** @param source the namespace whose join token or epoch the request names */
     private Response send(ApiClient client, String route, String namespace, String source) throws Exception {
         String id = route.contains("join-tokens")
-                ? backend.admin().joinTokens().all(source).get(0).id()
+                ? new JoinTokenFacade(backend.admin()).all(source).get(0).id()
                 : "1";
         String request = route.replace("{name}", namespace)
                 .replace("{id}", id)
@@ -275,10 +282,11 @@ class AdminApiIT {
                         details.get("mute"),
                         details.get("enrollment"),
                         details.get("settings"),
-                        backend.admin().joinTokens().all(namespace).stream()
-                                .map(JoinTokenRecord::revocation)
-                                .toList(),
-                        backend.admin().identities().all(namespace),
+                        new JoinTokenFacade(backend.admin())
+                                .all(namespace).stream()
+                                        .map(JoinTokenRecord::revocation)
+                                        .toList(),
+                        new IdentityFacade(backend.admin()).all(namespace),
                         api.ok("GET /namespaces/" + namespace + "/quotas").findValues("change"),
                         api.ok("GET /security")
                                 .get("blocks")
@@ -345,8 +353,7 @@ class AdminApiIT {
         assertThat(cli.ok("namespace show shop").out())
                 .contains(
                         rule + " (with a jwks-ca)",
-                        backend.admin()
-                                .joinTokens()
+                        new JoinTokenFacade(backend.admin())
                                 .kubernetesJoinToken("shop")
                                 .orElseThrow()
                                 .format());

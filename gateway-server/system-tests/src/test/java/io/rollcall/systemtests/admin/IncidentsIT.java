@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.protocol.JoinToken;
+import io.rollcall.server.admin.namespace.NamespaceFacade;
 import io.rollcall.server.base.config.NodeIdRange;
 import io.rollcall.server.tenant.jointoken.JoinTokenOptions;
 import io.rollcall.systemtests.harness.AdminCli;
@@ -107,7 +108,8 @@ class IncidentsIT {
             awaitIncidents(cluster.admin, cluster.name, "degraded ended stopped");
             assertThat(cluster.admin.ok("status --since 1h").out()).contains("went offline (muted: upgrade)");
 
-            new EnrollingGateway(gateway).admin().namespaces().delete(EnrollingGateway.ADMIN, witness.name, true);
+            new NamespaceFacade(new EnrollingGateway(gateway).admin())
+                    .delete(EnrollingGateway.ADMIN, witness.name, true);
             cluster.admin.ok("namespace create " + witness.name);
             assertThat(describe(cluster.admin, witness.name)).isEmpty();
         }

@@ -64,7 +64,7 @@ final class OpenApi {
 
     /** Returns a missing node if the route has no request body. */
     static JsonNode requestSchema(String route) {
-        return resolve(OPERATIONS.get(route).at("/requestBody/content/application~1json/schema"));
+        return resolve(resolve(OPERATIONS.get(route).path("requestBody")).at("/content/application~1json/schema"));
     }
 
     /** Returns the schemas of a response by media type. */

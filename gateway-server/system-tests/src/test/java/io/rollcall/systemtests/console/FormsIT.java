@@ -1,5 +1,4 @@
 package io.rollcall.systemtests.console;
-import io.rollcall.server.tenant.change.Creator;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +13,7 @@ import com.microsoft.playwright.options.BoundingBox;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.RequestOptions;
 import io.rollcall.server.admin.ConsoleEndpoints;
+import io.rollcall.server.admin.FakeOidcProvider;
 import io.rollcall.server.admin.GatewayFixture;
 import io.rollcall.server.admin.TestEnrollment;
 import io.rollcall.server.admin.TestNode;
@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -37,12 +38,21 @@ class FormsIT extends ChromiumIT {
     private final Set<String> submittedPaths = new HashSet<>();
     private final List<Request> posts = new ArrayList<>();
     private Page page;
+    private FakeOidcProvider provider;
 
     @Override
     GatewayFixture startGateway() throws Exception {
         Map<String, String> options = GatewayFixture.clusterOptions();
         options.putAll(TestEnrollment.options(directory));
+        provider = new FakeOidcProvider();
+        provider.groups = List.of("developers");
+        options.putAll(GatewayFixture.oidcOptions(directory, provider, "developers=viewer:alpha"));
         return GatewayFixture.survivor(directory, NAMESPACES, options);
+    }
+
+    @AfterEach
+    void stopProvider() {
+        provider.close();
     }
 
     private void openOverASlowLink() throws IOException {
@@ -117,6 +127,11 @@ class FormsIT extends ChromiumIT {
         submit("/teams/ml", "Save settings", "max_namespaces", "7");
         submitTheFormsOfAccess();
         submit("/teams/ml/delete", "Delete team");
+        page.context().clearCookies();
+        page.navigate(url("/signin/oidc"));
+        assertThat(page.getByTestId("user")).hasText("anna");
+        ConsoleBrowser.useSession(page, url(""), fixture.newSession());
+        submit("/oidc-users/sign-out?user=oidc/4711", "Sign out");
 
         assertThat(ConsoleEndpoints.routes(fixture.console))
                 .filteredOn(route -> route.matches("POST /(?!api/).*"))
@@ -148,8 +163,6 @@ class FormsIT extends ChromiumIT {
         submit("/namespaces/shop/remove-nodes?node=4", "Remove");
         submit("/namespaces/shop/reset", "Reset cluster");
         submit("/namespaces/shop/rotate-ca", "Rotate CA");
-        enrollment.addToken("shop", "ofoidcuser00", 5, Duration.ZERO, Creator.ofUser("oidc/4711", "Anna", Stream.empty()));
-        submit("/oidc-users/sign-out?user=oidc/4711", "Sign out");
         submit("/namespaces/shop/delete", "Delete namespace", "confirm", "shop");
     }
 

@@ -50,7 +50,9 @@ class ClassArchiveIT {
     }
 
     private String jvmArguments(String command) throws Exception {
-        return withFakeJava("./*home/bin/rollcall-gateway " + command).output();
+        // Without a cache of the user, only the installation's archive can apply. ClassCacheIT tests that cache.
+        return withFakeJava("XDG_CACHE_HOME=$PWD/none ./*home/bin/rollcall-gateway " + command)
+                .output();
     }
 
     /** Returns the mode and the name of each archive, and of any temporary directory that was left behind. */

@@ -90,7 +90,8 @@ class LauncherIT {
     void javaOpts_overrideTheOptionsFile_andAreNotExpandedAsFileNames() throws Exception {
         Files.createFile(dir.resolve("-Xlog:gc.log"));
 
-        assertThat(jvmArguments("JAVA_OPTS=' -Xmx1g  -Xlog:gc*' \"$1/rollcall-gateway\" serve"))
+        assertThat(jvmArguments(
+                        "XDG_CACHE_HOME=$PWD/none JAVA_OPTS=' -Xmx1g  -Xlog:gc*' \"$1/rollcall-gateway\" serve"))
                 .containsExactly(SERVER_OPTIONS, BIN_OPTION, "-Xmx1g", "-Xlog:gc*", "-jar", GATEWAY_JAR, "serve");
     }
 

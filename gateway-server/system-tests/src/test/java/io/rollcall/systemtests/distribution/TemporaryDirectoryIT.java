@@ -2,6 +2,7 @@ package io.rollcall.systemtests.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.admin.namespace.NamespaceFacade;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.ChildProcess;
@@ -90,9 +91,9 @@ class TemporaryDirectoryIT {
         outputOf(rollcall(option, "enroll " + token), 0);
         outputOf(rollcall(option, "doctor"), 0);
 
-        admin.admin().namespaces().rotateCa(EnrollingGateway.ADMIN, namespace, false);
-        admin.admin().namespaces().forceRotation(EnrollingGateway.ADMIN, namespace);
-        admin.admin().namespaces().forceRotation(EnrollingGateway.ADMIN, namespace);
+        new NamespaceFacade(admin.admin()).rotateCa(EnrollingGateway.ADMIN, namespace, false);
+        new NamespaceFacade(admin.admin()).forceRotation(EnrollingGateway.ADMIN, namespace);
+        new NamespaceFacade(admin.admin()).forceRotation(EnrollingGateway.ADMIN, namespace);
         assertThat(outputOf(rollcall(option, "status --json"), 0))
                 .startsWith("{")
                 .hasLineCount(1);

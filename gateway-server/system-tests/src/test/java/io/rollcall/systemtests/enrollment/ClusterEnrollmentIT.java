@@ -9,6 +9,8 @@ import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.protocol.JoinToken;
+import io.rollcall.server.admin.jointoken.JoinTokenFacade;
+import io.rollcall.server.admin.node.IdentityFacade;
 import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.identity.IdentityName;
@@ -274,9 +276,10 @@ class ClusterEnrollmentIT {
                     GatewayProcess c = further("c", admin, etcd.target()).startProcess()) {
                 isSlow.set(true);
                 beforeTheCrash = start(keys, token, List.of(b, c));
-                await("the winner's commit")
-                        .pollInterval(Duration.ofMillis(1))
-                        .until(() -> !admin.admin().identities().all(namespace).isEmpty());
+                await("the winner's commit").pollInterval(Duration.ofMillis(1)).until(() -> !new IdentityFacade(
+                                admin.admin())
+                        .all(namespace)
+                        .isEmpty());
                 b.process().kill();
                 c.process().kill();
             }
@@ -286,7 +289,8 @@ class ClusterEnrollmentIT {
                     .count();
             System.out.println("Keys that received credentials before the crash: " + answered);
             assertThat(answered).isLessThanOrEqualTo(1);
-            String winner = admin.admin().identities().all(namespace).get(0).key();
+            String winner =
+                    new IdentityFacade(admin.admin()).all(namespace).get(0).key();
 
             try (GatewayProcess b = further("b", admin, etcd.target()).startProcess();
                     GatewayProcess c = further("c", admin, etcd.target()).startProcess()) {
@@ -298,8 +302,9 @@ class ClusterEnrollmentIT {
                                 .map(key -> key.fingerprint().equals(winner) ? "node/1" : "join_token_used")
                                 .toList());
             }
-            assertThat(admin.admin().identities().all(namespace)).hasSize(1);
-            assertThat(admin.admin().joinTokens().all(namespace).get(0).uses()).isEqualTo(1);
+            assertThat(new IdentityFacade(admin.admin()).all(namespace)).hasSize(1);
+            assertThat(new JoinTokenFacade(admin.admin()).all(namespace).get(0).uses())
+                    .isEqualTo(1);
         }
     }
 

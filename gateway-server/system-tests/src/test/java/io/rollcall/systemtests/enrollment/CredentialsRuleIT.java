@@ -12,6 +12,8 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.PemText;
 import io.rollcall.protocol.JoinToken;
+import io.rollcall.server.admin.jointoken.JoinTokenFacade;
+import io.rollcall.server.admin.node.IdentityFacade;
 import io.rollcall.server.base.config.NodeIdRange;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.tenant.identity.EnrolledIdentity;
@@ -141,7 +143,7 @@ class CredentialsRuleIT {
 
         start(program, error.get(0));
 
-        assertThat(admin.admin().joinTokens().all(namespace))
+        assertThat(new JoinTokenFacade(admin.admin()).all(namespace))
                 .map(JoinTokenRecord::uses)
                 .containsExactly(0);
     }
@@ -209,9 +211,10 @@ class CredentialsRuleIT {
     }
 
     private String describe(int id) throws Exception {
-        boolean isEphemeral = admin.admin().identities().all(namespace).stream()
-                .filter(identity -> identity.name().equals(IdentityName.node(id)))
-                .anyMatch(EnrolledIdentity::ephemeral);
+        boolean isEphemeral = new IdentityFacade(admin.admin())
+                .all(namespace).stream()
+                        .filter(identity -> identity.name().equals(IdentityName.node(id)))
+                        .anyMatch(EnrolledIdentity::ephemeral);
         return id + (isEphemeral ? "e" : "");
     }
 

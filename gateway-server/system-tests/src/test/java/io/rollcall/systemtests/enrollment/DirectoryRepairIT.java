@@ -12,6 +12,8 @@ import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.net.HostPort;
 import io.rollcall.protocol.JoinToken;
+import io.rollcall.server.admin.jointoken.JoinTokenFacade;
+import io.rollcall.server.admin.namespace.NamespaceFacade;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import io.rollcall.server.testing.Tool;
@@ -110,7 +112,7 @@ class DirectoryRepairIT {
             }
         }
         if (!outcome.equals("token")) {
-            assertThat(admin.admin().joinTokens().all(namespace))
+            assertThat(new JoinTokenFacade(admin.admin()).all(namespace))
                     .map(JoinTokenRecord::uses)
                     .containsExactlyInAnyOrder(1, 1, 0);
         }
@@ -195,9 +197,9 @@ class DirectoryRepairIT {
             case "revoked" -> admin.revoke(namespace, NODE);
             case "forgotten" -> admin.forget(namespace, NODE);
             case "rotated" -> {
-                admin.admin().namespaces().rotateCa(EnrollingGateway.ADMIN, namespace, false);
-                admin.admin().namespaces().forceRotation(EnrollingGateway.ADMIN, namespace);
-                admin.admin().namespaces().forceRotation(EnrollingGateway.ADMIN, namespace);
+                new NamespaceFacade(admin.admin()).rotateCa(EnrollingGateway.ADMIN, namespace, false);
+                new NamespaceFacade(admin.admin()).forceRotation(EnrollingGateway.ADMIN, namespace);
+                new NamespaceFacade(admin.admin()).forceRotation(EnrollingGateway.ADMIN, namespace);
             }
             case "outage" -> {
                 EnrolledFiles.setEnrollAddress(node, "localhost:1");

@@ -15,6 +15,8 @@ import io.rollcall.issuer.PemText;
 import io.rollcall.net.HostPort;
 import io.rollcall.pem.KeyPairPem;
 import io.rollcall.protocol.JoinToken;
+import io.rollcall.server.admin.jointoken.JoinTokenFacade;
+import io.rollcall.server.admin.node.IdentityFacade;
 import io.rollcall.server.base.config.NodeIdRange;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.tenant.identity.EnrolledIdentity;
@@ -98,9 +100,8 @@ class EnrollAgainIT {
     }
 
     private int uses() throws Exception {
-        return admin.admin().joinTokens().all(namespace).stream()
-                .mapToInt(JoinTokenRecord::uses)
-                .sum();
+        return new JoinTokenFacade(admin.admin())
+                .all(namespace).stream().mapToInt(JoinTokenRecord::uses).sum();
     }
 
     static Stream<Object[]> sharedCases() throws IOException {
@@ -322,7 +323,7 @@ class EnrollAgainIT {
         assertThat(enroll(token, "--name=two words")).startsWith("2 rollcall: invalid name");
         assertThat(enroll(token, "--name=gpu-1")).startsWith("0 enrolled");
 
-        assertThat(admin.admin().identities().all(namespace))
+        assertThat(new IdentityFacade(admin.admin()).all(namespace))
                 .map(EnrolledIdentity::machineName)
                 .containsExactlyInAnyOrder(host, "gpu-1");
     }

@@ -14,6 +14,7 @@ import io.rollcall.issuer.Credential;
 import io.rollcall.issuer.PemText;
 import io.rollcall.net.HostPort;
 import io.rollcall.protocol.JoinToken;
+import io.rollcall.server.admin.jointoken.JoinTokenFacade;
 import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.NodeIdRange;
@@ -274,8 +275,7 @@ class EnrollCommandIT {
         node = dir.resolve("second");
         assertThat(refused(CREDENTIALS, token)).contains("join_token_used");
         assertThat(refused(REFUSED, twoUses)).contains("no_free_node_id");
-        admin.admin()
-                .joinTokens()
+        new JoinTokenFacade(admin.admin())
                 .revoke(ADMIN, namespace, twoUses.secret().orElseThrow().id(), "test");
         assertThat(refused(CREDENTIALS, twoUses)).contains("join_token_revoked");
         assertThat(refused(CREDENTIALS, new JoinToken(token.addresses(), "nobody", token.pin(), token.secret())))

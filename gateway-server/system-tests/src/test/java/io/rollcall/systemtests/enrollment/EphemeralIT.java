@@ -9,6 +9,7 @@ import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionListener;
 import io.rollcall.protocol.JoinToken;
+import io.rollcall.server.admin.node.IdentityFacade;
 import io.rollcall.server.base.config.NodeIdRange;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.registry.Freshness;
@@ -152,9 +153,10 @@ class EphemeralIT {
     }
 
     private List<Integer> enrolled() {
-        return admin.admin().identities().all(namespace).stream()
-                .map(identity -> identity.name().nodeId().orElseThrow())
-                .toList();
+        return new IdentityFacade(admin.admin())
+                .all(namespace).stream()
+                        .map(identity -> identity.name().nodeId().orElseThrow())
+                        .toList();
     }
 
     private void assertNoFreeId(JoinToken token, String message) throws Exception {

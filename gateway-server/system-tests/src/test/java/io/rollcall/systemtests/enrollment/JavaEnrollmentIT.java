@@ -20,6 +20,7 @@ import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.client.internal.enrollment.EnrollmentState;
 import io.rollcall.net.HostPort;
 import io.rollcall.protocol.JoinToken;
+import io.rollcall.server.admin.jointoken.JoinTokenFacade;
 import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.identity.IdentityName;
@@ -121,8 +122,7 @@ class JavaEnrollmentIT {
                 .hasMessageContainingAll("only loopback addresses", "does not match the pin")
                 .matches(e -> !((EnrollmentException) e).isTransient());
 
-        admin.admin()
-                .joinTokens()
+        new JoinTokenFacade(admin.admin())
                 .revoke(ADMIN, namespace, token.secret().orElseThrow().id(), "test");
         assertThatThrownBy(() -> enrollAt(gateway.enrollAddress(), token, TIMEOUT))
                 .hasMessageContaining("refused the request")
@@ -164,8 +164,7 @@ class JavaEnrollmentIT {
                 .deadline(TIMEOUT)
                 .build()
                 .close();
-        admin.admin()
-                .joinTokens()
+        new JoinTokenFacade(admin.admin())
                 .revoke(ADMIN, namespace, token.secret().orElseThrow().id(), "test");
         Path issued = EnrolledFiles.current(dir);
 

@@ -12,6 +12,9 @@ import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
 import io.rollcall.protocol.JoinToken;
 import io.rollcall.protocol.KeyFingerprint;
+import io.rollcall.server.admin.jointoken.JoinTokenFacade;
+import io.rollcall.server.admin.namespace.NamespaceFacade;
+import io.rollcall.server.admin.node.IdentityFacade;
 import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.NodeIdRange;
@@ -260,7 +263,7 @@ class JoinTokenIT {
     @Test
     void eachUnusableToken_hasItsOwnError() throws Exception {
         JoinToken revoked = admin.token(namespace, 1);
-        admin.admin().joinTokens().revoke(ADMIN, namespace, id(revoked), "a test");
+        new JoinTokenFacade(admin.admin()).revoke(ADMIN, namespace, id(revoked), "a test");
         JoinToken exhausted = token("5-5", 2);
         newKey().enroll(gateway, exhausted).identity();
         JoinToken expired = admin.token(namespace, 1);
@@ -391,13 +394,13 @@ class JoinTokenIT {
     @Test
     void aRevocationOrRemoval_sparesAMachineThatHasSinceReceivedTheId() throws Exception {
         new EnrollmentClient(namespace).enroll(gateway, admin.token(namespace, "node/4"));
-        EnrolledIdentity seen = admin.admin().identities().all(namespace).get(0);
+        EnrolledIdentity seen = new IdentityFacade(admin.admin()).all(namespace).get(0);
         EnrollmentClient successor = new EnrollmentClient(namespace);
         successor.enroll(gateway, admin.token(namespace, "node/4"));
 
-        assertThatThrownBy(() -> admin.admin().identities().revoke(ADMIN, seen, "stolen"))
+        assertThatThrownBy(() -> new IdentityFacade(admin.admin()).revoke(ADMIN, seen, "stolen"))
                 .hasMessageContaining("another request changed node/4");
-        assertThatThrownBy(() -> admin.admin().identities().forget(ADMIN, seen))
+        assertThatThrownBy(() -> new IdentityFacade(admin.admin()).forget(ADMIN, seen))
                 .hasMessageContaining("another request changed node/4");
 
         assertThat(successor.renew(gateway, "node/4").identity()).isEqualTo("node/4");
@@ -444,8 +447,8 @@ class JoinTokenIT {
         newKey().enroll(gateway, admin.token(namespace, "node/2")).identity();
         EnrollmentClient key = newKey();
         Reply original = key.enroll(gateway, admin.token(namespace, 1));
-        admin.admin().namespaces().rotateCa(ADMIN, namespace, false);
-        assertThatThrownBy(() -> admin.admin().namespaces().rotateCa(ADMIN, namespace, false))
+        new NamespaceFacade(admin.admin()).rotateCa(ADMIN, namespace, false);
+        assertThatThrownBy(() -> new NamespaceFacade(admin.admin()).rotateCa(ADMIN, namespace, false))
                 .hasMessageContaining("in progress");
         // Credentials that are issued now must not outlive the old CA.
         admin.configure(namespace, NamespaceSettings.NONE.with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofDays(7)));
@@ -456,12 +459,14 @@ class JoinTokenIT {
         withOldCa.certificate().verify(cas(original).get(0).getPublicKey());
         assertThat(withOldCa.certificate().getNotAfter().toInstant())
                 .isBeforeOrEqualTo(Instant.now().plus(Duration.ofHours(48)));
-        assertThat(admin.admin().identities().all(namespace).get(0).authority()).isEqualTo(1);
+        assertThat(new IdentityFacade(admin.admin()).all(namespace).get(0).authority())
+                .isEqualTo(1);
 
         gateway.clock().stepWallClock(Duration.ofMinutes(2));
         Reply withNewCa = key.renew(gateway, "node/1");
         withNewCa.certificate().verify(cas(withOldCa).get(1).getPublicKey());
-        assertThat(admin.admin().identities().all(namespace).get(0).authority()).isEqualTo(2);
+        assertThat(new IdentityFacade(admin.admin()).all(namespace).get(0).authority())
+                .isEqualTo(2);
         for (Reply credentials : List.of(withOldCa, withNewCa)) {
             try (MemberChannel node = credentials.connect(gateway)) {
                 assertThat(StatsCalls.refusal(node.channel())).isEmpty();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.protocol.JoinToken;
+import io.rollcall.server.admin.namespace.NamespaceFacade;
 import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.store.backup.Backups;
@@ -102,10 +103,10 @@ class MasterKeyIT {
                     .isEqualTo("when-empty");
             assertThatThrownBy(() -> admin.token(namespace, 1)).hasMessageContaining("master key does not decrypt");
             assertThatThrownBy(admin::newNamespace).hasMessageContaining("master key does not decrypt");
-            assertThatThrownBy(() -> admin.admin().namespaces().rotateCa(ADMIN, namespace, false))
+            assertThatThrownBy(() -> new NamespaceFacade(admin.admin()).rotateCa(ADMIN, namespace, false))
                     .hasMessageContaining("master key does not decrypt");
 
-            var rotated = admin.admin().namespaces().rotateCa(ADMIN, namespace, true);
+            var rotated = new NamespaceFacade(admin.admin()).rotateCa(ADMIN, namespace, true);
             for (Reply oldAndNew : List.of(credentials, key.renew(gateway, "node/1"))) {
                 try (MemberChannel node = oldAndNew.connect(gateway)) {
                     assertThat(NodeCalls.listed(node)).containsExactly(1);

@@ -12,6 +12,7 @@ import io.rollcall.client.GatewayClient;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.protocol.JoinToken;
+import io.rollcall.server.admin.node.IdentityFacade;
 import io.rollcall.server.base.config.KubernetesRule;
 import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceSettings;
@@ -308,18 +309,19 @@ class PodEnrollmentIT {
         } while (!reply.message().contains("node/10 has enrolled a new key too often") && --age > 0);
 
         assertThat(reply.error()).isEqualTo("too_many_requests");
-        assertThat(admin.admin().identities().all(namespace).get(0).key()).isNotEqualTo(key.fingerprint());
+        assertThat(new IdentityFacade(admin.admin()).all(namespace).get(0).key())
+                .isNotEqualTo(key.fingerprint());
     }
 
     @Test
     void e4_aRevokedId_staysBlockedForEveryPod_untilItIsForgotten() throws Exception {
         assertThat(send(newKey(), token("web-0", "earlier", 90)).identity()).isEqualTo("node/10");
         EnrolledIdentity withEarlierKey =
-                admin.admin().identities().all(namespace).get(0);
+                new IdentityFacade(admin.admin()).all(namespace).get(0);
         EnrollmentClient key = newKey();
         assertThat(send(key, token("web-0", "a", 60)).identity()).isEqualTo("node/10");
 
-        admin.admin().identities().revoke(ADMIN, withEarlierKey, "stolen");
+        new IdentityFacade(admin.admin()).revoke(ADMIN, withEarlierKey, "stolen");
         assertThat(send(key, token("web-0", "a", 30)).error()).isEqualTo("identity_revoked");
         assertThat(send(newKey(), token("web-0", "b", 0)).error()).isEqualTo("identity_revoked");
         admin.forget(namespace, IdentityName.node(10));

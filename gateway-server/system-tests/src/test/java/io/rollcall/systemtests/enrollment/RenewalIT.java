@@ -13,6 +13,7 @@ import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.client.internal.enrollment.EnrollmentState;
 import io.rollcall.issuer.PemText;
 import io.rollcall.net.HostPort;
+import io.rollcall.server.admin.namespace.NamespaceFacade;
 import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.testing.Checkout;
@@ -135,7 +136,7 @@ class RenewalIT {
         String firstCa = issuerOf("java");
 
         runUntilRenewed(java, 1);
-        standby.admin().namespaces().rotateCa(EnrollingGateway.ADMIN, namespace, false);
+        new NamespaceFacade(standby.admin()).rotateCa(EnrollingGateway.ADMIN, namespace, false);
         runUntilRenewed(java, 7);
         assertThat(java.outages).isEmpty();
         assertThat(reader.outages).isEmpty();

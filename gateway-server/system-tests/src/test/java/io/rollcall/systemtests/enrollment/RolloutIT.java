@@ -32,6 +32,8 @@ import io.rollcall.net.HostPort;
 import io.rollcall.protocol.JoinToken;
 import io.rollcall.protocol.KeyFingerprint;
 import io.rollcall.protocol.RevocationList;
+import io.rollcall.server.admin.namespace.NamespaceFacade;
+import io.rollcall.server.admin.node.IdentityFacade;
 import io.rollcall.server.base.config.NodeIdRange;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.tenant.jointoken.JoinTokenOptions;
@@ -115,12 +117,12 @@ class RolloutIT {
 
     private List<String> outdated() {
         gateway.maintainEnrollment();
-        return admin.admin().identities().all(namespace).stream()
-                .filter(admin.admin()
-                        .identities()
-                        .outdated(namespace, gateway.clock().instant()))
-                .map(identity -> identity.name().toString())
-                .toList();
+        return new IdentityFacade(admin.admin())
+                .all(namespace).stream()
+                        .filter(new IdentityFacade(admin.admin())
+                                .outdated(namespace, gateway.clock().instant()))
+                        .map(identity -> identity.name().toString())
+                        .toList();
     }
 
     /** Asserts the generations of the oldest, the signing and the newest CA. */
@@ -140,7 +142,7 @@ class RolloutIT {
         second.enroll(gateway, admin.token(namespace, 1));
         assertThat(outdated()).isEmpty();
 
-        admin.admin().namespaces().rotateCa(ADMIN, namespace, false);
+        new NamespaceFacade(admin.admin()).rotateCa(ADMIN, namespace, false);
         second.renew(gateway, "node/2");
         first.checkRenewal(); // This discards the reply.
         assertThat(outdated()).containsExactly("node/1");
@@ -169,7 +171,7 @@ class RolloutIT {
                 .isEqualTo(hours);
 
         gateway.clock().stepWallClock(Duration.ofHours(hours).minusMinutes(5));
-        admin.admin().namespaces().rotateCa(ADMIN, namespace, false);
+        new NamespaceFacade(admin.admin()).rotateCa(ADMIN, namespace, false);
         assertCas("1.1.2");
 
         gateway.clock().stepWallClock(Duration.ofMinutes(16));
@@ -180,11 +182,11 @@ class RolloutIT {
     @Test
     void aForcedRotation_leavesAnOfflineNodeBehind_whichRenewsWhenItReturns() throws Exception {
         enrollDirectory();
-        assertThatThrownBy(() -> admin.admin().namespaces().forceRotation(ADMIN, namespace))
+        assertThatThrownBy(() -> new NamespaceFacade(admin.admin()).forceRotation(ADMIN, namespace))
                 .hasMessageContaining("no CA rotation");
-        admin.admin().namespaces().rotateCa(ADMIN, namespace, false);
+        new NamespaceFacade(admin.admin()).rotateCa(ADMIN, namespace, false);
         for (String step : List.of("1.2.2", "2.2.2")) {
-            admin.admin().namespaces().forceRotation(ADMIN, namespace);
+            new NamespaceFacade(admin.admin()).forceRotation(ADMIN, namespace);
             assertCas(step);
         }
 
@@ -197,7 +199,7 @@ class RolloutIT {
     void i1_aReport_concernsOnlyItsCaller() throws Exception {
         Reply own = enroll(namespace);
         enroll(namespace);
-        admin.admin().namespaces().rotateCa(ADMIN, namespace, false);
+        new NamespaceFacade(admin.admin()).rotateCa(ADMIN, namespace, false);
         String current = enroll(namespace).field("version");
         try (MemberChannel node = own.connect(gateway);
                 MemberChannel neighbor = enroll(admin.newNamespace()).connect(gateway)) {
@@ -217,7 +219,7 @@ class RolloutIT {
         Enrollment enrollment = enrollDirectory();
         EnrollmentState old = enrollment.state().orElseThrow();
         enroll(namespace); // This node stays offline, so that the rotation does not advance.
-        admin.admin().namespaces().rotateCa(ADMIN, namespace, false);
+        new NamespaceFacade(admin.admin()).rotateCa(ADMIN, namespace, false);
         String current = enroll(namespace).field("version");
 
         try (GatewayClient client = builder().build()) {
@@ -290,7 +292,7 @@ class RolloutIT {
                     .failFast(() -> watch.age().orElseThrow().toSeconds() > 20)
                     .until(() -> replies.stream().allMatch(HeartbeatResponse.class::isInstance));
 
-            admin.admin().namespaces().rotateCa(ADMIN, namespace, false);
+            new NamespaceFacade(admin.admin()).rotateCa(ADMIN, namespace, false);
             await().atMost(Duration.ofSeconds(90))
                     .until(() -> !enrollment.state().orElseThrow().version().equals(enrolled));
             assertThat(replies).noneMatch(HealthCheckResponse.class::isInstance);
@@ -412,10 +414,10 @@ class RolloutIT {
         // This node stays offline, so that the rotation does not advance by itself.
         new EnrollmentClient(namespace).enroll(gateway, admin.token(namespace, "node/2"));
         if (!rotation.equals("none")) {
-            admin.admin().namespaces().rotateCa(ADMIN, namespace, rotation.equals("immediate"));
+            new NamespaceFacade(admin.admin()).rotateCa(ADMIN, namespace, rotation.equals("immediate"));
         }
         if (rotation.equals("forced")) {
-            admin.admin().namespaces().forceRotation(ADMIN, namespace);
+            new NamespaceFacade(admin.admin()).forceRotation(ADMIN, namespace);
         }
 
         gateway.clock().stepWallClock(Duration.ofHours(-hours));
@@ -433,7 +435,7 @@ class RolloutIT {
         String early = admin.newNamespace();
         resetClock();
 
-        admin.admin().namespaces().rotateCa(ADMIN, early, true);
+        new NamespaceFacade(admin.admin()).rotateCa(ADMIN, early, true);
 
         try (MemberChannel node = enroll(early).connect(gateway)) {
             assertThat(NodeCalls.listed(node)).isEmpty();

@@ -15,6 +15,7 @@ import io.rollcall.client.PeerTls;
 import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.issuer.PemText;
 import io.rollcall.ratis.RatisMember;
+import io.rollcall.server.admin.namespace.NamespaceFacade;
 import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.identity.IdentityName;
@@ -403,7 +404,7 @@ class AdapterTlsIT {
                 .getNotAfter()
                 .toInstant();
         Set<String> certificates = new HashSet<>();
-        admin.admin().namespaces().rotateCa(EnrollingGateway.ADMIN, namespace, false);
+        new NamespaceFacade(admin.admin()).rotateCa(EnrollingGateway.ADMIN, namespace, false);
         await().atMost(Duration.ofMinutes(5)).untilAsserted(() -> {
             certificates.add(Files.readString(dir.resolve("node-1/cert.pem")));
             assertThat(certificates).hasSizeGreaterThan(3);

@@ -15,6 +15,7 @@ import io.rollcall.client.PeerTls;
 import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
+import io.rollcall.server.admin.namespace.NamespaceFacade;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
@@ -302,7 +303,7 @@ class PeerTlsIT {
         SSLContext second = read(dir.resolve("2")).sslContext();
         String oldCa = Files.readString(dir.resolve("1/bundle.pem"));
 
-        admin.admin().namespaces().rotateCa(EnrollingGateway.ADMIN, namespace, false);
+        new NamespaceFacade(admin.admin()).rotateCa(EnrollingGateway.ADMIN, namespace, false);
         for (int renewal = 0; renewal < 6; renewal++) {
             nodes.get(renewal % 2).renewAt(List.of());
             gateway.maintainEnrollment();

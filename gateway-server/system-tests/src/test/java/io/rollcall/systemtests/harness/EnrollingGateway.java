@@ -3,7 +3,9 @@ package io.rollcall.systemtests.harness;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.protocol.JoinToken;
+import io.rollcall.server.admin.jointoken.JoinTokenFacade;
 import io.rollcall.server.admin.namespace.NamespaceFacade;
+import io.rollcall.server.admin.node.IdentityFacade;
 import io.rollcall.server.admin.viewer.Actor;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.base.config.NamespaceDocument;
@@ -83,7 +85,7 @@ public record EnrollingGateway(InProcessGateway gateway) implements AutoCloseabl
      * shorter ones of a managed namespace, because most tests register nodes that send no heartbeats.
      */
     public void createNamespace(String name, NamespaceSettings settings) throws IOException, ChangeRefusedException {
-        NamespaceFacade namespaces = admin().namespaces();
+        NamespaceFacade namespaces = new NamespaceFacade(admin());
         NamespaceSettings gateways = timeouts(namespaces.defaults(NamespaceKind.EXTERNAL));
         boolean needsTimeouts = !NamespaceSettings.includesTimeout(settings.keys())
                 && !gateways.equals(timeouts(namespaces.defaults(NamespaceKind.MANAGED)));
@@ -101,7 +103,7 @@ public record EnrollingGateway(InProcessGateway gateway) implements AutoCloseabl
             throws IOException, ChangeRefusedException {
         NamespaceDocument document =
                 new NamespaceDocument(new NamespaceName(name), null, settings, Set.of(resets), null);
-        admin().namespaces()
+        new NamespaceFacade(admin())
                 .update(admin().record(name).orElseThrow(), document)
                 .apply(ADMIN, Step.STORE);
     }
@@ -118,21 +120,21 @@ public record EnrollingGateway(InProcessGateway gateway) implements AutoCloseabl
     }
 
     public JoinToken token(String namespace, JoinTokenOptions options) throws IOException, ChangeRefusedException {
-        return admin().joinTokens().create(ADMIN, namespace, options).token();
+        return new JoinTokenFacade(admin()).create(ADMIN, namespace, options).token();
     }
 
     /** Revokes an identity, and returns the id of the join token that was revoked with it, if any. */
     public Optional<String> revoke(String namespace, IdentityName name) throws IOException, ChangeRefusedException {
-        return admin().identities().revoke(ADMIN, awaitIdentity(namespace, name), "stolen");
+        return new IdentityFacade(admin()).revoke(ADMIN, awaitIdentity(namespace, name), "stolen");
     }
 
     public void forget(String namespace, IdentityName name) throws IOException, ChangeRefusedException {
-        admin().identities().forget(ADMIN, awaitIdentity(namespace, name));
+        new IdentityFacade(admin()).forget(ADMIN, awaitIdentity(namespace, name));
     }
 
     /** The identity may have just enrolled at another gateway. */
     private EnrolledIdentity awaitIdentity(String namespace, IdentityName name) {
-        return await().until(() -> admin().identities().find(namespace, name), Optional::isPresent)
+        return await().until(() -> new IdentityFacade(admin()).find(namespace, name), Optional::isPresent)
                 .orElseThrow();
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.backend.advice;
 
+import io.rollcall.admin.NodeTypes;
 import io.rollcall.server.access.auth.ConnectionInfo;
 import io.rollcall.server.access.auth.LastRefusal;
 import io.rollcall.server.access.auth.LastRefusals;
@@ -8,7 +9,6 @@ import io.rollcall.server.admin.backend.NodeViews;
 import io.rollcall.server.admin.backend.events.MachineNames;
 import io.rollcall.server.admin.view.Diagnosis;
 import io.rollcall.server.admin.view.Diagnosis.Problem;
-import io.rollcall.server.admin.view.Diagnosis.RefusalView;
 import io.rollcall.server.admin.view.Diagnosis.Stage;
 import io.rollcall.server.base.identity.Caller.NodeCaller;
 import io.rollcall.server.base.identity.IdentityName;
@@ -169,8 +169,8 @@ public record NodeDiagnoser(
     }
 
     private static Problem problem(String summary, String remedy, LastRefusal refusal) {
-        RefusalView view =
-                new RefusalView(refusal.cause().name(), refusal.at(), refusal.address(), refusal.isVerified());
+        NodeTypes.LastRefusal view = new NodeTypes.LastRefusal(
+                refusal.cause().name(), refusal.at(), refusal.address(), refusal.isVerified());
         return new Problem(summary, remedy, Optional.of(view));
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.backend.events;
 
+import io.rollcall.admin.SecurityTypes.RefusalCount;
 import io.rollcall.server.access.cert.HandshakeFailure;
 import io.rollcall.server.admin.backend.advice.RefusalAdvice;
 import io.rollcall.server.admin.view.EventId;
@@ -7,7 +8,6 @@ import io.rollcall.server.admin.view.EventPage;
 import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.EventView;
 import io.rollcall.server.admin.view.GatewayEvent;
-import io.rollcall.server.admin.view.RefusalCount;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.audit.AuditEvent.Category;

@@ -5,6 +5,7 @@ import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.rollcall.server.admin.jointoken.JoinTokenFacade.CreatedToken;
 import io.rollcall.server.admin.jointoken.JoinTokenOperations;
+import io.rollcall.server.admin.node.NodeFacade;
 import io.rollcall.server.admin.view.Diagnosis;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.AdminFacade;
@@ -122,7 +123,7 @@ public record ConnectPage(Pages pages, AuditedActions actions, Clock clock) {
         if (!namespace.isEmpty() && facade.summary(namespace).isEmpty()) {
             throw viewer.notServed(namespace);
         }
-        Diagnosis diagnosis = facade.nodes().diagnosis(namespace, node);
+        Diagnosis diagnosis = new NodeFacade(facade).diagnosis(namespace, node);
         ConnectModel model = new ConnectModel(
                 names(viewer), namespace, node, diagnosis, language, facade.gateway(), clock.instant());
         return view(viewer, TITLE, model.api(), "connect/files.jte", model);

@@ -1,6 +1,9 @@
 package io.rollcall.server.admin.jointoken.connect;
 
+import io.rollcall.server.admin.jointoken.JoinTokenFacade;
+import io.rollcall.server.admin.node.IdentityFacade;
 import io.rollcall.server.admin.node.JoinStep;
+import io.rollcall.server.admin.node.NodeFacade;
 import io.rollcall.server.admin.view.Diagnosis;
 import io.rollcall.server.admin.view.Diagnosis.Problem;
 import io.rollcall.server.admin.view.Diagnosis.Stage;
@@ -22,16 +25,17 @@ public record JoinTokenModel(JoinTokenRecord token, List<JoinStep> steps, Instan
     static JoinTokenModel of(AdminFacade facade, JoinTokenRecord token, Instant now) {
         String namespace = token.namespace().name();
         Optional<IdentityName> enrolled = Optional.ofNullable(token.lastEnrolled())
-                .flatMap(name -> facade.identities().find(namespace, name))
+                .flatMap(name -> new IdentityFacade(facade).find(namespace, name))
                 .filter(found -> token.id().equals(found.joinToken()))
                 .map(EnrolledIdentity::name);
-        Optional<Problem> problem = facade.joinTokens().lastRefusal(token).or(() -> unusable(token, now));
+        Optional<Problem> problem =
+                new JoinTokenFacade(facade).lastRefusal(token).or(() -> unusable(token, now));
         List<JoinStep> steps = new ArrayList<>();
         steps.add(new JoinStep("Join token", token.uses() > 0, problem));
         steps.add(enrolledStep(token, enrolled));
         if (enrollsNodes(token)) {
-            Diagnosis node = enrolled.map(name ->
-                            facade.nodes().diagnosis(namespace, name.nodeId().orElseThrow()))
+            Diagnosis node = enrolled.map(name -> new NodeFacade(facade)
+                            .diagnosis(namespace, name.nodeId().orElseThrow()))
                     .orElse(Diagnosis.UNSEEN);
             steps.add(JoinStep.of("Connected", Stage.CONNECTION, Stage.TOKEN, node));
             steps.add(JoinStep.of("Registered", Stage.REGISTRATION, Stage.REGISTRATION, node));

@@ -20,9 +20,9 @@ public final class ChartFacade {
     private final Backend backend;
     private final RoleBindings access;
 
-    public ChartFacade(Backend backend, RoleBindings access) {
-        this.backend = backend;
-        this.access = access;
+    public ChartFacade(AdminFacade viewer) {
+        this.backend = viewer.backend();
+        this.access = viewer.access();
     }
 
     /**

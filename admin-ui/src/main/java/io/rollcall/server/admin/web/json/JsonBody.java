@@ -4,72 +4,61 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Utf8;
+import com.google.common.primitives.Primitives;
 import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import io.javalin.http.UnsupportedMediaTypeResponse;
+import io.rollcall.admin.ApiJson;
+import io.rollcall.admin.Field;
+import io.rollcall.admin.Request;
+import io.rollcall.admin.Schema;
 import io.rollcall.server.admin.web.MalformedRequests;
 import io.rollcall.server.admin.web.Reasons;
 import io.rollcall.text.InputText;
 import java.io.IOException;
+import java.lang.reflect.ParameterizedType;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON object in a request's body. Parsing is strict, so that a misspelled field cannot silently select a default:
- * unknown fields, duplicate fields and wrong types cause a 400 response that names the field. A field that is null
- * counts as absent, and an empty body as an empty object.
+ * Parses the bodies of requests. Parsing is strict, so that a misspelled field cannot silently select a default: unknown
+ * fields, duplicate fields and wrong types cause a 400 response that names the field. A field that is null counts as
+ * absent, and an empty body as an empty object.
  */
 public final class JsonBody {
-
-    public static final String REASON = "reason";
 
     /** A tree needs far more memory than its text, so the size of a large body alone does not bound it. */
     private static final int MAX_TOKENS = 10_000;
 
     private static final int MAX_DEPTH = 16;
 
-    private static final JsonMapper JSON = JsonMapper.builder(JsonFactory.builder()
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxTokenCount(MAX_TOKENS)
-                            .maxNestingDepth(MAX_DEPTH)
-                            .build())
+    private static final JsonMapper JSON = ApiJson.mapper(JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxTokenCount(MAX_TOKENS)
+                    .maxNestingDepth(MAX_DEPTH)
                     .build())
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .build();
+            .build());
 
-    private final JsonNode object;
-    private final String prefix;
+    private JsonBody() {}
 
-    private JsonBody(JsonNode object, String prefix, List<String> fields) {
-        this.object = object;
-        this.prefix = prefix;
-        object.fieldNames().forEachRemaining(name -> {
-            if (!fields.contains(name)) {
-                throw invalid(
-                        name,
-                        "unknown field (expected: " + (fields.isEmpty() ? "none" : String.join(", ", fields)) + ")");
-            }
-        });
-    }
-
-    /** Parses the request's body, which may have only the given fields. */
-    public static JsonBody of(Context ctx, String... fields) {
-        return new JsonBody(ctx.bodyAsBytes().length == 0 ? JSON.createObjectNode() : parse(ctx), "", List.of(fields));
+    public static <T extends Request> T of(Context ctx, Class<T> type) {
+        JsonNode body = ctx.bodyAsBytes().length == 0 ? JSON.createObjectNode() : parse(ctx);
+        check(body, type, "");
+        return JSON.convertValue(body, type);
     }
 
     /** Refuses a body that has any field. */
     public static void requireEmpty(Context ctx) {
-        JsonBody unused = of(ctx);
+        Request unused = of(ctx, Request.Empty.class);
     }
 
     private static JsonNode parse(Context ctx) {
@@ -95,93 +84,89 @@ public final class JsonBody {
         }
     }
 
-    /** Returns a nested object, which is empty if the field is absent. The caller must check that object's fields. */
-    public JsonNode tree(String field) {
-        return value(field, JsonNode::isObject, "an object").orElseGet(JSON::createObjectNode);
-    }
-
-    public Optional<String> text(String field) {
-        return value(field, JsonNode::isTextual, "a string").map(JsonNode::textValue);
-    }
-
-    public String requiredText(String field) {
-        return text(field).orElseThrow(() -> missing(field));
-    }
-
-    /**
-     * Parses a string field, or returns empty if the field is absent.
-     *
-     * @param parser converts the string. If the string is invalid, it must throw {@link IllegalArgumentException} with
-     *     a message for the user.
-     */
-    public <T> Optional<T> parsed(String field, Function<String, T> parser) {
-        return text(field).map(text -> validated(field, () -> parser.apply(text)));
-    }
-
-    public Optional<Long> number(String field, long min, long max) {
-        Predicate<JsonNode> isInRange = value ->
-                value.isIntegralNumber() && value.canConvertToLong() && value.asLong() >= min && value.asLong() <= max;
-        return value(field, isInRange, "a whole number from " + min + " to " + max)
-                .map(JsonNode::asLong);
-    }
-
-    /** Returns false if the field is absent. */
-    public boolean flag(String field) {
-        return value(field, JsonNode::isBoolean, "true or false")
-                .map(JsonNode::asBoolean)
-                .orElse(false);
-    }
-
-    /** Returns an empty list if the field is absent. */
-    public List<String> texts(String field) {
-        return value(
-                        field,
-                        list -> list.isArray() && list.valueStream().allMatch(JsonNode::isTextual),
-                        "a list of strings")
-                .stream()
-                .flatMap(JsonNode::valueStream)
-                .map(JsonNode::textValue)
-                .toList();
-    }
-
-    /** Returns a nested object, which may have only the given fields. */
-    public Optional<JsonBody> object(String field, String... fields) {
-        return value(field, JsonNode::isObject, "an object")
-                .map(nested -> new JsonBody(nested, prefix + field + ".", List.of(fields)));
-    }
-
-    /**
-     * Returns a list of nested objects, each checked as in {@link #object}. Returns an empty list if the field is
-     * absent.
-     */
-    public List<JsonBody> objects(String field, String... fields) {
-        Predicate<JsonNode> isValid =
-                list -> list.isArray() && list.valueStream().allMatch(JsonNode::isObject);
-        return value(field, isValid, "a list of objects").stream()
-                .flatMap(JsonNode::valueStream)
-                .map(nested -> new JsonBody(nested, prefix + field + ".", List.of(fields)))
-                .toList();
-    }
-
-    /** Returns the user's reason for an operation. */
-    public String reason() {
-        String reason = requiredText(REASON).strip();
-        Reasons.problem(reason).ifPresent(problem -> {
-            throw invalid(REASON, problem);
+    /** Checks what Jackson would accept, such as a number in place of a string, or would refuse in its own words. */
+    private static void check(JsonNode object, Class<?> type, String prefix) {
+        List<Field> fields = Field.of(type);
+        List<String> names = fields.stream().map(Field::name).toList();
+        object.fieldNames().forEachRemaining(name -> {
+            if (!names.contains(name)) {
+                String expected = names.isEmpty() ? "none" : String.join(", ", names);
+                throw invalid(prefix + name, "unknown field (expected: " + expected + ")");
+            }
         });
-        return reason;
+        for (Field field : fields) {
+            if (object.hasNonNull(field.name())) {
+                checkValue(object.get(field.name()), field, prefix + field.name());
+            } else if (field.isRequired() && field.component().getType() == List.class) {
+                ((ObjectNode) object)
+                        .putArray(field.name()); // The route's refusal of an empty list says what it needs.
+            } else if (field.isRequired()) {
+                throw invalid(prefix + field.name(), "this field is required");
+            }
+        }
     }
 
-    /** Returns an empty string if the user gave no reason. */
-    public String optionalReason() {
-        return text(REASON).isPresent() ? reason() : "";
+    private static void checkValue(JsonNode value, Field field, String name) {
+        Class<?> type = Primitives.wrap(field.component().getType());
+        if (type == String.class) {
+            require(value.isTextual(), name, "a string");
+        } else if (type == Boolean.class) {
+            require(value.isBoolean(), name, "true or false");
+        } else if (Number.class.isAssignableFrom(type)) {
+            Schema bounds = field.schema().orElseThrow();
+            require(
+                    value.isIntegralNumber()
+                            && value.canConvertToLong()
+                            && value.asLong() >= bounds.min()
+                            && value.asLong() <= bounds.max(),
+                    name,
+                    "a whole number from " + bounds.min() + " to " + bounds.max());
+        } else if (type == Map.class) {
+            require(
+                    value.isObject() && value.valueStream().allMatch(JsonNode::isTextual),
+                    name,
+                    "an object of strings");
+        } else if (type != List.class) {
+            require(value.isObject(), name, "an object");
+        } else if (itemType(field) == String.class) {
+            require(value.isArray() && value.valueStream().allMatch(JsonNode::isTextual), name, "a list of strings");
+        } else {
+            require(value.isArray() && value.valueStream().allMatch(JsonNode::isObject), name, "a list of objects");
+            value.forEach(item -> check(item, itemType(field), name + "."));
+        }
+    }
+
+    private static Class<?> itemType(Field list) {
+        return (Class<?>) ((ParameterizedType) list.component().getGenericType()).getActualTypeArguments()[0];
+    }
+
+    private static void require(boolean isValid, String field, String expected) {
+        if (!isValid) {
+            throw invalid(field, "invalid value (expected: " + expected + ")");
+        }
+    }
+
+    /** Checks the user's reason for an operation. Returns an empty string if the user gave none. */
+    public static String reason(@Nullable String text) {
+        if (text == null) {
+            return "";
+        }
+        Reasons.problem(text.strip()).ifPresent(problem -> {
+            throw invalid("reason", problem);
+        });
+        return text.strip();
+    }
+
+    /** Like {@link #validated}, for a string that may be absent. */
+    public static <T> Optional<T> parsed(String field, @Nullable String text, Function<String, T> parser) {
+        return Optional.ofNullable(text).map(present -> validated(field, () -> parser.apply(present)));
     }
 
     /**
      * Returns the result of {@code value}, which converts or validates a field. If it throws
      * {@link IllegalArgumentException}, this method responds with 400 and names the field.
      */
-    public <T> T validated(String field, Supplier<T> value) {
+    public static <T> T validated(String field, Supplier<T> value) {
         try {
             return value.get();
         } catch (IllegalArgumentException e) {
@@ -189,19 +174,7 @@ public final class JsonBody {
         }
     }
 
-    public BadRequestResponse missing(String field) {
-        return invalid(field, "this field is required");
-    }
-
-    public BadRequestResponse invalid(String field, String problem) {
-        return new BadRequestResponse(prefix + field + ": " + problem);
-    }
-
-    private Optional<JsonNode> value(String field, Predicate<JsonNode> isValid, String expected) {
-        Optional<JsonNode> value = Optional.ofNullable(object.get(field)).filter(found -> !found.isNull());
-        if (value.isPresent() && !isValid.test(value.get())) {
-            throw invalid(field, "invalid value (expected: " + expected + ")");
-        }
-        return value;
+    public static BadRequestResponse invalid(String field, String problem) {
+        return new BadRequestResponse(field + ": " + problem);
     }
 }

@@ -4,7 +4,7 @@ import com.google.common.io.Resources;
 import io.javalin.config.RoutesConfig;
 import java.io.IOException;
 
-/** Serves {@code /api/v1/openapi.yaml}. {@code OpenApiIT} checks this hand-written document against the routes. */
+/** Serves {@code /api/v1/openapi.yaml}. {@code OpenApiIT} checks this document against the routes. */
 public final class OpenApiDocument {
 
     private final byte[] content;

@@ -7,6 +7,7 @@ import io.rollcall.protocol.NodeState;
 import io.rollcall.server.admin.TestBackend;
 import io.rollcall.server.admin.backend.history.LastHour;
 import io.rollcall.server.admin.view.NodeCells;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -32,10 +33,9 @@ class ChartFacadeTest {
                 List.of(lastHour),
                 Clock.systemUTC(),
                 System::nanoTime)) {
-            ChartFacade console = new ChartFacade(
-                    TestBackend.of(
-                            registry, lastHour, Caffeine.newBuilder().weakKeys().build()),
-                    RoleBindings.everywhere(Role.VIEWER));
+            ChartFacade console = new ChartFacade(AdminFacade.Factory.of(TestBackend.of(
+                            registry, lastHour, Caffeine.newBuilder().weakKeys().build()))
+                    .forRoles(RoleBindings.everywhere(Role.VIEWER)));
             Registrations.register(registry.of(ALPHA), 1, 11);
             Registrations.register(registry.of(ALPHA), 5, 55);
 

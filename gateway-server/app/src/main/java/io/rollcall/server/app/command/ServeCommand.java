@@ -1,6 +1,7 @@
 package io.rollcall.server.app.command;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.rollcall.process.ClassCache;
 import io.rollcall.server.api.health.StartupChecks;
 import io.rollcall.server.app.Gateway;
 import io.rollcall.server.app.dev.DevGateway;
@@ -187,11 +188,13 @@ final class ServeCommand extends Subcommand {
         gateway.consolePasswordFile()
                 .ifPresent(file -> out().println("Console sign-in: user admin, password in " + file));
         out().println(readyLine(gateway));
+        ClassCache.markLoaded("gateway");
     }
 
     private void announce(DevGateway dev, Gateway gateway, GatewayConfig config) throws IOException {
         dev.writeAdminFile(gateway, config);
         out().println(dev.instructions(gateway, config) + readyLineWithoutEnrollment(gateway));
+        ClassCache.markLoaded("gateway");
     }
 
     /**

@@ -4,17 +4,15 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.javalin.http.Context;
 import io.javalin.http.HttpResponseException;
 import io.javalin.http.HttpStatus;
+import io.rollcall.admin.ApiError;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The body of a JSON error response.
- *
- * @param error a stable reason, which is usually the name of the HTTP status, such as {@code not_found}
- * @param message a human-readable explanation
- */
-public record Problem(String error, String message) {
+/** Sends errors as JSON. An error's reason is the name of its HTTP status, such as {@code not_found}. */
+public final class Problem {
     private static final ObjectMapper JSON = new ObjectMapper();
+
+    private Problem() {}
 
     /**
      * Returns whether the request is for an API path. Errors on such paths are returned as JSON rather than as an HTML
@@ -40,7 +38,7 @@ public record Problem(String error, String message) {
         ctx.status(status).json(of(status, message));
     }
 
-    private static Problem of(HttpStatus status, String message) {
-        return new Problem(status.name().toLowerCase(Locale.ROOT), message);
+    private static ApiError of(HttpStatus status, String message) {
+        return new ApiError(status.name().toLowerCase(Locale.ROOT), message);
     }
 }

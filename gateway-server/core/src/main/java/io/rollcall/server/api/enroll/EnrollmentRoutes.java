@@ -6,6 +6,7 @@ import io.javalin.http.Context;
 import io.javalin.http.Header;
 import io.javalin.http.HttpResponseException;
 import io.javalin.http.HttpStatus;
+import io.rollcall.admin.ApiError;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.access.https.Problem;
 import io.rollcall.server.access.https.SecurityHeaders;
@@ -69,6 +70,6 @@ record EnrollmentRoutes(Enroller enroller, PublicEndpoint endpoint) {
             ctx.header(Header.RETRY_AFTER, "1");
         }
         ctx.status(refusal.reason().status())
-                .json(new Problem(refusal.reason().code(), String.valueOf(refusal.getMessage())));
+                .json(new ApiError(refusal.reason().code(), String.valueOf(refusal.getMessage())));
     }
 }

@@ -1,7 +1,5 @@
 package io.rollcall.server.registry.advice;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonProperty;
 import com.google.common.base.Joiner;
 import com.google.common.collect.Iterables;
 import io.rollcall.server.registry.health.ClusterHealth;
@@ -32,7 +30,7 @@ public record Issue(
         String consequence,
         String remedy,
         String lastResort,
-        @JsonIgnore List<Integer> affected,
+        List<Integer> affected,
         String message) {
 
     private static final int MAX_NODES = 3;
@@ -43,7 +41,6 @@ public record Issue(
     }
 
     /** Returns the IDs of the first few affected nodes. */
-    @JsonProperty
     public List<Integer> nodes() {
         return affected.stream().limit(MAX_NODES).toList();
     }

@@ -1,0 +1,50 @@
+package io.rollcall.cli.connection;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.rollcall.cli.output.AdminException;
+import io.rollcall.cli.output.Json;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An object of the administration API. Commands read its record, but {@code --json} prints the JSON that the gateway has
+ * sent, which may have further fields. Not thread-safe.
+ */
+public final class Reply<T> {
+    private final Object source;
+    private final Class<T> type;
+    private @Nullable T value;
+
+    /** @param source a JSON tree, or a record that a command has built from the node port's replies */
+    public Reply(Object source, Class<T> type) {
+        this.source = source;
+        this.type = type;
+    }
+
+    public T value() {
+        if (value == null) {
+            try {
+                value = type.isInstance(source) ? type.cast(source) : Json.bind(source, type);
+            } catch (IllegalArgumentException e) {
+                throw AdminException.wrongServer("the response is not a valid " + type.getSimpleName()
+                        + " of the administration API: " + e.getMessage());
+            }
+        }
+        return value;
+    }
+
+    @JsonValue
+    Object json() {
+        return source;
+    }
+
+    /** Returns the items of a list in the response. Throws if the response has no such field. */
+    public <I> List<Reply<I>> items(String field, Class<I> itemType) {
+        return ((JsonNode) source)
+                .required(field)
+                .valueStream()
+                .map(item -> new Reply<>(item, itemType))
+                .toList();
+    }
+}

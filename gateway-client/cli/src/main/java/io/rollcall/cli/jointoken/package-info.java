@@ -1,0 +1,5 @@
+/** {@code rollcall join-token}. */
+@NullMarked
+package io.rollcall.cli.jointoken;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** {@code rollcall node}. */
+@NullMarked
+package io.rollcall.cli.node;
+
+import org.jspecify.annotations.NullMarked;

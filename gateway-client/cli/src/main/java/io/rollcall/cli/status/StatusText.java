@@ -1,0 +1,187 @@
+package io.rollcall.cli.status;
+
+import io.rollcall.admin.ClusterTypes.Cluster;
+import io.rollcall.admin.ClusterTypes.Issue;
+import io.rollcall.admin.ClusterTypes.Status;
+import io.rollcall.admin.EventTypes.EventList;
+import io.rollcall.admin.EventTypes.Incident;
+import io.rollcall.admin.EventTypes.IncidentList;
+import io.rollcall.admin.NamespaceTypes.NamespaceList;
+import io.rollcall.admin.NamespaceTypes.NamespaceSummary;
+import io.rollcall.admin.NodeTypes.Node;
+import io.rollcall.cli.cluster.ClusterText;
+import io.rollcall.cli.node.NodeTable;
+import io.rollcall.cli.output.Formats;
+import io.rollcall.cli.output.Output;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+
+/** Prints the text of {@code rollcall status}. */
+record StatusText(Output output) {
+
+    private static final int MAX_NODES = 50;
+    private static final DateTimeFormatter CLOCK_TIME =
+            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    /** @param damaged the names of the damaged namespaces, which are listed first */
+    void printAll(NamespaceList all, List<String> damaged) {
+        for (Issue issue : all.gatewayIssues()) {
+            printIssue(issue);
+            output.line("");
+        }
+        List<List<String>> listed = new ArrayList<>();
+        damaged.forEach(name -> listed.add(List.of(name, "unknown", "-", "-", "-", "-", "-")));
+        all.namespaces().stream().filter(it -> needsRow(it.cluster())).forEach(it -> listed.add(row(it)));
+        int emptyCount = damaged.size() + all.namespaces().size() - listed.size();
+        if (!listed.isEmpty() || emptyCount == 0) {
+            output.table(List.of("NAMESPACE", "HEALTH", "READY", "SOFTWARE", "LEADER", "SINCE", "ISSUE"), listed);
+        }
+        if (emptyCount > 0) {
+            output.line(
+                    emptyCount + (listed.isEmpty() ? "" : " more") + (emptyCount == 1 ? " cluster is" : " clusters are")
+                            + " empty; 'rollcall namespace list' shows all names.");
+        }
+        output.note(
+                "For the reasons and the next step, run 'rollcall status NAMESPACE'. For faults that are over, run 'rollcall status --since 24h'.");
+    }
+
+    /** An empty cluster is only counted, unless its row would show an issue or a mute. */
+    private static boolean needsRow(Cluster cluster) {
+        return !cluster.health().equals("empty") || !cluster.issues().isEmpty() || cluster.mute() != null;
+    }
+
+    private static List<String> row(NamespaceSummary namespace) {
+        Cluster cluster = namespace.cluster();
+        List<Issue> issues = cluster.issues();
+        StringJoiner summary = new StringJoiner("; ").setEmptyValue("-");
+        if (cluster.mute() != null) {
+            summary.add(ClusterText.mute(cluster.mute()));
+        } else if (namespace.throwaway()) {
+            summary.add("throwaway");
+        }
+        if (!issues.isEmpty()) {
+            summary.add(issues.get(0).summary() + (issues.size() > 1 ? " (and " + (issues.size() - 1) + " more)" : ""));
+        }
+        return List.of(
+                namespace.name(),
+                cluster.health(),
+                ClusterText.readyCount(cluster),
+                cluster.software().isEmpty() ? "-" : cluster.software(),
+                ClusterText.leaderId(cluster),
+                Formats.ago(issues.isEmpty() ? null : issues.get(0).since()),
+                summary.toString());
+    }
+
+    void printOne(Status status, List<Node> rows, boolean isAdministrator) {
+        Cluster cluster = status.cluster();
+        output.line(
+                status.namespace() + (cluster.software().isEmpty() ? "" : " (" + cluster.software() + ")") + ": ",
+                cluster.health(),
+                ", " + ClusterText.readyCount(cluster) + " ready" + describeRun(cluster));
+        if (cluster.mute() != null) {
+            output.line(ClusterText.mute(cluster.mute()));
+        }
+        output.line((cluster.leader() == null ? "no leader" : "leader: node " + ClusterText.leaderId(cluster))
+                + ", term " + cluster.term() + "; epoch " + cluster.epoch() + ", bootstrap " + cluster.bootstrap()
+                + ", bootstrap policy " + cluster.bootstrapPolicy());
+        for (Issue issue : cluster.issues()) {
+            output.line("");
+            printIssue(issue);
+        }
+        List<Node> nodes = rows.stream()
+                .filter(node -> node.address() != null)
+                .sorted(Comparator.comparing(node -> node.since() == null))
+                .toList();
+        if (!nodes.isEmpty()) {
+            output.line("");
+            NodeTable.print(output, nodes.stream().limit(MAX_NODES).toList(), isAdministrator, true);
+        }
+        if (nodes.size() > MAX_NODES) {
+            output.line("and " + (nodes.size() - MAX_NODES) + " more, which 'rollcall node list' shows");
+        }
+    }
+
+    private static String describeRun(Cluster cluster) {
+        if (cluster.run() == null) {
+            return "";
+        }
+        return (cluster.health().equals("empty") ? "; the last run was " : " in run ") + cluster.run();
+    }
+
+    void printIncidents(IncidentList list, Instant from) {
+        List<Incident> incidents = list.incidents();
+        if (incidents.isEmpty()) {
+            output.line("No incidents.");
+        } else {
+            output.table(
+                    List.of("NAMESPACE", "HEALTH", "FROM (UTC)", "TO (UTC)", "CAUSE"),
+                    incidents.stream().map(StatusText::incidentRow).toList());
+        }
+        if (incidents.stream().anyMatch(incident -> incident.health().equals("down"))) {
+            output.note("If a cluster was degraded for less than a minute before or after it was down, that time is"
+                    + " listed as down too.");
+        }
+        if (!incidents.isEmpty()) {
+            output.note("For the events around an incident, run 'rollcall status NAMESPACE --events'.");
+        }
+        printStartOfRecord(list.recordedSince(), from);
+    }
+
+    /** Prints a note if the gateway has not kept, or has not searched, all records back to {@code from}. */
+    void printStartOfRecord(@Nullable Instant start, Instant from) {
+        if (start != null && start.isAfter(from)) {
+            output.note("The record is complete only from " + CLOCK_TIME.format(start) + " UTC on.");
+        }
+    }
+
+    private static List<String> incidentRow(Incident incident) {
+        return List.of(
+                Objects.requireNonNullElse(incident.namespace(), "(all)"),
+                incident.health(),
+                CLOCK_TIME.format(incident.start()),
+                incident.end() == null ? "now" : CLOCK_TIME.format(incident.end()),
+                incident.summary()
+                        + Formats.quotation("; node " + incident.nodeId() + " reports ", incident.message())
+                        + (incident.muteReason() == null ? "" : " (muted: " + incident.muteReason() + ")"));
+    }
+
+    /** Prints the oldest event first, so that each run's events follow its start. */
+    void printEvents(EventList list) {
+        List<List<String>> rows = new ArrayList<>();
+        list.events()
+                .forEach(event ->
+                        rows.add(List.of(CLOCK_TIME.format(event.time()), String.join("; ", event.descriptions()))));
+        Collections.reverse(rows);
+        if (rows.isEmpty()) {
+            output.line("No events.");
+        } else {
+            output.table(List.of("TIME (UTC)", "EVENT"), rows);
+        }
+    }
+
+    private void printIssue(Issue issue) {
+        output.line("", issue.severity(), ": " + issue.summary() + ", " + Formats.ago(issue.since()));
+        issue.nodes().stream()
+                .findFirst()
+                .ifPresent(node ->
+                        printDetail("message", Formats.quotation("node " + node + " reports ", issue.message())));
+        printDetail("effect", issue.consequence());
+        printDetail("next step", issue.remedy());
+        printDetail("last resort", issue.lastResort());
+    }
+
+    private void printDetail(String label, String text) {
+        if (!text.isEmpty()) {
+            output.line("  %-13s%s".formatted(label + ":", text));
+        }
+    }
+}

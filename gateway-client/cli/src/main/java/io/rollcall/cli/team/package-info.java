@@ -1,0 +1,5 @@
+/** {@code rollcall team}. */
+@NullMarked
+package io.rollcall.cli.team;
+
+import org.jspecify.annotations.NullMarked;

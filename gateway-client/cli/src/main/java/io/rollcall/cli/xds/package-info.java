@@ -1,0 +1,5 @@
+/** {@code rollcall xds}. */
+@NullMarked
+package io.rollcall.cli.xds;
+
+import org.jspecify.annotations.NullMarked;
