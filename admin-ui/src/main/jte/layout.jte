@@ -26,7 +26,7 @@
         <script type="module" src="${layout.assets().path("fleet.js")}"></script>
     @endif
 </head>
-<body>
+<body data-reloads-on-back="${layout.isReloadable() && !layout.live() ? "true" : null}">
 <a class="skip" href="#content">Skip to content</a>
 <header class="side">
     <a class="brand" href="/" aria-label="Rollcall, overview"><svg class="mark" viewBox="0 0 16 16" aria-hidden="true"><path d="M8 1l6 3.5v7L8 15l-6-3.5v-7z"/></svg><span>Rollcall</span></a>

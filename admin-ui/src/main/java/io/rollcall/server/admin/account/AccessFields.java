@@ -9,8 +9,12 @@ import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.web.Parameters;
+import io.rollcall.server.tenant.team.Team;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -19,8 +23,9 @@ import java.util.stream.IntStream;
  *
  * @param rows the form's rows, each of which selects one role and where it applies. There are as many rows as roles, so
  *     that a user can be given each role in different namespaces.
+ * @param shown the {@linkplain Choices#incarnations incarnations} that the form showed for the selected names
  */
-public record AccessFields(List<Row> rows) {
+public record AccessFields(List<Row> rows, List<String> shown) {
 
     public static final String ALL = "all";
 
@@ -50,12 +55,22 @@ public record AccessFields(List<Row> rows) {
         }
     }
 
-    /** The names of the existing teams and namespaces that the form offers, in alphabetical order. */
-    public record Choices(List<String> teams, List<String> namespaces) {
+    /**
+     * The names of the existing teams and namespaces that the form offers, in alphabetical order.
+     *
+     * @param incarnations for each key such as {@code team/ml} or {@code namespace/alpha}, that key followed by a colon
+     *     and an ID that a later one of the same name does not have
+     */
+    public record Choices(List<String> teams, List<String> namespaces, Map<String, String> incarnations) {
         static Choices of(AdminFacade gateway) {
-            return new Choices(
-                    gateway.teamNames(),
-                    gateway.summaries().stream().map(NamespaceSummary::name).toList());
+            List<String> namespaces =
+                    gateway.summaries().stream().map(NamespaceSummary::name).toList();
+            Map<String, String> ids = new HashMap<>();
+            namespaces.forEach(
+                    name -> gateway.record(name).ifPresent(record -> ids.put("namespace/" + name, record.id())));
+            gateway.teams().forEach(team -> ids.put("team/" + team.name(), team.id()));
+            ids.replaceAll((key, id) -> key + ":" + id);
+            return new Choices(gateway.teams().stream().map(Team::name).toList(), namespaces, ids);
         }
     }
 
@@ -78,18 +93,20 @@ public record AccessFields(List<Row> rows) {
         while (rows.size() < Role.values().length) {
             rows.add(new Row(Role.VIEWER.label(), false, List.of(), List.of()));
         }
-        return new AccessFields(List.copyOf(rows));
+        return new AccessFields(List.copyOf(rows), List.of());
     }
 
     static AccessFields from(Context ctx) {
-        return new AccessFields(IntStream.range(0, Role.values().length)
-                .mapToObj(AccessFields::suffix)
-                .map(suffix -> new Row(
-                        Parameters.formValue(ctx, "role" + suffix),
-                        Parameters.formValue(ctx, "scope" + suffix).equals(ALL),
-                        ctx.formParams("teams" + suffix),
-                        ctx.formParams("namespaces" + suffix)))
-                .toList());
+        return new AccessFields(
+                IntStream.range(0, Role.values().length)
+                        .mapToObj(AccessFields::suffix)
+                        .map(suffix -> new Row(
+                                Parameters.formValue(ctx, "role" + suffix),
+                                Parameters.formValue(ctx, "scope" + suffix).equals(ALL),
+                                ctx.formParams("teams" + suffix),
+                                ctx.formParams("namespaces" + suffix)))
+                        .toList(),
+                ctx.formParams("shown"));
     }
 
     /**
@@ -102,6 +119,13 @@ public record AccessFields(List<Row> rows) {
 
     /** @throws IllegalArgumentException if the fields are invalid; the message is suitable for display to the user */
     RoleBindings toAccess(AdminFacade gateway) {
+        Set<String> current = Set.copyOf(Choices.of(gateway).incarnations().values());
+        for (String incarnation : shown) {
+            checkArgument(
+                    current.contains(incarnation),
+                    "The %s was deleted after you opened this form. Check your selection, and submit it again.",
+                    incarnation.replaceFirst(":.*", "").replace('/', ' '));
+        }
         return rows.stream()
                 .filter(row -> !row.isEmpty())
                 .map(row -> row.toAccess(gateway))

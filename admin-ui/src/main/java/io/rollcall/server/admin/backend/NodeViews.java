@@ -12,6 +12,7 @@ import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.BootstrapPolicy;
+import io.rollcall.server.registry.Departure;
 import io.rollcall.server.registry.LeaderClaims;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
@@ -36,7 +37,14 @@ public record NodeViews(
 
     public NodeView of(NamespaceName namespace, NamespaceState state, Node node) {
         Instant now = clock.instant();
-        Instant lastSeen = leases.lastSeen(namespace, node, now);
+        Instant renewal = leases.lastSeen(namespace, node, now);
+        // A restart renews the lease of a suspected node. Its departure still has the time at which it fell silent.
+        Instant lastSeen = state.endedSessions()
+                .departureOf(node.id())
+                .filter(departure -> !node.isLive() && departure.kind() == Departure.Kind.SILENT)
+                .map(Departure::since)
+                .filter(since -> since.isBefore(renewal) && since.isAfter(node.joinedAt()))
+                .orElse(renewal);
         Session bootstrapNode = state.bootstrap().bootstrapNode();
         return new NodeView(
                 node,

@@ -52,6 +52,14 @@ public final class Machines {
             return nodes.stream().map(node -> node.cluster().name()).distinct().toList();
         }
 
+        private boolean isExactly(String text) {
+            return name.equals(text)
+                    || nodes.stream()
+                            .map(node -> lowerCase(node.address()))
+                            .anyMatch(address -> !address.isEmpty()
+                                    && (address.equals(text) || host(address).equals(text)));
+        }
+
         private boolean matches(String text) {
             return name.contains(text)
                     || nodes.stream().anyMatch(node -> lowerCase(node.address()).contains(text));
@@ -69,7 +77,7 @@ public final class Machines {
 
     /**
      * Returns the machines whose name, or one of whose addresses, contains the text, ignoring case. Machines with
-     * exactly that name come first. The rest are ordered by their worst node, and then by name.
+     * exactly that name or address come first. The rest are ordered by their worst node, and then by name.
      */
     public static List<Machine> matching(AdminFacade facade, String text) {
         String wanted = lowerCase(text);
@@ -78,8 +86,7 @@ public final class Machines {
         return groups.entrySet().stream()
                 .map(group -> machine(facade, group.getKey().name(), group.getValue()))
                 .filter(machine -> machine.matches(wanted))
-                .sorted(Comparator.comparing(
-                                (Machine machine) -> !machine.name().equals(wanted))
+                .sorted(Comparator.comparing((Machine machine) -> !machine.isExactly(wanted))
                         .thenComparing(machine -> machine.nodes().get(0).health(), NodeOrder.WORST_FIRST)
                         .thenComparing(Machine::name, NaturalOrder::compare)
                         .thenComparing(machine -> machine.nodes().get(0), NODE_ORDER))

@@ -105,7 +105,9 @@ public record NodeModel(
         NodeView node = details.node();
         String heartbeatAge = Formats.age(node.heartbeatAge());
         String timeout = Durations.describe(details.nodeTimeout());
-        if (!node.hasHeartbeatSince(gateway.startedAt())) {
+        boolean hasFailedSinceStart =
+                node.status() == NodeStatus.FAILED && node.entry().statusSince().isAfter(gateway.startedAt());
+        if (!node.hasHeartbeatSince(gateway.startedAt()) && !hasFailedSinceStart) {
             return "No heartbeat since the gateway started " + Durations.ago(gateway.startedAt(), now)
                     + (node.status() == NodeStatus.FAILED
                             ? ". The node had already failed when the gateway started."

@@ -118,11 +118,10 @@ public final class AdminFacade {
                 .map(found -> RoleBindings.inTeam(found, role));
     }
 
-    /** Returns the sorted names of the teams that {@link #teamRoles} accepts. */
-    public List<String> teamNames() {
+    /** Returns the teams that {@link #teamRoles} accepts, sorted by name. */
+    public List<Team> teams() {
         return backend.tenants().teams().all().stream()
                 .filter(team -> access.allowsInTeam(Role.VIEWER, team.id()))
-                .map(Team::name)
                 .toList();
     }
 

@@ -8,6 +8,7 @@ import java.time.Duration;
  * @param active the key of the navigation entry to highlight for this page
  * @param events the path of the event stream that triggers refreshes, or empty for a static page
  * @param eventInterval the longest time between two events of a working stream
+ * @param isReloadable whether the page is the response to a GET request
  */
 public record PageLayout(
         Assets assets,
@@ -17,7 +18,8 @@ public record PageLayout(
         String csrf,
         String events,
         Duration eventInterval,
-        String version) {
+        String version,
+        boolean isReloadable) {
 
     /** Returns whether the page refreshes automatically. */
     public boolean live() {

@@ -208,6 +208,7 @@ public final class Pages {
                 user.csrf(),
                 events,
                 eventInterval,
-                Viewer.of(ctx).facade().gateway().version());
+                Viewer.of(ctx).facade().gateway().version(),
+                ctx.method().equals(HandlerType.GET));
     }
 }

@@ -25,16 +25,19 @@
     timer = setTimeout(finish, GIVE_UP_MS);
   });
 
-  // A hidden field may mirror a visible one, and lags behind it until the page has been refreshed.
+  // A hidden field may mirror a visible one, and lags behind it until the page has been refreshed. A checkbox for a team
+  // or namespace also says which one of that name it has shown.
   document.addEventListener('formdata', ({ target, formData }) => {
     for (const field of target.elements) {
       if (field.dataset.mirrors) formData.set(field.name, document.getElementById(field.dataset.mirrors).value);
+      if (field.checked && field.dataset.shown) formData.append('shown', field.dataset.shown);
     }
   });
 
-  // Back may restore the page as it was before the submission, with an outdated state and a used form ID.
+  // Back may restore the page as it was before the submission, with an outdated state and a used form ID. A page
+  // without live updates is outdated even without a submission.
   addEventListener('pageshow', (event) => {
-    if (!event.persisted || !wasSubmitted) return;
+    if (!event.persisted || !(wasSubmitted || 'reloadsOnBack' in document.body.dataset)) return;
     finish();
     location.replace(location.pathname + location.search);
   });

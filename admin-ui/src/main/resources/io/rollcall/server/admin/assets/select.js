@@ -2,12 +2,16 @@
 // is deselected, so that an action never applies to a row that the user cannot see.
 //
 // On Back, browsers restore checkboxes by their position, which may by then belong to other nodes. The checkboxes
-// therefore opt out of that, and the history entry holds the selected IDs.
+// therefore opt out of that, and the history entry holds the selection. Its keys tell a node from a later one with its ID.
 const boxes = () => [...document.querySelectorAll('input[form="selection"]')];
-let selected = new Set(history.state?.selected ?? boxes().filter((box) => box.checked).map((box) => box.value));
+let selected = new Set(history.state?.selected ?? boxes().filter((box) => box.checked).map((box) => box.dataset.key));
 
 function update() {
-  selected = new Set(boxes().filter((box) => box.checked).map((box) => box.value));
+  selected = new Set(boxes().filter((box) => box.checked).map((box) => box.dataset.key));
+  // Browsers limit how often the history may change, so write only a real change.
+  if (String(history.state?.selected ?? []) !== String([...selected])) {
+    history.replaceState({ ...history.state, selected: [...selected] }, '');
+  }
   const all = document.getElementById('select-all');
   if (!all) return;
   all.checked = selected.size === boxes().length;
@@ -16,7 +20,7 @@ function update() {
 }
 
 function restore() {
-  for (const box of boxes()) box.checked = selected.has(box.value);
+  for (const box of boxes()) box.checked = selected.has(box.dataset.key);
   update();
 }
 
@@ -24,9 +28,7 @@ document.addEventListener('change', ({ target }) => {
   if (target.id === 'select-all') {
     for (const box of boxes()) box.checked = target.checked;
   }
-  if (target.type !== 'checkbox') return;
-  update();
-  history.replaceState({ ...history.state, selected: [...selected] }, '');
+  if (target.type === 'checkbox') update();
 });
 document.body.addEventListener('htmx:oobAfterSwap', restore);
 restore();

@@ -3,6 +3,7 @@ package io.rollcall.cli.status;
 import io.rollcall.admin.ClusterTypes.Cluster;
 import io.rollcall.admin.ClusterTypes.Issue;
 import io.rollcall.admin.ClusterTypes.Status;
+import io.rollcall.admin.EventTypes.Event;
 import io.rollcall.admin.EventTypes.EventList;
 import io.rollcall.admin.EventTypes.Incident;
 import io.rollcall.admin.EventTypes.IncidentList;
@@ -154,12 +155,16 @@ record StatusText(Output output) {
                         + (incident.muteReason() == null ? "" : " (muted: " + incident.muteReason() + ")"));
     }
 
+    private static String describe(Event event) {
+        boolean isFailedAction =
+                event.reason().equals("FAILED") && !event.message().isEmpty();
+        return String.join("; ", event.descriptions()) + (isFailedAction ? " (" + event.message() + ")" : "");
+    }
+
     /** Prints the oldest event first, so that each run's events follow its start. */
     void printEvents(EventList list) {
         List<List<String>> rows = new ArrayList<>();
-        list.events()
-                .forEach(event ->
-                        rows.add(List.of(CLOCK_TIME.format(event.time()), String.join("; ", event.descriptions()))));
+        list.events().forEach(event -> rows.add(List.of(CLOCK_TIME.format(event.time()), describe(event))));
         Collections.reverse(rows);
         if (rows.isEmpty()) {
             output.line("No events.");

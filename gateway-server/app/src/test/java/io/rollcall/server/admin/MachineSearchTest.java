@@ -48,6 +48,16 @@ class MachineSearchTest extends GatewayConsoleTest {
     }
 
     @Test
+    void aSearch_listsTheExactAddressFirst() throws IOException {
+        enroll("orders", "node/1");
+        enroll("other", "node/10");
+        fixture.join("orders", TestNode.node(1));
+        fixture.join("other", TestNode.failed(10));
+
+        assertThat(found(fixture.signedIn(), "?q=10.0.0.1")).containsExactly("host-1: orders/1", "host-10: other/10");
+    }
+
+    @Test
     void i1_twoTeamsThatReportTheSameName_haveSeparateMachines_andSeeOnlyTheirOwn() throws IOException {
         TeamSetup setup = new TeamSetup(fixture);
         setup.createTeam("ml");

@@ -130,7 +130,7 @@ public record TestEnrollment(GatewayFixture fixture) {
         return put(new EnrolledIdentity(
                 token.namespace(),
                 identity,
-                "%043x".formatted(name.hashCode()),
+                "%043x".formatted((name + token.id()).hashCode()),
                 token.id(),
                 token.createdBy(),
                 null,

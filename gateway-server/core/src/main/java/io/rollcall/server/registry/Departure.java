@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * and after a restart of the gateway.
  *
  * @param since the wall-clock time at which the node stopped serving. If the node keeps crashing and restarting, this
- *     is the time of the first crash.
+ *     is the time of the first crash. A node that was ready again and then fell silent has the time of that silence.
  * @param endedAt the wall-clock time at which the session ended
  * @param hasDisk whether the node was a member of a cluster that keeps its state on disk
  * @param failure the message with which the node reported its failure, or an empty string unless the kind is
@@ -75,7 +75,9 @@ public record Departure(
                     ? new Departure(Kind.RETIRED, bootstrap.epoch(), now, now, false, "", Software.UNKNOWN, "", null)
                     : previous.filter(it -> it.kind == Kind.RETIRED).orElse(null);
         }
+        boolean isNewSilence = kind == Kind.SILENT && !node.role().isJoining() && node.status() != NodeStatus.ACTIVE;
         boolean isRepeatedCrash = kind.isCrash()
+                && !isNewSilence
                 && previous.filter(it -> it.isFailureBefore(node)).isPresent()
                 && node.joinedAt().plus(Lapses.MIN_STABLE_RUN).isAfter(now);
         Instant since = isServing ? now : node.statusSince();

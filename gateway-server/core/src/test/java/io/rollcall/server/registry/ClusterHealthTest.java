@@ -633,6 +633,21 @@ class ClusterHealthTest extends HealthHistory {
                 .satisfies(issue -> assertThat(issue.since()).isAfterOrEqualTo(lastHeartbeat));
     }
 
+    @Test
+    void aNodeThatFallsSilentAgain_isNotReadySinceThatSilence() {
+        alpha.register(2, 21);
+        alpha.expire(2);
+        alpha.now = alpha.now.plusSeconds(10);
+        alpha.register(2, 22);
+        alpha.now = alpha.now.plusSeconds(120);
+        Instant silence = alpha.now;
+        alpha.suspect(2);
+        alpha.now = alpha.now.plusSeconds(20);
+        alpha.expire(2);
+
+        assertThat(health().node(2).orElseThrow().since()).isEqualTo(silence);
+    }
+
     private List<Issue> issues() {
         return issues(BootstrapPolicy.ONCE, alpha.now, alpha.now);
     }

@@ -242,6 +242,57 @@ class FormsIT extends ChromiumIT {
     }
 
     @Test
+    void aRoleForm_grantsNothingInALaterNamespaceOfTheSameName() throws Exception {
+        openOverASlowLink();
+        TestEnrollment enrollment = new TestEnrollment(fixture);
+        enrollment.create("shop");
+        page.navigate(url("/accounts"));
+        openAllSections();
+        page.fill("[name=user]", "vera");
+        page.check("[name=namespaces][value=shop]");
+        fixture.submit("/namespaces/shop/delete", Map.of("confirm", "shop", "reason", "a test"));
+        await().ignoreExceptions().untilAsserted(() -> enrollment.create("shop"));
+
+        page.locator("[name=user]").press("Enter");
+
+        assertThat(page.locator(".refusal")).containsText("The namespace shop was deleted after you opened");
+        submitHere("Add");
+        assertThat(page.getByTestId("secret")).isVisible();
+    }
+
+    /** Playwright turns the back/forward cache off, so the test sends that cache's event itself. */
+    @Test
+    void aPageWithoutLiveUpdates_isLoadedAgain_whenBackRestoresIt() throws Exception {
+        openOverASlowLink();
+        page.navigate(url("/api-tokens"));
+        fixture.createToken("from-another-tab", "viewer", "alpha");
+
+        page.evaluate("dispatchEvent(new PageTransitionEvent('pageshow', {persisted: true}))");
+
+        assertThat(page.locator("main")).containsText("from-another-tab");
+    }
+
+    @Test
+    void afterBack_aLaterNodeWithTheSameId_isNotSelected() throws Exception {
+        TestEnrollment enrollment = new TestEnrollment(fixture);
+        enrollment.create("shop");
+        var token = enrollment.addToken("shop", "usable000000", 5, Duration.ZERO);
+        enrollment.enroll(token, "node/4", Duration.ZERO);
+        enrollment.enroll(token, "node/5", Duration.ZERO);
+        openOverASlowLink();
+        page.navigate(url("/namespaces/shop"));
+        page.check("#select-all");
+        page.navigate(url("/events"));
+        fixture.submit("/namespaces/shop/remove-nodes", Map.of("node", "4", "reason", "a test"));
+        enrollment.enroll(enrollment.addToken("shop", "another00000", 1, Duration.ZERO), "node/4", Duration.ZERO);
+
+        page.goBack();
+
+        assertThat(page.locator("[name=node][value='4']")).isVisible();
+        assertThat(page.locator("[name=node]:checked")).hasValue("5");
+    }
+
+    @Test
     void aViewer_getsNoFormThatItCannotSubmit() throws Exception {
         new TestEnrollment(fixture).create("shop");
         fixture.register("shop", 3, SampleNodes.nodes(1, 3, 0));

@@ -158,7 +158,7 @@ public final class Leases implements RegistryListener {
         if (lease != null && lease.session().equals(node.session())) {
             Instant renewal = now.minusNanos(lease.heartbeatAge(ticker.read()));
             // Heartbeats are not stored (D1), so after a restart or a failover, every lease dates from that moment.
-            return node.isLive() ? renewal : Comparators.min(renewal, node.statusSince());
+            return node.status() == NodeStatus.ACTIVE ? renewal : Comparators.min(renewal, node.statusSince());
         }
         Optional<Duration> remoteAge = owned == null ? remoteAges.heartbeatAge(namespace, node.id()) : Optional.empty();
         if (remoteAge.isPresent() && node.isLive()) {

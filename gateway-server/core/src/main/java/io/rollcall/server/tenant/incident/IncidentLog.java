@@ -62,7 +62,7 @@ public record IncidentLog(
             Incident explained =
                     isCompleted || seen.cause().isLoopOf(ongoing.cause()) ? ongoing.with(seen.cause()) : ongoing;
             return withoutLast().plus(explained.including(seen));
-        } else if (seen.down() && isBrief(ongoing.start(), now)) {
+        } else if (seen.down() && isBrief(ongoing.start(), now) && !hides(seen.cause(), ongoing.cause())) {
             return withoutLast().resumeOrAdd(seen.startingAt(ongoing.start()));
         }
         return withoutLast().plus(ongoing.endingAt(now)).plus(seen);
@@ -91,6 +91,11 @@ public record IncidentLog(
                 .filter(last -> last.muteReason() == null || seen.muteReason() != null)
                 .map(last -> withoutLast().plus(last.resumed().including(seen)))
                 .orElseGet(() -> plus(seen));
+    }
+
+    /** Returns whether replacing the earlier cause would lose a node's own explanation of another fault. */
+    private static boolean hides(Incident.Cause later, Incident.Cause earlier) {
+        return earlier.quotation() != null && !later.mayRepeat(earlier);
     }
 
     private static boolean isBrief(Instant from, Instant until) {

@@ -74,6 +74,15 @@ class IncidentLogTest {
     }
 
     @Test
+    void anOutage_doesNotSwallowTheExplanationOfAnotherFault() {
+        List.of("0 degraded a1q", "17 down b2", "90 ok").forEach(this::observe);
+
+        assertThat(log.incidents())
+                .map(IncidentLogTest::describe)
+                .containsExactly("degraded 0-17 a1q", "down 17-90 b2");
+    }
+
+    @Test
     void anObservation_findsTheWorstCause_behindAnEarlierOne() {
         Instant now = Instant.ofEpochSecond(100_000);
         List<Integer> many = IntStream.range(2, 102).boxed().toList();
