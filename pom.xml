@@ -757,6 +757,17 @@
           </configuration>
         </plugin>
         <plugin>
+          <!-- Adds a module descriptor to a client's jar. With only an automatic name, the JVM would not resolve the
+               libraries that have descriptors, such as SLF4J. -->
+          <groupId>org.moditect</groupId>
+          <artifactId>moditect-maven-plugin</artifactId>
+          <version>1.2.2.Final</version>
+          <configuration>
+            <overwriteExistingFiles>true</overwriteExistingFiles>
+            <jvmVersion>9</jvmVersion>
+          </configuration>
+        </plugin>
+        <plugin>
           <artifactId>maven-install-plugin</artifactId>
           <version>3.1.4</version>
         </plugin>
@@ -950,6 +961,18 @@
                 <execution>
                   <goals>
                     <goal>shade</goal>
+                  </goals>
+                </execution>
+              </executions>
+            </plugin>
+            <plugin>
+              <groupId>org.moditect</groupId>
+              <artifactId>moditect-maven-plugin</artifactId>
+              <executions>
+                <execution>
+                  <phase>package</phase>
+                  <goals>
+                    <goal>add-module-info</goal>
                   </goals>
                 </execution>
               </executions>

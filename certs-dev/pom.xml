@@ -13,6 +13,10 @@
   <dependencies>
     <dependency>
       <groupId>io.rollcall</groupId>
+      <artifactId>rollcall-common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.rollcall</groupId>
       <artifactId>rollcall-issuer</artifactId>
     </dependency>
     <dependency>

@@ -42,6 +42,7 @@
       <id>distribution</id>
       <modules>
         <module>distribution</module>
+        <module>junit</module>
       </modules>
     </profile>
   </profiles>

@@ -63,6 +63,11 @@
       </dependency>
       <dependency>
         <groupId>io.rollcall</groupId>
+        <artifactId>rollcall-junit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rollcall</groupId>
         <artifactId>rollcall-client-xds</artifactId>
         <version>${project.version}</version>
       </dependency>

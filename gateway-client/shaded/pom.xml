@@ -97,6 +97,30 @@
           </transformers>
         </configuration>
       </plugin>
+      <plugin>
+        <groupId>org.moditect</groupId>
+        <artifactId>moditect-maven-plugin</artifactId>
+        <configuration>
+          <jdepsExtraArgs>
+            <arg>--ignore-missing-deps</arg>
+            <arg>--multi-release=17</arg>
+          </jdepsExtraArgs>
+          <module>
+            <moduleInfo>
+              <name>io.rollcall.client</name>
+              <requires>java.logging; java.naming; jdk.unsupported; org.slf4j; !*;</requires>
+              <!-- The adapters and the fake gateway use the internal and the relocated packages. -->
+              <exports>*;</exports>
+              <uses>
+                io.rollcall.shaded.io.grpc.LoadBalancerProvider;
+                io.rollcall.shaded.io.grpc.ManagedChannelProvider;
+                io.rollcall.shaded.io.grpc.NameResolverProvider;
+                io.rollcall.shaded.io.grpc.ServerProvider;
+              </uses>
+            </moduleInfo>
+          </module>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 </project>

@@ -67,7 +67,8 @@ class FaultTest(GatewayCase):
         connected = self.client(1, gateway.target)
         session = connected.register("10.0.0.1", 5000)
         issuer, work = self.files.certs / ".issuer" / self.namespace, self.directory
-        (work / "index.txt").touch()
+        # The gateway refuses a list that drops the generated one's entry.
+        (work / "index.txt").write_text("R\t491231000000Z\t200101000000Z\t01\tunknown\t/CN=revoked\n")
         (work / "ca.cnf").write_text(
             f"[ca]\ndefault_ca=own\n[own]\ndatabase={work}/index.txt\ndefault_md=sha256\ndefault_crl_days=1\n"
         )
@@ -75,9 +76,7 @@ class FaultTest(GatewayCase):
         ca += ["-cert", f"{issuer}/cert.pem", "-keyfile", f"{issuer}/key.pem"]
         for options in (["-revoke", str(self.certificate)], ["-gencrl", "-out", f"{work}/crl.pem"]):
             subprocess.run([*ca, *options], check=True, capture_output=True)
-        configuration = self.files.certs / "gateway.yaml"
-        bundle = f"    trust-bundle: {self.namespace}/ca.pem\n"
-        configuration.write_text(configuration.read_text().replace(bundle, f"{bundle}    crl: {work}/crl.pem\n"))
+        (work / "crl.pem").replace(self.files.certs / self.namespace / "crl.pem")
         gateway.reload()
         eventually(lambda: _is_refused(connected), "the gateway has loaded the revocation list")
         self.assert_fails(PERMANENT, f"refuses {self.certificate}", "revoked")

@@ -15,7 +15,7 @@ from rollcall import CredentialsError, GatewayClient, GatewayError, NodeCredenti
 from rollcall._internal.base.hosts import address, canonical
 from rollcall._internal.connection.connections import preference_order
 from rollcall._internal.credentials.certificate import certificates
-from rollcall._internal.credentials.credentials import Token
+from rollcall._internal.credentials.tokens import FileToken
 from rollcall.torchrun._rendezvous import await_local_address
 
 
@@ -151,7 +151,7 @@ class CredentialsTest(unittest.TestCase):
             pass
 
     def test_partly_written_token_file_keeps_the_previous_token(self):
-        token = Token(self.directory / "token.jwt")
+        token = FileToken(self.directory / "token.jwt")
         before = token.header()
         (self.directory / "token.jwt").write_text(before[1][7:40])
         self.assertEqual(before, token.header())

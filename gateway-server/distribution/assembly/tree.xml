@@ -13,6 +13,11 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>../../proto/src/main/proto/rollcall/v1/gateway.proto</source>
+      <outputDirectory>share/proto/rollcall/v1</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>../app/jvm.options</source>
       <outputDirectory>conf</outputDirectory>
       <fileMode>0644</fileMode>

@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any, Callable, List, Mapping, Optional, Sequence, Union
 
 from ._epoch_file import EpochFile
-from ._internal.base import arguments
+from ._internal.base import arguments, input_text
 from ._internal.base.description import NodeDescription
 from ._internal.base.hosts import canonical
 from ._internal.base.model import Health, Leadership, NodeList, Revision, Stats
@@ -25,6 +25,7 @@ from ._internal.connection.route import local_address
 from ._internal.credentials.credentials import NodeCredentials
 from ._internal.credentials.enrollment_state import EnrollmentState
 from ._internal.credentials.peer_files import PeerFiles
+from ._internal.credentials.tokens import SuppliedToken
 from ._internal.enrollment import environment
 from ._internal.enrollment.enrolled_directory import EnrolledDirectory
 from ._internal.enrollment.enrollment import repair
@@ -65,6 +66,14 @@ class GatewayClient:
     ``ROLLCALL_CREDENTIALS`` names. A join token alone is enough. The process then enrolls as an ephemeral node, which
     uses the token once, and keeps the credentials in a temporary directory until it exits.
 
+    If there are no ``targets`` and the credentials are not from an enrollment, the client reads the comma-separated
+    addresses in ``ROLLCALL_TARGET``.
+
+    ``token`` is a callable that returns a JWT, and replaces the token file unless the node is enrolled. The constructor
+    calls it once, and raises :class:`CredentialsError` if it fails. A background thread calls it again when half of the
+    token's remaining lifetime has passed, and at most every five seconds while the gateway refuses the token. After a
+    failure, the client keeps the previous token, and retries. The callable may block, but needs a timeout.
+
     Pass ``has_disk=True`` if the node will join with an epoch file. Such a member must keep its ID (E6). The
     constructor then refuses to enroll without a named directory, or with a join token for ephemeral nodes, and leaves
     the token unused. Otherwise, only :meth:`join` detects that mistake.
@@ -95,7 +104,10 @@ class GatewayClient:
         server_name: Optional[str] = None,
         timeout: float = _DEFAULT_CALL_TIMEOUT,
         has_disk: bool = False,
+        token: Optional[Callable[[], str]] = None,
     ) -> None:
+        if token is not None and not callable(token):
+            raise TypeError(f"token: expected a callable that returns a JWT, but got {type(token).__name__}")
         arguments.instance("has_disk", has_disk, bool)
         timeout = arguments.seconds("timeout", timeout, 0.1, 300)
         if server_name is not None:
@@ -115,12 +127,16 @@ class GatewayClient:
             repair(enrolled, addresses, timeout)
             if targets is None:
                 addresses = list(dict.fromkeys(EnrollmentState.read(enrolled.require_current()).targets))
+        if not addresses and enrolled is None:
+            listed = input_text.variable("ROLLCALL_TARGET")
+            addresses = list(dict.fromkeys(canonical(each.strip()) for each in listed.split(","))) if listed else []
         if not addresses:
             raise ValueError(
-                "no target address was given (expected: at least one host:port, an enrolled directory, or"
-                " ROLLCALL_JOIN_TOKEN)"
+                "no target address was given (expected: at least one host:port here or in ROLLCALL_TARGET, an"
+                " enrolled directory, or ROLLCALL_JOIN_TOKEN)"
             )
-        self._connections = Connections(addresses, credentials, server_name)
+        supplied = SuppliedToken(token) if token is not None and enrolled is None else None
+        self._connections = Connections(addresses, credentials, server_name, supplied)
         self._renewal = None if enrolled is None else Renewal(enrolled, self._connections, has_explicit_targets)
         self._calls = Calls(self._connections, timeout, self._renewal)
         self._update_check = None if self._renewal is None else UpdateCheck(self._renewal, self._calls)

@@ -14,7 +14,9 @@ from rollcall._internal.base.errors import CredentialsError, GatewayError
 from rollcall._internal.base.hosts import Endpoint, HostAddresses, address
 from rollcall._internal.base.keepalive import keepalive_options
 from rollcall._internal.concurrent.backoff import jitter
-from rollcall._internal.credentials.credentials import Identity, NodeCredentials, TlsMaterial, Token, Validity
+from rollcall._internal.credentials.credentials import Identity, NodeCredentials, TlsMaterial, Validity
+from rollcall._internal.credentials.files import file_stamp
+from rollcall._internal.credentials.tokens import FileToken, SuppliedToken, Token
 
 from .proxy import channel_options, proxy_for
 
@@ -74,6 +76,8 @@ class Connection:
 
     def failure(self, error: grpc.RpcError) -> GatewayError:
         """Converts the gRPC error of a call or stream on this connection into a GatewayError."""
+        if isinstance(self._token, SuppliedToken) and error.code() == grpc.StatusCode.UNAUTHENTICATED:
+            self._token.on_refused()
         return GatewayError._of(error, self.target, self._token.path)
 
     @property
@@ -148,7 +152,13 @@ class Connection:
 class Connections:
     """Opens connections on demand, using the current content of the credential files. Thread-safe."""
 
-    def __init__(self, targets: List[str], credentials: NodeCredentials, server_name: Optional[str]) -> None:
+    def __init__(
+        self,
+        targets: List[str],
+        credentials: NodeCredentials,
+        server_name: Optional[str],
+        supplied: Optional[SuppliedToken] = None,
+    ) -> None:
         self._creator_pid = os.getpid()
         self._credentials = credentials
         self._server_name = server_name
@@ -157,7 +167,8 @@ class Connections:
         # If the node is enrolled, reloaded credential files are accepted even if they have expired, because the client
         # renews them before its next call.
         self._is_enrolled = credentials._enrolled_directory() is not None
-        self._token = Token(files.token)
+        self._supplied = supplied
+        self._token: Token = supplied or FileToken(files.token)
         self._token.header()
         # Accept a certificate that appears to have expired. This machine's clock may be wrong, so the gateway decides.
         self._material = files._read(may_be_expired=True)
@@ -174,6 +185,13 @@ class Connections:
         self._failback_timer: Optional[threading.Timer] = None
         self._is_closed = False
         self._health_check: Callable[[Connection], bool] = lambda connection: False
+        if supplied is not None:
+            supplied.start()
+
+    def credentials_stamp(self) -> object:
+        """Returns a value that changes when the certificate, key, CA or token is replaced or modified."""
+        token = file_stamp(self._credentials.token) if self._supplied is None else self._supplied.changes
+        return self._credentials._stamp(), token
 
     @property
     def identity(self) -> Identity:
@@ -312,8 +330,8 @@ class Connections:
         if material == self._material:
             return []
         self._material = material
-        if files.token != self._token.path:
-            self._token = Token(files.token)
+        if self._supplied is None and files.token != self._token.path:
+            self._token = FileToken(files.token)
         retired = list(self._open.values())
         self._open = {}
         return retired
@@ -458,6 +476,8 @@ class Connections:
 
     def close(self) -> None:
         """Closes all connections and cancels the calls in flight."""
+        if self._supplied is not None:
+            self._supplied.close()
         with self._lock:
             self._is_closed = True
             timer, self._failback_timer = self._failback_timer, None

@@ -2,11 +2,9 @@
 
 import base64
 import json
-import logging
 import os
 import re
 import ssl
-import threading
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
@@ -21,13 +19,12 @@ from rollcall._internal.credentials.enrollment_state import current_issue, is_en
 
 from . import pem
 from .certificate import Certificate, certificates
-from .files import as_path, file_stamp, parse_file, read_token
+from .files import as_path, file_stamp, parse_file
 
 SPIFFE_ID = re.compile(
     r"spiffe://(?P<domain>[A-Za-z0-9._-]+)/ns/(?P<namespace>[a-z0-9-]+)"
     r"/(?:node/(?P<node>0|[1-9][0-9]*)|(?:operator|reader)/[A-Za-z0-9._-]+)"
 )
-_log = logging.getLogger("rollcall")
 # The gateway accepts tokens up to this length. The client checks the length itself, because a much longer token makes
 # the gateway close the connection without an error message.
 _MAX_TOKEN_LENGTH = 4096
@@ -155,58 +152,6 @@ class NodeCredentials:
         """Returns a value that changes when the certificate, key or CA file is replaced or modified."""
         return tuple(file_stamp(path) for path in (self.certificate, self.key, self.ca_certificates))
 
-    def _stamp_with_token(self) -> Tuple[Tuple[int, int, int, int], ...]:
-        """Returns a value that changes when the certificate, key, CA or token file is replaced or modified."""
-        return (*self._stamp(), file_stamp(self.token))
-
-
-class Token:
-    """The bearer token, which is reloaded when its file changes. Thread-safe."""
-
-    def __init__(self, path: Path) -> None:
-        self._path = path
-        self._lock = threading.Lock()
-        self._stamp: Optional[Tuple[int, int, int, int]] = None
-        self._text = ""
-        self._validity: Optional[Validity] = None
-
-    @property
-    def path(self) -> Path:
-        return self._path
-
-    def header(self) -> Tuple[str, str]:
-        """Returns the authorization header. Raises CredentialsError if the token is missing or malformed."""
-        with self._lock:
-            self._reload_if_changed()
-            return "authorization", "Bearer " + self._text
-
-    def validity(self) -> Optional[Validity]:
-        """Returns the current token's validity, or None if it has no valid ``exp`` claim. Raises CredentialsError."""
-        with self._lock:
-            self._reload_if_changed()
-            return self._validity
-
-    def _reload_if_changed(self) -> None:
-        stamp = file_stamp(self._path)
-        if stamp != self._stamp or not self._text:
-            self._stamp = stamp
-            self._read()
-
-    def _read(self) -> None:
-        try:
-            # Trim and validate the token before using it. A newline in the header would make every call fail, and
-            # grpcio would include the secret token in the error message.
-            text = parse_jwt(self._path, read_token(self._path))
-        except CredentialsError as e:
-            if not self._text:
-                raise
-            _log.warning("Cannot use the new token; keeping the previous one: %s", e)
-            return
-        self._text = text
-        expires_at = _time(text, "exp")
-        issued_at = _time(text, "iat") or datetime.now(timezone.utc)
-        self._validity = None if expires_at is None else Validity(self._path, issued_at, expires_at)
-
 
 def read_ca_certificates(path: Path) -> str:
     """Returns the PEM text of the CAs with which a connection verifies the gateway. Raises CredentialsError.
@@ -241,14 +186,6 @@ def _read_key(path: Path) -> pem.PrivateKey:
 def _first_existing(*paths: Path) -> Path:
     """Returns the first path that exists. If none does, returns the first path, so that the error names that file."""
     return next((path for path in paths if os.path.exists(path)), paths[0])
-
-
-def _time(jwt: str, claim: str) -> Optional[datetime]:
-    seconds: Any = jwt_claims(jwt).get(claim)
-    try:
-        return datetime.fromtimestamp(float(seconds), timezone.utc)
-    except (TypeError, ValueError, OverflowError, OSError):
-        return None  # The claim is unreadable. Send the token anyway; the gateway's error will explain the problem.
 
 
 def parse_jwt(path: Path, text: str) -> str:

@@ -370,7 +370,7 @@ class SessionLoop:
                     return True
                 fault = self._stamp_at_fault
                 self._wake.wait(remaining if fault is None else min(remaining, _FILE_POLL_INTERVAL))
-                if fault is not None and self._calls.connections.credentials._stamp_with_token() != fault:
+                if fault is not None and self._calls.connections.credentials_stamp() != fault:
                     return True
         return False
 
@@ -379,7 +379,7 @@ class SessionLoop:
 
         Never raises, because an exception would terminate the session's thread and silently stop the heartbeats.
         """
-        stamp = self._calls.connections.credentials._stamp_with_token()
+        stamp = self._calls.connections.credentials_stamp()
         self._stamp_at_fault = None
         try:
             self._check_address()
@@ -434,7 +434,7 @@ class SessionLoop:
             isinstance(failure, GatewayError)
             and failure.reason in (REVOKED, *LOCKED_OUT)
             and (self.latest is not None or self.member_of_epoch != 0)
-            and self._calls.connections.credentials._stamp_with_token() == stamp_before_call
+            and self._calls.connections.credentials_stamp() == stamp_before_call
         )
 
     def _send_heartbeat(self) -> bool:

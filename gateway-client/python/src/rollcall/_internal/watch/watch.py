@@ -339,7 +339,7 @@ class WatchStream:
         can_resume = True
         while not self._closed.is_set():
             cause: Failure
-            stamp = self._calls.connections.credentials._stamp_with_token()
+            stamp = self._calls.connections.credentials_stamp()
             certificate = self._calls.connections.certificate_validity
             try:
                 for view, changes, age in self._read_stream(can_resume, is_retry=failures > 0):
@@ -379,7 +379,7 @@ class WatchStream:
         """
         deadline = time.monotonic() + seconds
         while time.monotonic() < deadline and not self._closed.wait(min(1.0, max(0.0, deadline - time.monotonic()))):
-            if stamp is not None and self._calls.connections.credentials._stamp_with_token() != stamp:
+            if stamp is not None and self._calls.connections.credentials_stamp() != stamp:
                 return
 
     def _read_stream(

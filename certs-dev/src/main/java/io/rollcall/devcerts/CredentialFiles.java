@@ -13,6 +13,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.function.Predicate;
 import org.bouncycastle.asn1.ASN1Encoding;
 import org.bouncycastle.asn1.DEROctetString;
 import org.bouncycastle.asn1.x509.Extension;
@@ -32,8 +33,17 @@ record CredentialFiles(OutputDirectory output, String certificate, String key) {
     }
 
     Credential renew(CertificateSpec spec, CertificateAuthority issuer, Clock clock) {
+        return renew(spec, issuer, expiry -> isValidBeyondRenewalMargin(expiry, clock));
+    }
+
+    /** @param keepsExpiry whether an existing certificate that expires at the given time is still suitable */
+    Credential renew(CertificateSpec spec, CertificateAuthority issuer, Predicate<Instant> keepsExpiry) {
         Credential existing = loadIfPresent();
-        if (existing != null && isReusable(existing, spec, issuer, clock)) {
+        if (existing != null
+                && keepsExpiry.test(existing.certificate().getNotAfter().toInstant())
+                && matches(existing)
+                && isSignedBy(issuer.authority(), existing.certificate())
+                && hasNames(spec, existing.certificate())) {
             return existing;
         }
         Credential fresh = issuer.certificate(spec);
@@ -69,15 +79,6 @@ record CredentialFiles(OutputDirectory output, String certificate, String key) {
 
     static boolean isValidBeyondRenewalMargin(Instant expiresAt, Clock clock) {
         return expiresAt.isAfter(clock.instant().plus(RENEWAL_MARGIN));
-    }
-
-    private static boolean isReusable(
-            Credential existing, CertificateSpec spec, CertificateAuthority issuer, Clock clock) {
-        X509Certificate certificate = existing.certificate();
-        return isValidBeyondRenewalMargin(certificate.getNotAfter().toInstant(), clock)
-                && matches(existing)
-                && isSignedBy(issuer.authority(), certificate)
-                && hasNames(spec, certificate);
     }
 
     private static boolean isSignedBy(X509Certificate authority, X509Certificate certificate) {

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.util.IPAddress;
 
 /**
  * A directory of development certificates and tokens.
@@ -24,15 +25,15 @@ import org.bouncycastle.asn1.x509.KeyPurposeId;
  * DIR/.issuer/                             the private keys of the CAs and token issuers
  * DIR/gateway/cert.pem key.pem ca.pem      the gateway's server certificate and key, and the CA that clients trust
  * DIR/gateway/peer/cert.pem key.pem        the certificate and key for connecting to other gateways (same CA)
- * DIR/alpha/ca.pem jwks.json               a namespace's trust bundle and public signing keys
- * DIR/alpha/node-1/cert.pem key.pem token.jwt bundle.pem
- * DIR/alpha/operator-admin/cert.pem key.pem token.jwt bundle.pem
- * DIR/alpha/reader-monitor/cert.pem key.pem token.jwt bundle.pem
+ * DIR/alpha/ca.pem crl.pem jwks.json       a namespace's trust bundle, revocation list and public signing keys
+ * DIR/alpha/node-1/cert.pem key.pem keystore.p12 token.jwt ca.pem bundle.pem
+ * DIR/alpha/operator-admin/ reader-monitor/                          the same files
+ * DIR/alpha/expired-certificate/ revoked-certificate/ expired-token/ the same files, which a gateway refuses
  * </pre>
  *
  * <p>{@code rollcall-gateway serve --dev} adds its own files to the directory, such as {@value #ADMIN_FILE}.
  *
- * <p>All certificates and tokens are valid for 30 days and use P-256 and ES256. Methods that access files throw
+ * <p>The other certificates and tokens are valid for 30 days and use P-256 and ES256. Methods that access files throw
  * {@link DevCertsException} with a message for the user. A POSIX file system is required. Instances are stateless and
  * thread-safe, and concurrent calls to {@link #issue} on one machine are serialized.
  */
@@ -47,6 +48,8 @@ public class DevDirectory {
     private static final int MAX_COMMON_NAME_LENGTH = 64;
 
     private static final String GATEWAY_CA = "gateway/ca.pem";
+
+    private static final String GATEWAY_NAMES = IssuerFiles.DIRECTORY + "/" + NamespaceName.RESERVED + "/names";
 
     /** The trust domain of all development SPIFFE IDs. */
     public static final String TRUST_DOMAIN = "rollcall.dev";
@@ -89,8 +92,23 @@ public class DevDirectory {
      * @throws DevCertsException if a file cannot be read or written, or was not created by dev-certs
      */
     public List<Path> issue(Collection<NodeRange> ranges) {
+        return issue(ranges, List.of());
+    }
+
+    /**
+     * Like {@link #issue(Collection)}, and adds to the {@link #gatewayNames}.
+     *
+     * @param gatewayNames valid host names or IP addresses
+     */
+    public List<Path> issue(Collection<NodeRange> ranges, Collection<String> gatewayNames) {
         refuseForeignFiles(ranges);
-        return OutputDirectoryLock.withLock(dir, () -> renew(ranges));
+        return OutputDirectoryLock.withLock(dir, () -> renew(ranges, gatewayNames));
+    }
+
+    /** Returns the names and addresses for which the gateway's certificate is valid, besides those of loopback. */
+    public List<String> gatewayNames() {
+        String names = new OutputDirectory(dir).read(GATEWAY_NAMES);
+        return names == null ? List.of() : names.lines().toList();
     }
 
     /**
@@ -139,22 +157,36 @@ public class DevDirectory {
         return NamespaceFiles.nodes(new OutputDirectory(dir), name).size();
     }
 
-    private List<Path> renew(Collection<NodeRange> ranges) {
+    private List<Path> renew(Collection<NodeRange> ranges, Collection<String> addedNames) {
         OutputDirectory output = new OutputDirectory(dir);
         IssuerFiles issuers = new IssuerFiles(output, clock);
         NavigableMap<NamespaceName, NavigableSet<Integer>> nodes = plan(output, issuers, ranges);
 
         CertificateAuthority server = issuers.renewCa(NamespaceName.RESERVED);
-        output.writePublic(GATEWAY_CA, PemText.of(server.authority()));
-        new CredentialFiles(output, "gateway/")
-                .renew(CertificateSpec.server("CN=Rollcall development gateway"), server, clock);
+        String gatewayCa = PemText.of(server.authority());
+        output.writePublic(GATEWAY_CA, gatewayCa);
+        List<String> names = Stream.concat(gatewayNames().stream(), addedNames.stream())
+                .distinct()
+                .toList();
+        if (!addedNames.isEmpty()) {
+            output.writePublic(GATEWAY_NAMES, String.join("\n", names) + "\n");
+        }
+        CertificateSpec spec = CertificateSpec.server("CN=Rollcall development gateway");
+        for (String host : names) {
+            spec = IPAddress.isValid(host) ? spec.address(host) : spec.host(host);
+        }
+        new CredentialFiles(output, "gateway/").renew(spec, server, clock);
         new CredentialFiles(output, "gateway/peer/").renew(peer("dev"), server, clock);
         nodes.forEach((name, ids) -> new NamespaceFiles(
                         output, name, issuers.renewCa(name.value()), issuers.loadOrCreateTokenSigner(name), clock)
-                .renew(ids));
+                .renew(ids, gatewayCa));
         // Write gateway.yaml last, so that it never refers to files that do not exist yet.
-        output.writePublic(GatewayYaml.FILE, GatewayYaml.of(nodes.keySet()));
+        output.writePublic(GatewayYaml.FILE, configurationText(nodes.keySet()));
         return output.written();
+    }
+
+    String configurationText(Collection<NamespaceName> namespaces) {
+        return GatewayYaml.of(namespaces);
     }
 
     /** Returns the spec of the certificate that a gateway presents to its peers in a gateway cluster. */

@@ -38,9 +38,10 @@ final class GatewayYaml {
             text.append(String.format(Locale.ROOT, """
                       %s:
                         trust-bundle: %s/ca.pem
+                        crl: %s/crl.pem
                         jwks: %s/jwks.json
                         issuer: %s
-                    """.indent(0), key(name.value()), name, name, name.issuer()));
+                    """.indent(0), key(name.value()), name, name, name, name.issuer()));
         }
         return text.toString();
     }

@@ -1,5 +1,7 @@
 package io.rollcall.devcerts;
 
+import io.rollcall.net.BadAddressException;
+import io.rollcall.net.Host;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.file.InvalidPathException;
@@ -37,10 +39,17 @@ public final class Main implements Callable<Integer> {
 
     @Option(
             names = "--namespace",
-            paramLabel = "NAME:FIRST-LAST",
+            paramLabel = "NAME:[FIRST-]LAST",
             description = "Namespace and node IDs to create credentials for. Repeatable. Credentials from earlier"
                     + " runs are kept. Default: alpha:1-5 and beta:1-5.")
     private List<NodeRange> namespaces = new ArrayList<>();
+
+    @Option(
+            names = "--gateway-name",
+            paramLabel = "HOST",
+            description =
+                    "Further host name or IP address at which nodes reach the gateway. Repeatable. Names from earlier runs are kept.")
+    private List<String> gatewayNames = new ArrayList<>();
 
     @Spec
     private CommandSpec command = CommandSpec.create();
@@ -92,7 +101,9 @@ public final class Main implements Callable<Integer> {
     @Override
     public Integer call() {
         DevDirectory certs = new DevDirectory(dir, clock);
-        List<Path> written = certs.issue(namespaces.isEmpty() ? DevDirectory.DEFAULT_NODES : namespaces);
+        List<Path> written = certs.issue(
+                namespaces.isEmpty() ? DevDirectory.DEFAULT_NODES : namespaces,
+                gatewayNames.stream().map(Main::host).toList());
         PrintWriter out = command.commandLine().getOut();
         out.println(
                 written.isEmpty()
@@ -116,6 +127,14 @@ public final class Main implements Callable<Integer> {
             return NodeRange.parse(text);
         } catch (IllegalArgumentException e) {
             throw new TypeConversionException(e.getMessage());
+        }
+    }
+
+    private static String host(String text) {
+        try {
+            return Host.connectable(text);
+        } catch (BadAddressException e) {
+            throw new IllegalArgumentException("--gateway-name: " + e.getMessage(), e);
         }
     }
 

@@ -5,7 +5,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * A range of node IDs in one namespace. On the command line, a range is written as {@code alpha:1-5}.
+ * A range of node IDs in one namespace. On the command line, a range is written as {@code alpha:1-5}, or as
+ * {@code alpha:5} if it starts at 1.
  *
  * @param namespace the namespace of the nodes
  * @param first the lowest node ID, at least 0
@@ -13,12 +14,12 @@ import java.util.stream.IntStream;
  */
 public record NodeRange(NamespaceName namespace, int first, int last) {
     /**
-     * The maximum number of nodes per namespace. The limit exists because dev-certs creates a directory with four files
+     * The maximum number of nodes per namespace. The limit exists because dev-certs creates a directory
      * for each node.
      */
     public static final int MAX_NODES = 10_000;
 
-    private static final Pattern PATTERN = Pattern.compile("([^:]*):([0-9]{1,10})-([0-9]{1,10})");
+    private static final Pattern PATTERN = Pattern.compile("([^:]*):(?:([0-9]{1,10})-)?([0-9]{1,10})");
 
     /** @throws IllegalArgumentException if a bound is invalid or the range is too large */
     public NodeRange {
@@ -40,17 +41,17 @@ public record NodeRange(NamespaceName namespace, int first, int last) {
     }
 
     /**
-     * Parses {@code NAME:FIRST-LAST}.
+     * Parses {@code NAME:COUNT} or {@code NAME:FIRST-LAST}.
      *
      * @throws IllegalArgumentException if the text is not a valid range
      */
     public static NodeRange parse(String text) {
         Matcher parts = PATTERN.matcher(text);
         if (!parts.matches()) {
-            throw new IllegalArgumentException(
-                    "invalid node range \"" + text + "\" (expected: NAME:FIRST-LAST, such as alpha:1-5)");
+            throw new IllegalArgumentException("invalid node range \"" + text
+                    + "\" (expected: NAME:COUNT or NAME:FIRST-LAST, such as alpha:5 or alpha:1-5)");
         }
-        return of(parts.group(1), id(parts.group(2)), id(parts.group(3)));
+        return of(parts.group(1), parts.group(2) == null ? 1 : id(parts.group(2)), id(parts.group(3)));
     }
 
     IntStream ids() {

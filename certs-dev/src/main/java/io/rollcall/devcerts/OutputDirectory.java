@@ -10,6 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,10 +40,15 @@ final class OutputDirectory {
     /** Returns the content of a file, or null if the file does not exist. */
     @Nullable
     String read(String name) {
+        byte[] content = readBytes(name);
+        return content == null ? null : new String(content, UTF_8);
+    }
+
+    byte @Nullable [] readBytes(String name) {
         Path file = path(name);
         try {
             new KeyDirectory(root).requireOwn(file);
-            return Files.readString(file, UTF_8);
+            return Files.readAllBytes(file);
         } catch (NoSuchFileException e) {
             return null;
         } catch (IOException e) {
@@ -52,12 +58,16 @@ final class OutputDirectory {
 
     /** Writes a world-readable file. */
     void writePublic(String name, String text) {
-        write(name, text, "rw-r--r--");
+        write(name, text.getBytes(UTF_8), "rw-r--r--");
     }
 
     /** Writes a file readable only by its owner. */
     void writePrivate(String name, String text) {
-        write(name, text, "rw-------");
+        writePrivate(name, text.getBytes(UTF_8));
+    }
+
+    void writePrivate(String name, byte[] content) {
+        write(name, content, "rw-------");
     }
 
     /**
@@ -79,8 +89,8 @@ final class OutputDirectory {
         }
     }
 
-    private void write(String name, String text, String mode) {
-        if (text.equals(read(name))) {
+    private void write(String name, byte[] content, String mode) {
+        if (Arrays.equals(content, readBytes(name))) {
             return;
         }
         Path file = path(name);
@@ -88,9 +98,7 @@ final class OutputDirectory {
         try {
             new KeyDirectory(root).create(directory);
             DurableFiles.write(
-                    file,
-                    text.getBytes(UTF_8),
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode)));
+                    file, content, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode)));
             written.add(file);
         } catch (IOException e) {
             throw new DevCertsException("Cannot write " + file + " (" + e + ")", e);

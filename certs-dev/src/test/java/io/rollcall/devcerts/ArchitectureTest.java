@@ -32,6 +32,7 @@ class ArchitectureTest {
                     "picocli..",
                     "org.jspecify..",
                     "io.rollcall.file..",
+                    "io.rollcall.net..",
                     "io.rollcall.issuer..",
                     "io.rollcall.devcerts..");
 }

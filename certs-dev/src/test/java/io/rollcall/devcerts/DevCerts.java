@@ -50,6 +50,12 @@ public final class DevCerts extends DevDirectory {
         return certs;
     }
 
+    /** Omits the CRLs, because tests replace a namespace's CA, or add a CRL of their own. */
+    @Override
+    String configurationText(Collection<NamespaceName> namespaces) {
+        return super.configurationText(namespaces).replaceAll(" +crl: .*\n", "");
+    }
+
     /** Varargs form of {@link #issue(Collection)}. */
     public List<Path> issue(NodeRange... ranges) {
         return issue(List.of(ranges));

@@ -27,7 +27,7 @@ class MainTest {
     @Test
     void withoutNamespaces_createsAlphaAndBeta() {
         assertThat(run(dir.toString())).isZero();
-        assertThat(out.toString()).contains("Wrote 74 files").contains("alpha (nodes: 5), beta (nodes: 5)");
+        assertThat(out.toString()).contains("Wrote 140 files").contains("alpha (nodes: 5), beta (nodes: 5)");
 
         assertThat(run(dir.toString())).isZero();
         assertThat(out.toString()).contains("Nothing to do", "\n  scripts/run --dev '" + dir + "'\n");
@@ -52,9 +52,9 @@ class MainTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        alpha            | expected: NAME:FIRST-LAST
-        alpha:1          | expected: NAME:FIRST-LAST
-        alpha:-1-5       | expected: NAME:FIRST-LAST
+        alpha            | expected: NAME:COUNT or NAME:FIRST-LAST
+        alpha:0          | at least the first node ID, 1
+        alpha:-1-5       | expected: NAME:COUNT or NAME:FIRST-LAST
         alpha:1-2147483648 | expected: 0 to 2147483647
         alpha:5-4        | at least the first node ID, 5
         alpha:1-10001    | 10001 nodes (expected: at most 10000)

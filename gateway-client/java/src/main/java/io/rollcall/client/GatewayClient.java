@@ -113,10 +113,11 @@ public final class GatewayClient implements AutoCloseable {
 
     /**
      * Returns the mutual TLS configuration for direct connections between this process and the nodes of its namespace.
-     * The namespace's CAs are read from {@code bundle.pem}, in the same directory as the client's certificate. In an
+     * The namespace's CAs are read from {@code bundle.pem}, in the same directory as the client's certificate, or
+     * come from {@link KeyStoreCredentials#withPeerCas}. In an
      * enrolled client, the first call waits up to two seconds for the gateway's current list of revoked keys.
      *
-     * @throws CredentialsException if {@code bundle.pem} cannot be used, or if this client is a node whose certificate
+     * @throws CredentialsException if the namespace's CAs cannot be used, or if this client is a node whose certificate
      *     does not permit use by a TLS server
      */
     public PeerTls peerTls() {
@@ -211,6 +212,7 @@ public final class GatewayClient implements AutoCloseable {
     }
 
     private ClusterMember startMember(NodeDescription node, @Nullable EpochFile epochFile, SessionListener listener) {
+        pool.requireOpen();
         var member = new ClusterMember(context, node, epochFile, listener, members::remove);
         members.add(member);
         member.register();
@@ -232,6 +234,7 @@ public final class GatewayClient implements AutoCloseable {
     }
 
     ClusterWatch watch(WatchListener listener, SessionScheduler scheduler, RandomGenerator random) {
+        pool.requireOpen();
         WatchLoop loop = new WatchLoop(calls, scheduler, random);
         ClusterWatch watch = new ClusterWatch(loop, listener, loop::close);
         watches.removeIf(WatchLoop::isClosed);
@@ -339,9 +342,13 @@ public final class GatewayClient implements AutoCloseable {
     }
 
     /**
-     * Closes the members, watches and sessions, and then the connections. Calls in flight are canceled. Never throws.
-     * Closing the last open client also waits up to three seconds until the shared threads have terminated, unless the
-     * caller is one of those threads, as in a listener.
+     * Closes the members, watches and sessions one after another, and then the connections, which cancels the calls that
+     * are still in flight. Never throws. Afterward, methods that need the gateway throw {@link IllegalStateException}.
+     *
+     * <p>This normally takes one round trip for each member or session. If the gateway does not respond, each takes up
+     * to five seconds, and each watch whose listener is blocked takes one. Closing the last open client also waits up to
+     * three seconds until the shared threads have terminated, unless the caller is one of those threads, as in a
+     * listener.
      */
     @Override
     public void close() {

@@ -10,8 +10,11 @@ import io.rollcall.client.internal.connection.PlaintextDialer;
 import io.rollcall.client.internal.connection.Target;
 import io.rollcall.client.internal.connection.TargetOrder;
 import io.rollcall.client.internal.connection.TlsDialer;
+import io.rollcall.client.internal.credentials.BearerToken;
 import io.rollcall.client.internal.credentials.ReloadingSupplier;
 import io.rollcall.client.internal.credentials.SpiffeId;
+import io.rollcall.client.internal.credentials.SuppliedToken;
+import io.rollcall.client.internal.credentials.TlsMaterial;
 import io.rollcall.client.internal.enrollment.DefaultDirectories;
 import io.rollcall.client.internal.enrollment.EnrolledDialer;
 import io.rollcall.client.internal.enrollment.Enrollment;
@@ -30,10 +33,13 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +49,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Unless credentials are set, the client uses two environment variables, and needs no other setting. It
  * {@linkplain #enroll(String, Path) enrolls} with the join token in {@code ROLLCALL_JOIN_TOKEN}, and keeps its
- * credentials in the directory that {@code ROLLCALL_CREDENTIALS} names.
+ * credentials in the directory that {@code ROLLCALL_CREDENTIALS} names. If the credentials are not from an enrollment
+ * and no target is set, it reads the comma-separated addresses in {@code ROLLCALL_TARGET}.
  *
  * <p>A join token alone is enough. The process then enrolls as an ephemeral node, which uses the token once, and keeps
  * the credentials in a temporary directory until the JVM exits. A client with a {@link #nodeId} uses a fixed directory
@@ -51,12 +58,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GatewayClientBuilder {
     private static final String CREDENTIALS_VARIABLE = "ROLLCALL_CREDENTIALS";
+    private static final String TARGET_VARIABLE = "ROLLCALL_TARGET";
     private static final String TOKEN_VARIABLE = "ROLLCALL_JOIN_TOKEN";
 
     private final Function<String, @Nullable String> environment;
     private OptionalInt requiredNodeId = OptionalInt.empty();
     private List<Target> targets = List.of();
     private @Nullable NodeCredentials credentials;
+    private @Nullable KeyStoreCredentials keyStore;
+    private @Nullable Callable<String> tokenSupplier;
     private @Nullable JoinRequest joinRequest;
     private Optional<String> machineName = Optional.empty();
     private boolean replacesCredentials;
@@ -120,6 +130,7 @@ public final class GatewayClientBuilder {
     private GatewayClientBuilder enroll(String joinToken, Optional<Path> directory, Optional<Path> kubernetesToken) {
         this.joinRequest = new JoinRequest(Enrollment.parse(joinToken, kubernetesToken), directory, kubernetesToken);
         this.credentials = null;
+        this.keyStore = null;
         return this;
     }
 
@@ -190,7 +201,7 @@ public final class GatewayClientBuilder {
         Optional<String> explicit = find.apply("credentials");
         Optional<Path> directory =
                 explicit.or(() -> variable(CREDENTIALS_VARIABLE)).map(Path::of);
-        find.apply("targets").ifPresent(list -> targets(List.of(list.split("\\s*,\\s*", -1))));
+        find.apply("targets").map(GatewayClientBuilder::split).ifPresent(this::targets);
         find.apply("server-name").ifPresent(this::serverName);
         Optional<Path> kubernetesToken = find.apply("kubernetes-token-file").map(Path::of);
         Optional<String> joinToken =
@@ -209,6 +220,10 @@ public final class GatewayClientBuilder {
                         + CREDENTIALS_VARIABLE + ", or a join token in " + TOKEN_VARIABLE + ")"))));
     }
 
+    private static List<String> split(String list) {
+        return List.of(list.split("\\s*,\\s*", -1));
+    }
+
     private Optional<String> variable(String name) {
         return InputText.variable(name, environment.apply(name));
     }
@@ -220,7 +235,32 @@ public final class GatewayClientBuilder {
      */
     public GatewayClientBuilder credentials(NodeCredentials credentials) {
         this.credentials = credentials;
+        this.keyStore = null;
         this.joinRequest = null;
+        return this;
+    }
+
+    /** Sets the client's key, certificate and CAs. The client then needs a {@link #tokenSupplier}. */
+    public GatewayClientBuilder credentials(KeyStoreCredentials credentials) {
+        this.keyStore = credentials;
+        this.credentials = null;
+        this.joinRequest = null;
+        return this;
+    }
+
+    /**
+     * Obtains the tokens from the application, instead of from a file. An enrolled node has its tokens from the gateway,
+     * and never calls the supplier.
+     *
+     * <p>{@link #build} calls the supplier once, and fails if it does. A background thread calls it again when half of
+     * the token's remaining lifetime has passed, and at most every five seconds while the gateway refuses the token. If
+     * such a call fails, the client logs that, keeps the previous token, and retries within five seconds.
+     *
+     * @param supplier returns a signed JWT, which may be the previous one. It may block, but needs a timeout, because a
+     *     client calls it from only one thread at a time.
+     */
+    public GatewayClientBuilder tokenSupplier(Callable<String> supplier) {
+        this.tokenSupplier = supplier;
         return this;
     }
 
@@ -275,14 +315,15 @@ public final class GatewayClientBuilder {
      * renew expired credentials or repair the directory. If no gateway responds but the credentials are readable, the
      * client is still built, and its calls fail as in any other outage.
      *
-     * @throws CredentialsException if a file cannot be used, or the node needs a named directory
+     * @throws CredentialsException if a file cannot be used, the token supplier fails, or the node needs a named directory
      * @throws EnrollmentException if the enrollment fails, or a renewal fails permanently
      * @throws IllegalArgumentException if {@code ROLLCALL_JOIN_TOKEN} is used, but is not a join token with a secret
-     * @throws IllegalStateException if no credentials are set, or if no target is set and the credentials are not in an
-     *     enrolled directory
+     * @throws IllegalStateException if no credentials are set, if a key store has no token supplier, or if there is no
+     *     target and the credentials are not in an enrolled directory
      */
     public GatewayClient build() {
-        boolean isConfigured = credentials != null || joinRequest != null || plaintextNodeId.isPresent();
+        boolean isConfigured =
+                credentials != null || keyStore != null || joinRequest != null || plaintextNodeId.isPresent();
         if (!isConfigured
                 && variable(CREDENTIALS_VARIABLE)
                         .or(() -> variable(TOKEN_VARIABLE))
@@ -301,31 +342,82 @@ public final class GatewayClientBuilder {
     private GatewayClient create() {
         NodeCredentials files = joinRequest == null ? credentials : obtainCredentials(joinRequest);
         Optional<EnrollmentDirectory> enrolled = Optional.ofNullable(files).flatMap(EnrollmentDirectory::containing);
-        if (targets.isEmpty() && (enrolled.isEmpty() || plaintextNodeId.isPresent())) {
-            throw new IllegalStateException("no target is set (expected: at least one host:port, an enrolled"
-                    + " directory, or " + TOKEN_VARIABLE + ")");
-        }
         if (plaintextNodeId.isPresent()) {
-            return plaintext(plaintextNodeId.getAsInt());
+            return plaintext(plaintextNodeId.getAsInt(), requireTargets());
         }
-        if (files == null) {
+        if (files != null && enrolled.isPresent()) {
+            return renewing(enrolled.get(), files, readerOf(dialerFactory(), null));
+        }
+        List<Target> addresses = requireTargets();
+        if (files == null && keyStore == null) {
             throw new IllegalStateException("no credentials are set; set them in the builder, or set " + TOKEN_VARIABLE
                     + " or " + CREDENTIALS_VARIABLE);
         }
+        SuppliedToken token = tokenSupplier == null ? null : new SuppliedToken(tokenSupplier);
+        GatewayClient client = files == null
+                ? withKeyStore(Objects.requireNonNull(keyStore), token, addresses)
+                : withFiles(files, token, addresses);
+        if (token != null) {
+            token.start();
+        }
+        return client;
+    }
+
+    private List<Target> requireTargets() {
+        return !targets.isEmpty()
+                ? targets
+                : variable(TARGET_VARIABLE)
+                        .map(list -> parse(split(list)))
+                        .orElseThrow(() -> new IllegalStateException(
+                                "no target is set (expected: at least one host:port" + " in the builder or in "
+                                        + TARGET_VARIABLE + ", an enrolled directory, or " + TOKEN_VARIABLE + ")"));
+    }
+
+    /** Returns a factory that later changes to this builder do not affect. */
+    private BiFunction<TlsMaterial, BearerToken, TlsDialer> dialerFactory() {
         String server = serverName;
         CallLimits callLimits = limits;
         List<ClientInterceptor> callInterceptors = List.copyOf(interceptors);
-        Function<NodeCredentials, TlsDialer> reader = it -> new TlsDialer(it, server, callLimits, callInterceptors);
-        if (enrolled.isPresent()) {
-            return renewing(enrolled.get(), files, reader);
+        return (material, token) -> new TlsDialer(material, token, server, callLimits, callInterceptors);
+    }
+
+    private static Function<NodeCredentials, TlsDialer> readerOf(
+            BiFunction<TlsMaterial, BearerToken, TlsDialer> factory, @Nullable SuppliedToken supplied) {
+        return files -> {
+            TlsMaterial material = TlsMaterial.read(files);
+            SpiffeId.of(material.certificate(), files.certificate()); // Report a wrong certificate before its token.
+            return factory.apply(
+                    material,
+                    supplied == null ? BearerToken.read(files.token(), material.certificate()) : supplied.bearer());
+        };
+    }
+
+    private GatewayClient withKeyStore(
+            KeyStoreCredentials store, @Nullable SuppliedToken token, List<Target> addresses) {
+        if (token == null) {
+            throw new IllegalStateException("credentials from a key store have no token; set a tokenSupplier");
         }
+        TlsDialer dialer = dialerFactory().apply(store.material(), token.bearer());
+        ChannelPool pool = pool(addresses, dialer.identity(), () -> List.of(token.stamp()), () -> dialer);
+        return new GatewayClient(dialer.identity(), pool, limits, token::close, owner -> PeerTls.of(store, dialer));
+    }
+
+    private GatewayClient withFiles(NodeCredentials files, @Nullable SuppliedToken token, List<Target> addresses) {
+        Function<NodeCredentials, TlsDialer> reader = readerOf(dialerFactory(), token);
         TlsDialer first = reader.apply(files);
         SpiffeId identity = first.identity();
         Supplier<TlsDialer> latest = reloading(files, () -> reader.apply(files).requireIdentity(identity));
         AtomicReference<TlsDialer> active = new AtomicReference<>(first);
         Supplier<TlsDialer> dialers = () -> active.updateAndGet(current -> preferValid(latest.get(), current));
-        Function<GatewayClient, PeerTls> peerTls = owner -> PeerTls.read(files.certificate(), dialers);
-        return new GatewayClient(identity, pool(targets, identity, files, dialers::get), limits, () -> {}, peerTls);
+        Supplier<List<String>> stamps = token == null
+                ? () -> stampsOf(files)
+                : () -> List.of(stampsOf(files).toString(), token.stamp());
+        return new GatewayClient(
+                identity,
+                pool(addresses, identity, stamps, dialers::get),
+                limits,
+                token == null ? () -> {} : token::close,
+                owner -> PeerTls.read(files.certificate(), dialers));
     }
 
     private NodeCredentials obtainCredentials(JoinRequest request) {
@@ -368,7 +460,7 @@ public final class GatewayClientBuilder {
                     explicit.isEmpty() ? TargetOrder.order(parse(state.targets()), identity.uri()) : List.of();
             return new EnrolledDialer(reader.apply(issued).requireIdentity(identity), state, announced, renewer);
         });
-        ChannelPool pool = pool(addresses, identity, files, dialers::get);
+        ChannelPool pool = pool(addresses, identity, () -> stampsOf(files), dialers::get);
         // Reconnect after each renewal. A client notices new files only when it makes a call, and a client with just an
         // idle watch makes none.
         renewer.start(state -> pool.reconnectIfCredentialsChanged(), false);
@@ -396,23 +488,20 @@ public final class GatewayClientBuilder {
                 List.of(files.certificate(), files.key(), files.caCertificates()), List.of(files.token()), reader);
     }
 
-    private static ChannelPool pool(
-            List<Target> targets, SpiffeId identity, NodeCredentials files, Supplier<Dialer> dialers) {
-        List<Path> allFiles = List.of(files.certificate(), files.key(), files.caCertificates(), files.token());
-        return new ChannelPool(
-                TargetOrder.order(targets, identity.uri()),
-                dialers,
-                () -> ReloadingSupplier.stampsOf(allFiles),
-                new SecureRandom());
+    private static List<String> stampsOf(NodeCredentials files) {
+        return ReloadingSupplier.stampsOf(
+                List.of(files.certificate(), files.key(), files.caCertificates(), files.token()));
     }
 
-    private GatewayClient plaintext(int nodeId) {
+    private static ChannelPool pool(
+            List<Target> targets, SpiffeId identity, Supplier<List<String>> stamps, Supplier<Dialer> dialers) {
+        return new ChannelPool(TargetOrder.order(targets, identity.uri()), dialers, stamps, new SecureRandom());
+    }
+
+    private GatewayClient plaintext(int nodeId, List<Target> addresses) {
         SpiffeId identity = new SpiffeId("spiffe://test/ns/test/node/" + nodeId, "test", OptionalInt.of(nodeId), false);
         Dialer dialer = new PlaintextDialer(limits, List.copyOf(interceptors));
-        targets.forEach(Target::requireLoopback);
-        return new GatewayClient(
-                identity,
-                new ChannelPool(TargetOrder.order(targets, identity.uri()), () -> dialer, List::of, new SecureRandom()),
-                limits);
+        addresses.forEach(Target::requireLoopback);
+        return new GatewayClient(identity, pool(addresses, identity, List::of, () -> dialer), limits);
     }
 }

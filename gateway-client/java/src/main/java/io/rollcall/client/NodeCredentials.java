@@ -32,7 +32,7 @@ public final class NodeCredentials {
      * Uses {@code cert.pem}, {@code key.pem}, {@code token.jwt} and {@code ca.pem} from the given directory, which may
      * belong to a node or an operator. If a PEM file is missing, its name in a Kubernetes TLS secret is tried:
      * {@code tls.crt}, {@code tls.key} or {@code ca.crt}. If the directory has no CA file, this method falls back to
-     * {@code ../../gateway/ca.pem}, where the development credentials keep the gateway's CA certificate.
+     * {@code ../../gateway/ca.pem}, where development credentials have the gateway's CA certificate.
      */
     public static NodeCredentials fromDirectory(Path directory) {
         Path shared = directory

@@ -1,6 +1,7 @@
 package io.rollcall.client;
 
 import io.rollcall.client.internal.connection.TlsDialer;
+import io.rollcall.client.internal.credentials.CredentialFile;
 import io.rollcall.client.internal.credentials.PeerKeyManager;
 import io.rollcall.client.internal.credentials.PeerTrustManager;
 import io.rollcall.client.internal.credentials.ReloadingSupplier;
@@ -72,19 +73,39 @@ public final class PeerTls {
      * @param credentials returns the credentials that the client currently presents to the gateway
      */
     static PeerTls read(Path certificate, Supplier<TlsDialer> credentials) {
-        TlsDialer current = credentials.get();
-        if (current.identity().nodeId().isPresent()) {
-            PeerKeyManager.requireServerPurpose((X509Certificate) current.key().getCertificate(), certificate);
-        }
+        requireServerPurpose(credentials.get(), certificate);
         Path bundle = certificate.resolveSibling(EnrollmentDirectory.BUNDLE);
         RevocationFile revoked = new RevocationFile(
                 Objects.requireNonNull(bundle.toAbsolutePath().getParent()));
         return new PeerTls(
-                current.identity(),
+                credentials.get().identity(),
                 new PeerKeyManager(() -> credentials.get().key()),
-                new ReloadingSupplier<>(List.of(bundle), () -> PeerTrustManager.readAuthorities(bundle)),
+                new ReloadingSupplier<>(
+                        List.of(bundle), () -> PeerTrustManager.trusting(() -> CredentialFile.certificates(bundle))),
                 new ReloadingSupplier<>(List.of(revoked.path()), revoked::read),
                 peer -> peer.nodeId().isPresent());
+    }
+
+    /** Creates the TLS configuration for a client whose credentials come from a key store. */
+    static PeerTls of(KeyStoreCredentials credentials, TlsDialer dialer) {
+        if (credentials.peerCas().isEmpty()) {
+            throw new CredentialsException(
+                    "peer TLS needs the namespace's CA certificates; pass them to KeyStoreCredentials.withPeerCas");
+        }
+        requireServerPurpose(dialer, credentials.material().certificateSource());
+        X509TrustManager authorities = PeerTrustManager.trusting(credentials::peerCas);
+        return new PeerTls(
+                dialer.identity(),
+                new PeerKeyManager(dialer::key),
+                () -> authorities,
+                () -> RevocationList.EMPTY,
+                peer -> peer.nodeId().isPresent());
+    }
+
+    private static void requireServerPurpose(TlsDialer own, Path source) {
+        if (own.identity().nodeId().isPresent()) {
+            PeerKeyManager.requireServerPurpose((X509Certificate) own.key().getCertificate(), source);
+        }
     }
 
     /**

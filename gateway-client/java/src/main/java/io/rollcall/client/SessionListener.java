@@ -39,6 +39,8 @@ public interface SessionListener {
     /**
      * Called once for each certificate or token that is about to expire and has not been renewed. The warning comes one
      * day before expiry, or when a tenth of the credential's lifetime remains, whichever is later.
+     *
+     * @param file the credential's file. For a key store or a supplied token, this is only a description.
      */
     default void credentialsExpireSoon(Path file, Instant expiresAt) {}
 

@@ -21,7 +21,9 @@ import io.rollcall.client.internal.connection.HandshakeTimeout;
 import io.rollcall.client.internal.connection.ServerChannel;
 import io.rollcall.client.internal.connection.Target;
 import io.rollcall.client.internal.connection.TlsDialer;
+import io.rollcall.client.internal.credentials.BearerToken;
 import io.rollcall.client.internal.credentials.CredentialFile;
+import io.rollcall.client.internal.credentials.TlsMaterial;
 import io.rollcall.client.internal.session.RegisteredSession;
 import io.rollcall.client.testing.FakeGateway;
 import io.rollcall.v1.GatewayServiceGrpc;
@@ -35,6 +37,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.KeyStore;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -49,6 +52,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLSession;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -59,6 +63,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that the client loads and reloads its certificate, key and token files. Uses real TLS connections. */
 class CredentialsTest {
 
+    private static final char[] PASSWORD = "changeit".toCharArray();
     private static final String NODE_7 = "URI:spiffe://example.org/ns/alpha/node/7";
 
     @TempDir
@@ -150,6 +155,76 @@ class CredentialsTest {
                 .hasMessageContaining("join token");
         assertThatThrownBy(new GatewayClientBuilder(Map.of("ROLLCALL_JOIN_TOKEN", "a")::get)::build)
                 .hasMessageContaining("join token");
+    }
+
+    @Test
+    void theTargetVariable_appliesOnlyWithoutATarget() {
+        Map<String, String> variables = Map.of(
+                "ROLLCALL_CREDENTIALS",
+                directory.toString(),
+                "ROLLCALL_TARGET",
+                "127.0.0.1:1, " + gateway.target() + "\n");
+        try (GatewayClient fromVariable = new GatewayClientBuilder(variables::get).build();
+                GatewayClient explicit = new GatewayClientBuilder(variables::get)
+                        .target("127.0.0.1:1")
+                        .build()) {
+            fromVariable.stats();
+            assertThatThrownBy(explicit::stats).isInstanceOf(GatewayException.class);
+        }
+
+        assertThat(tokens).hasSize(1);
+    }
+
+    @Test
+    void aTokenSupplier_replacesTheTokenFile_withFilesOrAKeyStore() throws Exception {
+        Files.delete(directory.resolve("token.jwt"));
+        KeyStoreCredentials store = KeyStoreCredentials.of(keyStore("", "server-"), PASSWORD, ca.certificate());
+        try (GatewayClient files =
+                        builder().tokenSupplier(() -> "for.the.files").build();
+                GatewayClient stored = builder()
+                        .credentials(store)
+                        .tokenSupplier(() -> "for.the.store")
+                        .build()) {
+            files.stats();
+            stored.stats();
+
+            assertThat(tokens).containsExactly("Bearer for.the.files", "Bearer for.the.store");
+            assertThat(stored.nodeId()).hasValue(7);
+            assertThatThrownBy(stored::peerTls).hasMessageContaining("withPeerCas");
+        }
+        assertThatThrownBy(builder().credentials(store)::build).hasMessageContaining("set a tokenSupplier");
+    }
+
+    @Test
+    void anUnusableKeyStore_isRefused_withItsCause() throws Exception {
+        ca.issue("other-", NODE_7);
+        Path cas = ca.certificate();
+        Map<String, ThrowingCallable> cases = Map.of(
+                "the password does not decrypt", () -> KeyStoreCredentials.of(keyStore(""), new char[1], cas),
+                "has 0 keys with a Rollcall identity (expected: 1); key server-key",
+                        () -> KeyStoreCredentials.of(keyStore("server-"), PASSWORD, cas),
+                "has 2 keys", () -> KeyStoreCredentials.of(keyStore("", "other-"), PASSWORD, cas),
+                "cannot read the key store", () -> KeyStoreCredentials.of(KeyStore.getInstance("JKS"), PASSWORD, cas),
+                "the gateway's CAs has no trusted certificate",
+                        () -> KeyStoreCredentials.of(keyStore(""), PASSWORD, keyStore("")));
+
+        cases.forEach((text, call) -> assertThatThrownBy(call)
+                .isInstanceOf(CredentialsException.class)
+                .hasMessageContaining(text));
+    }
+
+    private KeyStore keyStore(String... prefixes) throws Exception {
+        KeyStore store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        for (String prefix : prefixes) {
+            store.setKeyEntry(
+                    prefix + "key",
+                    CredentialFile.privateKey(directory.resolve(prefix + "key.pem")),
+                    PASSWORD,
+                    CredentialFile.certificates(directory.resolve(prefix + "cert.pem"))
+                            .toArray(X509Certificate[]::new));
+        }
+        return store;
     }
 
     @Test
@@ -537,7 +612,9 @@ class CredentialsTest {
                 .filter(target -> target.host().equals("127.0.0.1"))
                 .findFirst()
                 .orElseThrow();
-        TlsDialer dialer = new TlsDialer(NodeCredentials.fromDirectory(directory), null, CallLimits.DEFAULT, List.of());
+        TlsMaterial material = TlsMaterial.read(NodeCredentials.fromDirectory(directory));
+        BearerToken bearer = BearerToken.read(directory.resolve("token.jwt"), material.certificate());
+        TlsDialer dialer = new TlsDialer(material, bearer, null, CallLimits.DEFAULT, List.of());
         ServerChannel server = new ServerChannel(address, dialer, new HandshakeTimeout(System::nanoTime));
         try {
             var stub = GatewayServiceGrpc.newBlockingStub(server.channel());

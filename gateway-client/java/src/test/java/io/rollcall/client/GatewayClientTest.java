@@ -297,6 +297,20 @@ class GatewayClientTest {
     }
 
     @Test
+    void aClosedClient_refusesEveryCall_atOnce() {
+        try (FakeGateway gateway = FakeGateway.start()) {
+            GatewayClient closed = gateway.client(7);
+            closed.close();
+
+            List<Runnable> calls =
+                    List.of(closed::nodes, closed::watch, () -> closed.join(NODE), () -> closed.register(NODE));
+            assertThat(calls).allSatisfy(call -> assertThatThrownBy(call::run)
+                    .isInstanceOf(IllegalStateException.class)
+                    .hasMessage("the client is closed"));
+        }
+    }
+
+    @Test
     @Tag("long")
     void sessionThreads_areSharedDaemons_andTerminateAfterTheLastSession() {
         try (FakeGateway gateway = FakeGateway.start()) {

@@ -9,9 +9,11 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.MethodDescriptor;
+import io.rollcall.client.legacy.ClusterInfo;
 import io.rollcall.client.legacy.ClusterMembership;
 import io.rollcall.client.legacy.GatewayDiscovery;
 import io.rollcall.client.testing.FakeGateway;
+import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -57,6 +59,20 @@ class GatewayDiscoveryTest {
         node.leaveCluster();
         node.joinCluster(NodeDescription.of("10.0.0.7", 5000));
         assertThat(gateway.isRegistered(7)).isTrue();
+    }
+
+    @Test
+    void discoverCluster_returnsTheGrant_andOnlyTheOtherNodes() {
+        ClusterInfo first = node.discoverCluster(NodeDescription.of("10.0.0.7", 5000));
+        node.reportLeader(7, OptionalLong.of(1));
+        try (GatewayClient other = gateway.client(8)) {
+            ClusterInfo second = new RaftNode(other).discoverCluster(NodeDescription.of("10.0.0.8", 5000));
+
+            assertThat(List.of(first.bootstrap(), second.bootstrap())).containsExactly(true, false);
+            assertThat(first.nodes()).isEmpty();
+            assertThat(second.nodes()).extracting(Node::id).containsExactly(7);
+            assertThat(second.leader()).map(Node::id).contains(7);
+        }
     }
 
     @Test

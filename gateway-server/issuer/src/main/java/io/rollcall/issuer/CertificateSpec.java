@@ -1,5 +1,6 @@
 package io.rollcall.issuer;
 
+import java.math.BigInteger;
 import java.security.KeyPair;
 import java.time.Instant;
 import java.util.List;
@@ -40,6 +41,9 @@ public final class CertificateSpec {
 
     @Nullable
     String signature = null;
+
+    @Nullable
+    BigInteger serialNumber = null;
 
     boolean hasKeyIdentifiers = true;
     List<Extension> extensions = List.of();
@@ -167,6 +171,11 @@ public final class CertificateSpec {
                 Stream.concat(extensions.stream(), Stream.of(added)).toList());
     }
 
+    /** Replaces the random serial number. */
+    public CertificateSpec serialNumber(BigInteger number) {
+        return with(copy -> copy.serialNumber = number);
+    }
+
     private CertificateSpec name(GeneralName name) {
         return with(copy ->
                 copy.names = Stream.concat(names.stream(), Stream.of(name)).toList());
@@ -183,6 +192,7 @@ public final class CertificateSpec {
         copy.notAfter = notAfter;
         copy.keys = keys;
         copy.signature = signature;
+        copy.serialNumber = serialNumber;
         copy.hasKeyIdentifiers = hasKeyIdentifiers;
         copy.extensions = extensions;
         change.accept(copy);

@@ -28,6 +28,10 @@ public final class PemText {
         return Pem.format("PRIVATE KEY", key.getEncoded());
     }
 
+    public static String ofCrl(byte[] der) {
+        return Pem.format("X509 CRL", der);
+    }
+
     public static X509Certificate certificate(String pem) throws GeneralSecurityException {
         try {
             return Pem.certificates(bytes(pem)).get(0);

@@ -47,7 +47,8 @@ record X509Builder(X500Name issuer, PublicKey issuerKey, PrivateKey key) {
     }
 
     X509Certificate sign(CertificateSpec spec, PublicKey subjectKey, Instant notBefore, Instant notAfter) {
-        BigInteger serial = new BigInteger(127, RANDOM).max(BigInteger.ONE);
+        BigInteger serial =
+                spec.serialNumber == null ? new BigInteger(127, RANDOM).max(BigInteger.ONE) : spec.serialNumber;
         X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
                 issuer, serial, Date.from(notBefore), Date.from(notAfter), new X500Name(spec.subject), subjectKey);
         try {

@@ -107,8 +107,8 @@ public final class NodeFacade {
                     .flatMap(Optional::stream)
                     .map(listed -> backend.views().of(found.name(), state, listed))
                     .toList();
-            List<EnrolledIdentity> enrolled =
-                    new IdentityFacade(backend, access).find(name, identity).stream().toList();
+            List<EnrolledIdentity> enrolled = new IdentityFacade(backend, access)
+                    .find(name, identity).stream().toList();
             Stream<NodeHealth> known =
                     identity.nodeId().stream().mapToObj(cluster::node).flatMap(Optional::stream);
             return rows(name, cluster, known, node, enrolled).stream().findFirst();

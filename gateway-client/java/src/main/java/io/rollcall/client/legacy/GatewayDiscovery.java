@@ -4,6 +4,7 @@ import io.rollcall.client.GatewayClient;
 import io.rollcall.client.LeaderReport;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeDescription;
+import io.rollcall.client.Registration;
 import io.rollcall.client.SessionListener;
 import java.util.List;
 import java.util.Optional;
@@ -68,6 +69,16 @@ public interface GatewayDiscovery {
     /** Like {@link #joinCluster(NodeDescription)}, but also notifies the listener of session events. */
     default DiscoverySession joinCluster(NodeDescription description, SessionListener listener) {
         return membership().join(description, listener);
+    }
+
+    /**
+     * Joins like {@link #joinCluster(NodeDescription)}, and returns what the node needs in order to create or join its
+     * cluster. The result comes with the registration, so it needs no further call that could fail.
+     */
+    default ClusterInfo discoverCluster(NodeDescription description) {
+        DiscoverySession session = joinCluster(description);
+        Registration found = session.registration();
+        return new ClusterInfo(session.isBootstrap(), found.members(), found.leader(), found.revision());
     }
 
     /**

@@ -48,6 +48,7 @@ class NamespaceKeysTest extends GatewayConsoleTest {
              'quota-write-rate': '14', 'quota-read-rate': '15', 'quota-node-write-rate': '16',
              'trust-bundle': 'two-cas.pem', 'crl': 'crl.pem', 'jwks': 'other-keys.json', 'jwks-ca': 'server-ca.pem',
              'jwks-rsa-algorithm': 'PS256', 'issuer': 'other', 'require-token-binding': 'false',
+             'token-claims': {'azp': 'orders'}, 'audience': 'orders', 'max-token-lifetime': '2h',
              'force-replace': 'trust-0'}""";
 
     private static final Set<String> SET_BY_NAMESPACE =
@@ -212,6 +213,11 @@ class NamespaceKeysTest extends GatewayConsoleTest {
         for (Caller caller : List.of(Caller.NAMESPACE, Caller.TEAM)) {
             assertStatus(403, send(caller, route, name, document), caller, EXTERNAL, key);
             assertThat(stored(name)).isEqualTo(before);
+        }
+        if (key.name().equals("token-claims")) {
+            String refusal = send(Caller.CENTRAL, route, name, document).body();
+            assertThat(refusal).contains("adds token-claims");
+            document.put("force-replace", refusal.replaceFirst(".*force-replace: (trust-\\w+).*", "$1"));
         }
         assertStatus(200, send(Caller.CENTRAL, route, name, document), key);
         assertHasSample(name, key);
@@ -381,6 +387,9 @@ class NamespaceKeysTest extends GatewayConsoleTest {
     private void assertHasSample(String name, NamespaceKey<?> key) throws IOException {
         JsonNode value = sample(key).get(key.name());
         JsonNode expected = ExternalTrust.FILE_KEYS.contains(key.name()) ? files.get(value.asText()) : value;
+        if (key.name().equals("token-claims")) {
+            expected = JSON.getNodeFactory().textNode(value.toString());
+        }
         assertThat(stored(name).get(key.name()))
                 .as("%s of %s", key, name)
                 .isEqualTo(NOT_STORED.contains(key.name()) ? null : expected);

@@ -6,26 +6,14 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
-import io.rollcall.issuer.Credential;
-import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.ChildProcess;
-import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.Keycloak;
 import io.rollcall.systemtests.harness.TenantFiles;
 import io.rollcall.testing.TestPorts;
-import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -38,13 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Tag("browser")
 class KeycloakIT {
-    /**
-     * The directory into which the build unpacks Keycloak. This directory exists only in runs of
-     * {@code scripts/test --all}.
-     */
-    private static final Path DISTRIBUTION = Checkout.path("gateway-server/system-tests/target/keycloak");
-
-    private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
     private static final String SECRET = "test client secret";
 
     @RegisterExtension
@@ -67,7 +48,8 @@ class KeycloakIT {
         try (InProcessGateway groups = startGateway(issuer, ca, "groups", "groups");
                 InProcessGateway roles = startGateway(issuer, ca, "roles", "realm_access.roles");
                 InProcessGateway userInfo = startGateway(issuer, ca, "userinfo", "groups");
-                ChildProcess keycloak = startKeycloak(
+                ChildProcess keycloak = Keycloak.start(
+                        dir,
                         port,
                         office.certificate(CertificateSpec.server("CN=login")),
                         REALM.formatted(String.join(
@@ -76,7 +58,7 @@ class KeycloakIT {
                                 client("roles", roles, REALM_ROLES_MAPPER),
                                 client("userinfo", userInfo, USERINFO_GROUPS_MAPPER))))) {
             try {
-                awaitReady(keycloak, ca, URI.create(issuer + "/.well-known/openid-configuration"));
+                Keycloak.awaitReady(keycloak, ca, URI.create(issuer + "/.well-known/openid-configuration"));
                 Page page = BROWSER.tab(ColorScheme.LIGHT, 1440);
                 signInAndOut(page, groups.consoleUrl(), "operator of alpha");
                 signInAndOut(page, roles.consoleUrl(), "viewer of beta");
@@ -119,55 +101,6 @@ class KeycloakIT {
         page.click("form[action='/signout'] button");
         page.getByText("Sign out of the provider").click();
         page.waitForURL(console + "/signin");
-    }
-
-    /**
-     * Starts Keycloak from a fresh copy of the distribution, because Keycloak stores its realms in its installation
-     * directory.
-     */
-    private ChildProcess startKeycloak(int port, Credential identity, String realmJson) throws IOException {
-        Path home = dir.resolve("keycloak");
-        try (Stream<Path> versions = Files.list(DISTRIBUTION)) {
-            copy(versions.findFirst().orElseThrow(), home);
-        }
-        Path realm = Files.createDirectories(home.resolve("data/import")).resolve("office.json");
-        Files.writeString(realm, realmJson);
-        Path certificate = Files.writeString(dir.resolve("login-cert.pem"), identity.certificatePem());
-        Path key = Files.writeString(dir.resolve("login-key.pem"), identity.keyPem());
-        return ChildProcess.command(
-                List.of(
-                        "bash",
-                        home.resolve("bin/kc.sh").toString(),
-                        "start-dev",
-                        "--http-host=127.0.0.1",
-                        "--http-enabled=false",
-                        "--https-port=" + port,
-                        "--https-certificate-file=" + certificate,
-                        "--https-certificate-key-file=" + key,
-                        "--import-realm"),
-                Map.of("JAVA_HOME", System.getProperty("java.home")));
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file).toString()));
-            }
-        }
-    }
-
-    private static void awaitReady(ChildProcess keycloak, Path ca, URI address)
-            throws IOException, GeneralSecurityException {
-        HttpClient http =
-                HttpClient.newBuilder().sslContext(ConsoleHttp.trusting(ca)).build();
-        Awaitility.await("Keycloak")
-                .atMost(START_TIMEOUT)
-                .pollInterval(Duration.ofSeconds(1))
-                .failFast("Keycloak has exited", () -> !keycloak.isAlive())
-                .ignoreExceptionsInstanceOf(IOException.class)
-                .until(() -> http.send(HttpRequest.newBuilder(address).build(), BodyHandlers.discarding())
-                                .statusCode()
-                        == 200);
     }
 
     private static final String REALM = """

@@ -48,6 +48,8 @@ class PublicApiIT {
         # Python uses keyword arguments, functions and context managers instead.
         GatewayClientBuilder GatewayClient.builder NodeDescription NodeCredentials.of EpochFile.in Starter enroll
         GatewayClient.exitWithFailure
+        # Only Java has key stores.
+        KeyStoreCredentials
         # Only Java's legacy classes and the command line wait for the result of a report.
         LeaderReport
         # These are a short expression in the other language.

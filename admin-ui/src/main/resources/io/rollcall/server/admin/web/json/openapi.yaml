@@ -888,11 +888,21 @@ components:
           description: "Algorithm of the RSA keys that have no alg parameter. Only with an external CA."
           type: string
         issuer:
-          description: "Value of every token's iss claim. Required with token binding. Only with an external CA."
+          description: "Value of every token's iss claim. Required with token binding or token-claims. Only with an external CA."
           type: string
         require-token-binding:
           description: "Whether tokens must be bound to the client certificate. Only with an external CA."
           type: boolean
+        token-claims:
+          description: "A map of top-level string claims that every token must match exactly. The token of a node or a reader then need not have the caller's ID in sub. Only with an external CA."
+          type: object
+          additionalProperties: {type: string}
+        audience:
+          description: "Value that every token's aud claim must contain, instead of the gateway's audience. Only with an external CA."
+          type: string
+        max-token-lifetime:
+          description: "Maximum lifetime of a token, from 1s to 366d, instead of the gateway's max-token-lifetime. Only with an external CA."
+          type: string
         force-replace:
           description: "The gateway refuses an update that undoes a revocation or ends a check, and prints an ID. To apply the update anyway, set this key to that ID. Only with an external CA."
           type: string

@@ -110,6 +110,13 @@ public final class ChannelPool implements AutoCloseable {
     }
 
     /** Returns a value that changes whenever a credential file changes. */
+    /** @throws IllegalStateException if the pool is closed */
+    public synchronized void requireOpen() {
+        if (closed) {
+            throw new IllegalStateException("the client is closed");
+        }
+    }
+
     List<String> stamps() {
         return stamps.get();
     }
@@ -126,9 +133,7 @@ public final class ChannelPool implements AutoCloseable {
      * @throws IllegalStateException if the client was closed
      */
     synchronized ServerChannel preferred() {
-        if (closed) {
-            throw new IllegalStateException("the client is closed");
-        }
+        requireOpen();
         Dialer dialer = dialers.get();
         if (dialer != current) {
             List<ServerChannel> previous = List.copyOf(channels.values());

@@ -5,12 +5,13 @@ import io.grpc.StatusRuntimeException;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
-import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.internal.credentials.GatewayTrustManager;
+import io.rollcall.client.internal.credentials.TlsMaterial;
 import io.rollcall.tls.HostNames;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.nio.channels.UnresolvedAddressException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -43,13 +44,12 @@ public record ConnectionFault(String message, boolean isTransient, boolean isRev
     /**
      * Diagnoses why a call failed. Returns empty if the failure is not a recognized connection or credential problem.
      */
-    static Optional<ConnectionFault> of(StatusRuntimeException failure, Target target, NodeCredentials files) {
+    static Optional<ConnectionFault> of(StatusRuntimeException failure, Target target, TlsMaterial tls, Path token) {
         Status status = failure.getStatus();
         String gateway = "gateway " + target;
         Optional<String> reason = Failures.reasonOf(failure);
         if (reason.isPresent() && reason.get().startsWith("TOKEN_")) {
-            return permanent(
-                    gateway + " refuses " + files.token() + " (" + reason.get() + "): " + status.getDescription());
+            return permanent(gateway + " refuses " + token + " (" + reason.get() + "): " + status.getDescription());
         }
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
             return Optional.of(new ConnectionFault(
@@ -65,7 +65,7 @@ public record ConnectionFault(String message, boolean isTransient, boolean isRev
             return permanent(gateway + " does not serve gRPC on this port; use the node port (8090 by default)");
         }
         return causes(status.getCause()).stream()
-                .flatMap(cause -> of(cause, gateway + target.route().via(), files).stream())
+                .flatMap(cause -> of(cause, gateway + target.route().via(), tls).stream())
                 .findFirst();
     }
 
@@ -95,7 +95,7 @@ public record ConnectionFault(String message, boolean isTransient, boolean isRev
                                 .find());
     }
 
-    private static Optional<ConnectionFault> of(Throwable cause, String gateway, NodeCredentials files) {
+    private static Optional<ConnectionFault> of(Throwable cause, String gateway, TlsMaterial tls) {
         if (cause instanceof UnresolvedAddressException) {
             return Optional.of(new ConnectionFault(gateway + ": the host name cannot be resolved", true));
         }
@@ -107,7 +107,7 @@ public record ConnectionFault(String message, boolean isTransient, boolean isRev
         }
         if (cause instanceof GatewayTrustManager.UntrustedException untrusted) {
             return permanent(gateway + " is not trusted: it presented a certificate issued by CA '" + untrusted.issuer()
-                    + "'; " + files.caCertificates() + " does not contain that CA");
+                    + "'; " + tls.caSource() + " does not contain that CA");
         }
         if (cause instanceof GatewayTrustManager.ValidityException) {
             return Optional.of(new ConnectionFault(gateway + " " + cause.getMessage(), true));
@@ -122,7 +122,7 @@ public record ConnectionFault(String message, boolean isTransient, boolean isRev
         Matcher alert = ALERT.matcher(text);
         return alert.find()
                 ? Optional.of(new ConnectionFault(
-                        gateway + " " + describeAlert(alert.group(1), files), false, provesRevocation(cause)))
+                        gateway + " " + describeAlert(alert.group(1), tls), false, provesRevocation(cause)))
                 : Optional.empty();
     }
 
@@ -142,16 +142,16 @@ public record ConnectionFault(String message, boolean isTransient, boolean isRev
                         && String.valueOf(cause.getMessage()).contains("ALERT_CERTIFICATE_REVOKED"));
     }
 
-    private static String describeAlert(String alert, NodeCredentials files) {
+    private static String describeAlert(String alert, TlsMaterial tls) {
         return switch (alert.toUpperCase(Locale.ROOT)) {
             case "CERTIFICATE_REQUIRED" -> "requires a client certificate, but received none";
             case "CERTIFICATE_EXPIRED" ->
-                "refuses " + files.certificate() + ": the certificate has expired; replace it with a new one";
+                "refuses " + tls.certificateSource() + ": the certificate has expired; replace it with a new one";
             case "CERTIFICATE_REVOKED" ->
-                "refuses " + files.certificate() + ": the certificate is revoked; obtain a new one";
+                "refuses " + tls.certificateSource() + ": the certificate is revoked; obtain a new one";
             case "PROTOCOL_VERSION" -> "accepts neither TLS 1.2 nor TLS 1.3";
             default ->
-                "refuses " + files.certificate() + " ("
+                "refuses " + tls.certificateSource() + " ("
                         + alert.replace('_', ' ').toLowerCase(Locale.ROOT)
                         + "): check the certificate's CA, name and revocation status; the gateway's log and console"
                         + " show the exact reason";

@@ -1,7 +1,9 @@
 package io.rollcall.client.internal.connection;
 
 import io.grpc.Deadline;
+import io.grpc.LoadBalancerRegistry;
 import io.grpc.ManagedChannel;
+import io.grpc.internal.PickFirstLoadBalancerProvider;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -19,8 +21,12 @@ import io.rollcall.client.internal.concurrent.ThreadTracker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * terminated. Thread-safe.
  */
 public final class NettyChannels {
+    private static final long GLOBAL_THREAD_MILLIS = 200;
     private static final Duration IDLE_CHECK_INTERVAL = Duration.ofSeconds(1);
 
     /** Netty's package name, taken from a class so that it stays correct if Netty is relocated in a shaded jar. */
@@ -48,6 +55,17 @@ public final class NettyChannels {
     private static final ThreadTracker threads = new ThreadTracker("rollcall-network", FastThreadLocalThread::new);
     private static final List<ManagedChannel> channels = new ArrayList<>();
     private static @Nullable EventLoopGroup eventLoops;
+
+    /** The thread that has reported the termination of the latest event loops. */
+    private static volatile @Nullable Future<Thread> reporter;
+
+    static {
+        // Several jars of gRPC 1.85 have a service file of the same name, and a jar-with-dependencies keeps only one.
+        LoadBalancerRegistry balancers = LoadBalancerRegistry.getDefaultRegistry();
+        if (balancers.getProvider("pick_first") == null) {
+            balancers.register(new PickFirstLoadBalancerProvider());
+        }
+    }
 
     private NettyChannels() {}
 
@@ -136,6 +154,19 @@ public final class NettyChannels {
         return eventLoops == null ? threads.drain() : List.of();
     }
 
+    /** Waits briefly for Netty's global thread, which stays if the application's own use of Netty keeps it busy. */
+    static void awaitGlobalThread() throws InterruptedException {
+        Future<Thread> thread = reporter;
+        reporter = null;
+        try {
+            if (thread != null) {
+                thread.get(GLOBAL_THREAD_MILLIS, TimeUnit.MILLISECONDS).join(GLOBAL_THREAD_MILLIS);
+            }
+        } catch (ExecutionException | TimeoutException e) {
+            // The event loops are still running, which the caller reports.
+        }
+    }
+
     private static synchronized void stopIfUnused() {
         channels.removeIf(ManagedChannel::isTerminated);
         if (channels.isEmpty()) {
@@ -149,8 +180,12 @@ public final class NettyChannels {
             // Netty reports the termination on its global executor, whose thread is not a daemon, and would keep the
             // JVM
             // alive for another second. An interrupt makes that thread terminate unless it has other work.
-            eventLoops.terminationFuture().addListener(done -> Thread.currentThread()
-                    .interrupt());
+            CompletableFuture<Thread> thread = new CompletableFuture<>();
+            reporter = thread;
+            eventLoops.terminationFuture().addListener(done -> {
+                Thread.currentThread().interrupt();
+                thread.complete(Thread.currentThread());
+            });
             eventLoops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
             eventLoops = null;
         }

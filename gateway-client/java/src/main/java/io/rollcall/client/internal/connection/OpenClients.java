@@ -57,6 +57,7 @@ final class OpenClients {
         for (Thread thread : threads) {
             TimeUnit.NANOSECONDS.timedJoin(thread, deadline.timeRemaining(TimeUnit.NANOSECONDS));
         }
+        NettyChannels.awaitGlobalThread();
         List<String> running =
                 threads.stream().filter(Thread::isAlive).map(Thread::getName).toList();
         if (!running.isEmpty()) {

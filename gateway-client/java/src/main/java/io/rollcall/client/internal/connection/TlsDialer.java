@@ -3,21 +3,19 @@ package io.rollcall.client.internal.connection;
 import io.grpc.CallCredentials;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.SslContext;
 import io.rollcall.client.CredentialsException;
-import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.internal.credentials.BearerToken;
-import io.rollcall.client.internal.credentials.CredentialFile;
 import io.rollcall.client.internal.credentials.GatewayTrustManager;
 import io.rollcall.client.internal.credentials.SpiffeId;
+import io.rollcall.client.internal.credentials.TlsMaterial;
 import io.rollcall.client.internal.credentials.Validity;
-import io.rollcall.pem.CertificateChain;
 import java.security.KeyStore.PrivateKeyEntry;
-import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,10 +27,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Creates channels that use mutual TLS 1.3 or 1.2. The certificate, key and CA files are read once, when the dialer is
- * created. The token file is reloaded whenever it changes, unless the new token is bound to a different certificate.
- */
+/** Creates channels that use mutual TLS 1.3 or 1.2, with one certificate and the token that is current at each call. */
 public final class TlsDialer implements Dialer {
 
     /**
@@ -44,56 +39,45 @@ public final class TlsDialer implements Dialer {
     private static final Duration KEEPALIVE_TIMEOUT = Duration.ofSeconds(10);
 
     private final SpiffeId identity;
-    private final PrivateKeyEntry key;
     private final Validity certificate;
-    private final NodeCredentials files;
+    private final TlsMaterial material;
     private final SslContext tls;
     private final BearerToken token;
     private final @Nullable String serverName;
     private final CallLimits limits;
     private final List<ClientInterceptor> interceptors;
 
-    /**
-     * Reads the credential files and creates a dialer for them.
-     *
-     * @throws CredentialsException if a file cannot be used, or the key or token does not match the certificate
-     */
+    /** @throws CredentialsException if the certificate has no identity, or cannot be used for TLS */
     public TlsDialer(
-            NodeCredentials files,
+            TlsMaterial material,
+            BearerToken token,
             @Nullable String serverName,
             CallLimits limits,
             List<ClientInterceptor> interceptors) {
-        this.files = files;
+        this.material = material;
+        this.token = token;
         this.serverName = serverName;
         this.limits = limits;
         this.interceptors = interceptors;
-        PrivateKey privateKey = CredentialFile.privateKey(files.key());
-        // Check that the private key matches the client certificate. During a renewal, one file may be replaced before
-        // the other, and using the mismatched pair would break a working connection.
-        X509Certificate[] chain = CertificateChain.of(CredentialFile.certificates(files.certificate()), privateKey)
-                .orElseThrow(() -> new CredentialsException(files.key() + " does not match " + files.certificate()))
-                .path()
-                .toArray(X509Certificate[]::new);
-        this.key = new PrivateKeyEntry(privateKey, chain);
-        this.identity = SpiffeId.of(chain[0], files.certificate());
+        X509Certificate leaf = material.certificate();
+        this.identity = SpiffeId.of(leaf, material.certificateSource());
         this.certificate = new Validity(
-                files.certificate(),
-                chain[0].getNotBefore().toInstant(),
-                chain[0].getNotAfter().toInstant());
-        this.token = new BearerToken(files.token(), chain[0]);
+                material.certificateSource(),
+                leaf.getNotBefore().toInstant(),
+                leaf.getNotAfter().toInstant());
         try {
             // Let gRPC choose the TLS provider. It falls back to the JDK's if Netty cannot load BoringSSL, for example
             // because the temporary directory is mounted with noexec.
             this.tls = GrpcSslContexts.forClient()
                     .protocols("TLSv1.3", "TLSv1.2")
-                    .keyManager(privateKey, chain)
+                    .keyManager(key().getPrivateKey(), (X509Certificate[]) key().getCertificateChain())
                     // Use JKS for Netty's in-memory key store. The default, PKCS12, would spend 10,000 key derivation
                     // rounds on encrypting a key that never leaves memory.
                     .keyStoreType("JKS")
-                    .trustManager(GatewayTrustManager.of(CredentialFile.certificates(files.caCertificates())))
+                    .trustManager(GatewayTrustManager.of(material.gatewayCas()))
                     .build();
         } catch (SSLException e) {
-            throw new CredentialsException("cannot use " + files.certificate() + " for TLS: " + e.getMessage(), e);
+            throw new CredentialsException("cannot use " + certificate.file() + " for TLS: " + e.getMessage(), e);
         }
     }
 
@@ -118,7 +102,7 @@ public final class TlsDialer implements Dialer {
     /** @throws CredentialsException if the certificate names another identity */
     public TlsDialer requireIdentity(SpiffeId expected) {
         if (!identity.uri().equals(expected.uri())) {
-            throw new CredentialsException(files.certificate() + " now contains the identity " + identity.uri()
+            throw new CredentialsException(certificate.file() + " now contains the identity " + identity.uri()
                     + ", but a running client cannot change its identity from " + expected.uri());
         }
         return this;
@@ -129,7 +113,7 @@ public final class TlsDialer implements Dialer {
     }
 
     public PrivateKeyEntry key() {
-        return key;
+        return material.key();
     }
 
     @Override
@@ -150,13 +134,16 @@ public final class TlsDialer implements Dialer {
 
     @Override
     public Optional<ConnectionFault> fault(Target target, StatusRuntimeException failure) {
+        if (failure.getStatus().getCode() == Status.Code.UNAUTHENTICATED) {
+            token.onRefused();
+        }
         // By this machine's clock, the certificate or token may be expired or not yet valid. That clock may be wrong,
         // so report this as the cause of the failure only if the gateway has actually refused the credentials.
         return invalidity()
                 .or(() -> token.validity().flatMap(TlsDialer::expiry))
                 .filter(fault -> ConnectionFault.refusesCredentials(failure))
                 .map(fault -> new ConnectionFault("gateway " + target + ": " + fault.message(), fault.isTransient()))
-                .or(() -> ConnectionFault.of(failure, target, files));
+                .or(() -> ConnectionFault.of(failure, target, material, token.source()));
     }
 
     @Override

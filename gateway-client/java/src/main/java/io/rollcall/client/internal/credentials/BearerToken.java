@@ -12,10 +12,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Call credentials that send the content of the token file with each call. Only the gateway decides whether the
+ * Call credentials that send the current token, from a file or the application, with each call. Only the gateway decides whether the
  * token has expired, because this machine's clock may be wrong.
  *
  * <p>The token never appears in a message, a log line or {@code toString}.
@@ -29,7 +30,15 @@ public final class BearerToken extends CallCredentials {
     /** The gateway's limit. For a much longer token, it would close the connection without an error message. */
     private static final int MAX_LENGTH = 4096;
 
-    private final ReloadingSupplier<Header> header;
+    private final Path source;
+    private final Supplier<Header> header;
+    private final Runnable onRefused;
+
+    BearerToken(Path source, Supplier<Header> header, Runnable onRefused) {
+        this.source = source;
+        this.header = header;
+        this.onRefused = onRefused;
+    }
 
     /**
      * Loads the token from the given file.
@@ -39,9 +48,11 @@ public final class BearerToken extends CallCredentials {
      *     new token is ignored and the previous token stays in use.
      * @throws CredentialsException if the file contains no token, or a token that is bound to a different certificate
      */
-    public BearerToken(Path file, X509Certificate certificate) {
-        this.header =
-                new ReloadingSupplier<>(List.of(file), () -> parse(CredentialFile.token(file), file, certificate));
+    public static BearerToken read(Path file, X509Certificate certificate) {
+        return new BearerToken(
+                file,
+                new ReloadingSupplier<>(List.of(file), () -> parse(CredentialFile.token(file), file, certificate)),
+                () -> {});
     }
 
     /**
@@ -53,7 +64,7 @@ public final class BearerToken extends CallCredentials {
         parse(token, source, certificate);
     }
 
-    private static Header parse(String token, Path file, X509Certificate certificate) {
+    static Header parse(String token, Path file) {
         if (!TOKEN_PATTERN.matcher(token).matches()) {
             throw new CredentialsException(file + " does not contain a token (expected: one line, a signed JWT)");
         }
@@ -61,14 +72,28 @@ public final class BearerToken extends CallCredentials {
             throw new CredentialsException(
                     file + " has a token of " + token.length() + " characters (expected: at most " + MAX_LENGTH + ")");
         }
+        return new Header("Bearer " + token, JwtClaims.of(token).validity(file, Instant.now()));
+    }
+
+    private static Header parse(String token, Path file, X509Certificate certificate) {
+        Header parsed = parse(token, file);
         String thumbprint = X509CertUtils.computeSHA256Thumbprint(certificate).toString();
-        JwtClaims claims = JwtClaims.of(token);
-        if (!claims.boundTo().orElse(thumbprint).equals(thumbprint)) {
+        if (!JwtClaims.of(token).boundTo().orElse(thumbprint).equals(thumbprint)) {
             throw new CredentialsException(
                     file + " is bound to another certificate (expected: a token issued for this client's certificate;"
                             + " the token's cnf.x5t#S256 claim must be " + thumbprint + ")");
         }
-        return new Header("Bearer " + token, claims.validity(file, Instant.now()));
+        return parsed;
+    }
+
+    /** Returns the token's file, or else the words with which messages name the token. */
+    public Path source() {
+        return source;
+    }
+
+    /** Notes that a gateway has refused the token. Never blocks. */
+    public void onRefused() {
+        onRefused.run();
     }
 
     /** Returns the token's validity period, or empty if the token has no readable expiry. */
@@ -89,7 +114,7 @@ public final class BearerToken extends CallCredentials {
     }
 
     /** The value of the authorization header. It contains the token, so {@code toString} omits it. */
-    private record Header(String value, Optional<Validity> validity) {
+    record Header(String value, Optional<Validity> validity) {
         @Override
         public String toString() {
             return "Header";

@@ -38,18 +38,20 @@ public final class CredentialFile {
 
     /** Reads a client's key, and refuses a type with which the gateway's TLS 1.3 handshake would fail. */
     public static PrivateKey privateKey(Path file) {
-        PrivateKey key;
         try {
-            key = Pem.privateKey(read(file));
+            return requireSupported(Pem.privateKey(read(file)), file.toString());
         } catch (PemException e) {
             throw new CredentialsException(file + " " + e.getMessage(), e);
         }
+    }
+
+    static PrivateKey requireSupported(PrivateKey key, String source) {
         String type = key instanceof ECKey ec
                 ? "P-" + ec.getParams().getCurve().getField().getFieldSize()
                 : key instanceof EdECKey edwards ? edwards.getParams().getName() : key.getAlgorithm();
         if (!List.of("P-256", "P-384", "RSA").contains(type)) {
             throw new CredentialsException(
-                    file + " has a key of the type " + type + " (expected: P-256, P-384 or RSA)");
+                    source + " has a key of the type " + type + " (expected: P-256, P-384 or RSA)");
         }
         return key;
     }

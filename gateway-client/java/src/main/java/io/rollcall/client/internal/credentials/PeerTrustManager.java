@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
@@ -36,9 +37,9 @@ public final class PeerTrustManager extends X509ExtendedTrustManager {
         this.isAllowed = isAllowed;
     }
 
-    public static X509TrustManager readAuthorities(Path bundle) {
+    public static X509TrustManager trusting(Supplier<List<X509Certificate>> cas) {
         try {
-            return ServerTrust.trustManager(CredentialFile.certificates(bundle));
+            return ServerTrust.trustManager(cas.get());
         } catch (GeneralSecurityException | CredentialsException e) {
             throw new CredentialsException("peer TLS needs the namespace's CA certificates: " + e.getMessage(), e);
         }

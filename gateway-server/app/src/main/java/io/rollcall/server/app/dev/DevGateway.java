@@ -23,6 +23,8 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The files and the configuration of a development gateway. They are all in one {@link DevDirectory}, to which this
@@ -85,13 +87,19 @@ public final class DevGateway {
                 directory.secretFile(
                         "admin.password", () -> InitialPassword.generate(random).text()));
 
-        // The generated server certificate is valid only for loopback. Let the gateway issue its own from the same CA,
+        // The generated server certificate may not name the host. Let the gateway issue its own from the same CA,
         // which then also names the hosts in --host and --public-addresses.
         defaults.put(Setting.TLS_CERTIFICATE, "");
         defaults.put(Setting.TLS_KEY_FILE, "");
         defaults.put(Setting.TLS_CA, directory.gatewayCa());
         defaults.put(Setting.TLS_CA_KEY_FILE, directory.gatewayCaKey());
-        defaults.put(Setting.PUBLIC_ADDRESSES, publicAddress(options.getOrDefault(Setting.HOST.name(), "localhost")));
+        String host = options.getOrDefault(Setting.HOST.name(), "localhost");
+        defaults.put(
+                Setting.PUBLIC_ADDRESSES,
+                Stream.concat(Stream.of(host), directory.gatewayNames().stream())
+                        .map(DevGateway::publicAddress)
+                        .distinct()
+                        .collect(Collectors.joining(",")));
 
         if (options.containsKey(Setting.PORT.name())) {
             // Another gateway probably has the default ports. Users need not know this port, since join tokens name it.

@@ -54,7 +54,7 @@ public final class Connection {
             throws CertificateEncodingException {
         this.caller = validation.id().caller();
         this.identity = new CallIdentity(caller, validation.id().toString(), address, validation.serial(), "");
-        this.presenter = new TokenPresenter(identity.id(), leaf);
+        this.presenter = new TokenPresenter(identity.id(), caller, leaf);
         this.chain = chain;
         this.validation = validation;
         this.disconnect = disconnect;

@@ -18,7 +18,6 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,12 +33,16 @@ import org.jspecify.annotations.Nullable;
  * {@code sub}, {@code aud} and {@code exp}, plus {@code iss} if an issuer is configured, and {@code kid} if there are
  * too many keys to try them all. The claims {@code iat}, {@code jti} and {@code cnf} are checked if they are present.
  *
- * <p>Error messages are returned to the caller that sent the token, and state the actual and the expected value. A
- * message never contains the whole token. Values that are quoted from the token are truncated and sanitized.
+ * <p>A namespace can list {@linkplain TokenRules#claims claims} that identify its tokens among the issuer's others. For
+ * nodes and readers, these replace the check of {@code sub}, unless that claim is a SPIFFE ID.
+ *
+ * <p>Error messages are returned to the caller that sent the token, and state the actual and the expected value, except
+ * for the listed claims. A message never contains the whole token. Values that are quoted from the token are truncated and sanitized.
  */
 public final class TokenVerifier {
     static final Duration MAX_SKEW = CertificateLimits.MAX_CLOCK_SKEW;
     private static final int DIGEST_BYTES = 16;
+    private static final String SPIFFE_SCHEME = "spiffe://";
 
     /**
      * The header parameters that carry a verification key or its URL. A token with one of them is refused, because a
@@ -47,27 +50,15 @@ public final class TokenVerifier {
      */
     private static final List<String> KEY_PARAMETERS = List.of("jku", "x5u", "jwk");
 
-    private final Optional<String> issuer;
-    private final String audience;
-    private final Duration maxLifetime;
-    private final boolean requireBinding;
+    private final TokenRules rules;
     private final KeySource keys;
     private final SignatureVerifier signatures;
     private final SignatureBudget budget = new SignatureBudget();
 
-    /**
-     * @param issuer the value that a token's {@code iss} claim must have, or empty to skip this check
-     * @param audience the value that a token's {@code aud} claim must include
-     * @param maxLifetime the maximum time between a token's issue and its expiry
-     */
-    public TokenVerifier(
-            Optional<String> issuer, boolean requireBinding, String audience, Duration maxLifetime, KeySource keys) {
-        this.issuer = issuer;
-        this.audience = audience;
-        this.maxLifetime = maxLifetime;
-        this.requireBinding = requireBinding;
+    public TokenVerifier(TokenRules rules, KeySource keys) {
+        this.rules = rules;
         this.keys = keys;
-        this.signatures = new SignatureVerifier(requireBinding, keys::onUnknownKey);
+        this.signatures = new SignatureVerifier(rules.requireBinding(), keys::onUnknownKey);
     }
 
     /** Returns the source of the signing keys. */
@@ -101,10 +92,11 @@ public final class TokenVerifier {
             signer = signatures.check(token, current.keys(), () -> budget.charge(presenter, now.toEpochMilli()));
         }
         TokenClaims claims = TokenClaims.of(token.getPayload());
+        checkListedClaims(claims); // First, because later refusals state values that a listed claim may have too.
         checkIssuerSubjectAndAudience(claims, presenter);
         checkBinding(claims.object("cnf"), presenter);
         String id = id(claims, jwt);
-        Lifetime lifetime = claims.checkTimes(maxLifetime, requireBinding, now);
+        Lifetime lifetime = claims.checkTimes(rules.maxLifetime(), rules.requireBinding(), now);
         long validForMillis = Math.min(
                 current.validForMillis(),
                 Duration.between(now, lifetime.end().plus(MAX_SKEW)).toMillis());
@@ -155,9 +147,10 @@ public final class TokenVerifier {
 
     private void checkBinding(@Nullable Map<?, ?> confirmation, TokenPresenter presenter) {
         if (confirmation == null) {
-            if (requireBinding) {
+            if (rules.requireBinding()) {
                 throw Refusal.TOKEN_UNBOUND.because(
-                        "token: not bound to a client certificate, because claim cnf.x5t#S256 is missing (RFC 8705)");
+                        "token: not bound to a client certificate, because claim cnf.x5t#S256 is missing (RFC 8705)"
+                                + "; if the issuer cannot bind tokens, set 'require-token-binding: false' for the namespace");
             }
             return;
         }
@@ -171,17 +164,34 @@ public final class TokenVerifier {
         }
     }
 
-    private void checkIssuerSubjectAndAudience(TokenClaims claims, TokenPresenter presenter) {
-        if (issuer.isPresent()) {
-            requireEqual("iss", claims.requiredString("iss"), issuer.get());
+    private void checkListedClaims(TokenClaims claims) {
+        rules.claims().forEach((name, expected) -> {
+            if (!claims.requiredString(name).equals(expected)) {
+                throw Refusal.TOKEN_INVALID.because(
+                        "token: claim " + name + " does not have the value that the namespace's token-claims requires");
+            }
+        });
+    }
+
+    private boolean mustName(TokenPresenter presenter, TokenClaims claims) {
+        if (rules.claims().isEmpty() || presenter.isOperator()) {
+            return true;
         }
-        requireEqual("sub", claims.requiredString("sub"), presenter.spiffeId());
+        String subject = claims.string("sub");
+        return subject != null && subject.regionMatches(true, 0, SPIFFE_SCHEME, 0, SPIFFE_SCHEME.length());
+    }
+
+    private void checkIssuerSubjectAndAudience(TokenClaims claims, TokenPresenter presenter) {
+        rules.issuer().ifPresent(issuer -> requireEqual("iss", claims.requiredString("iss"), issuer));
+        if (mustName(presenter, claims)) {
+            requireEqual("sub", claims.requiredString("sub"), presenter.spiffeId());
+        }
         List<String> audiences = claims.requiredStrings("aud");
-        if (!audiences.contains(audience)) {
+        if (!audiences.contains(rules.audience())) {
             String first = Quoted.of(audiences.get(0));
             throw Refusal.TOKEN_INVALID.because("token: claim aud is " + first
                     + (audiences.size() > 1 ? " and " + (audiences.size() - 1) + " more" : "") + " (expected: "
-                    + audience + ")");
+                    + rules.audience() + ")");
         }
     }
 
@@ -197,7 +207,7 @@ public final class TokenVerifier {
      * hash that identifies the token without revealing its contents.
      */
     private String id(TokenClaims claims, String jwt) {
-        String id = requireBinding ? claims.requiredString("jti") : claims.string("jti");
+        String id = rules.requireBinding() ? claims.requiredString("jti") : claims.string("jti");
         if (id != null && id.isEmpty()) {
             throw malformed("claim jti is empty");
         }

@@ -3,6 +3,7 @@ package io.rollcall.server.access.trust;
 import io.rollcall.server.access.cert.TrustMaterial;
 import io.rollcall.server.access.token.KeySource;
 import io.rollcall.server.access.token.TokenCache;
+import io.rollcall.server.access.token.TokenRules;
 import io.rollcall.server.access.token.TokenVerifier;
 import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.config.IdentityConfig;
@@ -37,12 +38,13 @@ public record TrustPolicy(
             boolean allowsDiscoveryWithoutToken,
             TrustMaterial material,
             KeySource keys) {
-        TokenVerifier tokens = new TokenVerifier(
+        TokenRules rules = new TokenRules(
                 namespace.issuer(),
                 namespace.requireTokenBinding(),
-                config.audience(),
-                config.maxTokenLifetime(),
-                keys);
+                namespace.audience().orElse(config.audience()),
+                namespace.maxTokenLifetime().orElse(config.maxTokenLifetime()),
+                namespace.tokenClaims());
+        TokenVerifier tokens = new TokenVerifier(rules, keys);
         return new TrustPolicy(
                 namespace.name(),
                 config.trustDomain(),

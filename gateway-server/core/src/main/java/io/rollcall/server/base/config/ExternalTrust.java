@@ -1,8 +1,10 @@
 package io.rollcall.server.base.config;
 
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.system.InputFile;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,13 +29,17 @@ public record ExternalTrust(NamespaceName name, Map<String, String> options, Map
     static final String RSA_ALGORITHM = "jwks-rsa-algorithm";
     static final String ISSUER = "issuer";
     static final String BINDING = "require-token-binding";
+    static final String CLAIMS = "token-claims";
+    static final String AUDIENCE = "audience";
+    static final String MAX_LIFETIME = "max-token-lifetime";
     public static final String FORCE = "force-replace";
 
     /**
      * The keys of {@link #options} that are written to the store, which are all keys except {@link #FORCE}. They are
      * part of the stored format, so they must not change.
      */
-    public static final Set<String> OPTION_KEYS = Set.of(JWKS, RSA_ALGORITHM, ISSUER, BINDING);
+    public static final Set<String> OPTION_KEYS =
+            Set.of(JWKS, RSA_ALGORITHM, ISSUER, BINDING, CLAIMS, AUDIENCE, MAX_LIFETIME);
 
     /** All keys that {@link #files} can have. The keys are part of the stored format, so they must not change. */
     public static final Set<String> FILE_KEYS = Set.of(BUNDLE, CRL, JWKS, JWKS_CA);
@@ -84,8 +90,25 @@ public record ExternalTrust(NamespaceName name, Map<String, String> options, Map
         return Optional.ofNullable(options.get(ISSUER));
     }
 
+    /** Returns the claims that every token must have, by name. The map is empty unless the namespace lists some. */
+    public Map<String, String> tokenClaims() {
+        return options.containsKey(CLAIMS) ? ListedClaims.fromStored(options.get(CLAIMS)) : Map.of();
+    }
+
+    /** Returns the namespace's own audience, or empty if it uses the gateway's. */
+    public Optional<String> audience() {
+        return Optional.ofNullable(options.get(AUDIENCE));
+    }
+
+    /** Returns the namespace's own limit, or empty if it uses the gateway's. */
+    public Optional<Duration> maxTokenLifetime() {
+        return Optional.ofNullable(options.get(MAX_LIFETIME))
+                .map(TextNode::valueOf)
+                .map(NamespaceKey.MAX_TOKEN_LIFETIME::parse);
+    }
+
     /**
-     * Finds the security checks that an update of the namespace would turn off by omitting a key such as
+     * Finds the security checks that an update of the namespace would turn off, for example by omitting
      * {@code issuer}, and returns an error message for each. This object is the updated definition.
      *
      * @param active the definition that the namespace uses now
@@ -98,6 +121,16 @@ public record ExternalTrust(NamespaceName name, Map<String, String> options, Map
         if (jwksCa().isEmpty() && active.jwksCa().isPresent() && jwksUrl().equals(active.jwksUrl())) {
             omitted.add("the definition omits jwks-ca, so every public CA would be trusted for jwks; add that key");
         }
+        Map<String, String> claims = tokenClaims();
+        if (!claims.isEmpty() && active.tokenClaims().isEmpty()) {
+            omitted.add("the definition adds token-claims, so a token would no longer have to name its node or reader");
+        }
+        active.tokenClaims().forEach((claim, value) -> {
+            if (!value.equals(claims.get(claim))) {
+                omitted.add("the definition changes or omits the entry " + claim
+                        + " of token-claims, so other tokens would be accepted");
+            }
+        });
         return omitted;
     }
 

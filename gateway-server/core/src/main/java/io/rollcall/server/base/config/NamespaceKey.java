@@ -144,14 +144,33 @@ public final class NamespaceKey<T> {
                     "Algorithm of the RSA keys that have no alg parameter.")
             .ofTrust();
 
-    static final NamespaceKey<String> ISSUER =
-            trust(ExternalTrust.ISSUER, "Value of every token's iss claim. Required with token binding.");
+    static final NamespaceKey<String> ISSUER = trust(
+            ExternalTrust.ISSUER, "Value of every token's iss claim. Required with token binding or token-claims.");
 
     static final NamespaceKey<Boolean> REQUIRE_TOKEN_BINDING = text(
                     ExternalTrust.BINDING,
                     "true",
                     Setting::flag,
                     "Whether tokens must be bound to the client certificate.")
+            .ofTrust();
+
+    static final NamespaceKey<Map<String, String>> TOKEN_CLAIMS = new NamespaceKey<>(
+                    ExternalTrust.CLAIMS,
+                    null,
+                    ListedClaims::parse,
+                    "A map of top-level string claims that every token must match exactly. The token of a node or a reader then"
+                            + " need not have the caller's ID in sub.")
+            .ofTrust();
+
+    static final NamespaceKey<String> AUDIENCE = trust(
+            ExternalTrust.AUDIENCE,
+            "Value that every token's aud claim must contain, instead of the gateway's audience.");
+
+    static final NamespaceKey<Duration> MAX_TOKEN_LIFETIME = text(
+                    ExternalTrust.MAX_LIFETIME,
+                    null,
+                    text -> Setting.MAX_TOKEN_LIFETIME.parse(text, Path.of("")),
+                    "Maximum lifetime of a token, from 1s to 366d, instead of the gateway's max-token-lifetime.")
             .ofTrust();
 
     static final NamespaceKey<String> FORCE_REPLACE = trust(

@@ -1,5 +1,6 @@
 package io.rollcall.server.base.config;
 
+import static io.rollcall.server.base.config.NamespaceKey.AUDIENCE;
 import static io.rollcall.server.base.config.NamespaceKey.CRL;
 import static io.rollcall.server.base.config.NamespaceKey.FORCE_REPLACE;
 import static io.rollcall.server.base.config.NamespaceKey.ISSUER;
@@ -7,13 +8,16 @@ import static io.rollcall.server.base.config.NamespaceKey.IS_MANAGED;
 import static io.rollcall.server.base.config.NamespaceKey.JWKS;
 import static io.rollcall.server.base.config.NamespaceKey.JWKS_CA;
 import static io.rollcall.server.base.config.NamespaceKey.JWKS_RSA_ALGORITHM;
+import static io.rollcall.server.base.config.NamespaceKey.MAX_TOKEN_LIFETIME;
 import static io.rollcall.server.base.config.NamespaceKey.REQUIRE_TOKEN_BINDING;
+import static io.rollcall.server.base.config.NamespaceKey.TOKEN_CLAIMS;
 import static io.rollcall.server.base.config.NamespaceKey.TRUST_BUNDLE;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.system.Problems;
 import io.rollcall.server.base.system.UserPath;
+import io.rollcall.text.Durations;
 import io.rollcall.text.InputText;
 import java.net.URI;
 import java.nio.file.Path;
@@ -108,7 +112,11 @@ final class NamespaceReader {
         options.put(JWKS_RSA_ALGORITHM.name(), valueOrDefault(JWKS_RSA_ALGORITHM));
         boolean requireBinding = valueOrDefault(REQUIRE_TOKEN_BINDING);
         options.put(REQUIRE_TOKEN_BINDING.name(), String.valueOf(requireBinding));
-        (requireBinding ? required(ISSUER) : value(ISSUER)).ifPresent(issuer -> options.put(ISSUER.name(), issuer));
+        (requireBinding || has(TOKEN_CLAIMS) ? required(ISSUER) : value(ISSUER))
+                .ifPresent(issuer -> options.put(ISSUER.name(), issuer));
+        value(TOKEN_CLAIMS).ifPresent(claims -> options.put(TOKEN_CLAIMS.name(), ListedClaims.toStored(claims)));
+        value(AUDIENCE).ifPresent(audience -> options.put(AUDIENCE.name(), audience));
+        value(MAX_TOKEN_LIFETIME).ifPresent(limit -> options.put(MAX_TOKEN_LIFETIME.name(), Durations.format(limit)));
         value(FORCE_REPLACE).ifPresent(id -> options.put(FORCE_REPLACE.name(), id.strip()));
         return NamespaceName.parse(name)
                 .filter(valid -> problems.all().size() == earlierProblems)
@@ -172,7 +180,9 @@ final class NamespaceReader {
     }
 
     private void reportValue(NamespaceKey<?> key, String expected) {
-        report(key, text(key).isEmpty() ? expected : "'" + text(key) + "' (" + expected + ")");
+        report(
+                key,
+                text(key).isEmpty() || key.equals(TOKEN_CLAIMS) ? expected : "'" + text(key) + "' (" + expected + ")");
     }
 
     private void report(NamespaceKey<?> key, String message) {

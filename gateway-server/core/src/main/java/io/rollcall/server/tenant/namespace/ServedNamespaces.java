@@ -8,6 +8,7 @@ import io.rollcall.server.access.limits.NamespaceBudget;
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.access.token.KeySetReader;
 import io.rollcall.server.access.token.KeySource;
+import io.rollcall.server.access.token.TokenRules;
 import io.rollcall.server.access.token.TokenVerifier;
 import io.rollcall.server.access.trust.TrustPolicy;
 import io.rollcall.server.access.trust.TrustPolicyLoader;
@@ -321,17 +322,17 @@ public final class ServedNamespaces {
         // The signing keys and CAs are parsed on first use. With many namespaces, parsing them all here would take most
         // of the gateway's startup time.
         Supplier<KeySource.Keys> keys = Suppliers.memoize(() -> parseKeys(name, wanted.trusted()));
-        TokenVerifier tokens = new TokenVerifier(
+        TokenRules rules = new TokenRules(
                 Optional.of(SigningKeys.issuer(identity, name.value())),
                 true,
                 identity.audience(),
                 NamespaceKey.MAX_CREDENTIAL_LIFETIME,
-                keys::get);
+                Map.of());
         return new TrustPolicy(
                 name,
                 identity.trustDomain(),
                 Suppliers.memoize(() -> parseCas(name, wanted.trusted())),
-                tokens,
+                new TokenVerifier(rules, keys::get),
                 issued.settings().allowsDiscoveryWithoutToken(),
                 Optional.of(state.identities().keysOf(issued.ref())),
                 0);

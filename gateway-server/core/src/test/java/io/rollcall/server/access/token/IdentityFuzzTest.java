@@ -13,6 +13,8 @@ import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.NamespaceConfig;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.Caller;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.SpiffeId;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -45,14 +47,17 @@ class IdentityFuzzTest {
         KeySource.Keys keys = KeySource.Keys.ofFile(
                 new KeySetReader("RS256").load(namespace.trustOnDisk().jwks()));
         verifier = new TokenVerifier(
-                namespace.trustOnDisk().issuer(),
-                namespace.trustOnDisk().requireTokenBinding(),
-                config.get(Setting.AUDIENCE),
-                config.get(Setting.MAX_TOKEN_LIFETIME),
+                new TokenRules(
+                        namespace.trustOnDisk().issuer(),
+                        namespace.trustOnDisk().requireTokenBinding(),
+                        config.get(Setting.AUDIENCE),
+                        config.get(Setting.MAX_TOKEN_LIFETIME),
+                        Map.of()),
                 () -> keys);
         DevNamespace alpha = certs.namespace("alpha");
         var leaf = alpha.node(1).credential().certificate();
-        presenter = new TokenPresenter(alpha.name().node(1), leaf);
+        presenter =
+                new TokenPresenter(alpha.name().node(1), new Caller.NodeCaller(namespace.name(), new NodeId(1)), leaf);
         // Check that a valid token is accepted, so that the fuzz test cannot pass by refusing everything.
         assertThat(verifier.verify(
                                 alpha.node(1).token(),

@@ -82,8 +82,8 @@ class TokenVerifierTest {
 
     private TokenPresenter presenter(DevCredentials node) throws Exception {
         X509Certificate[] chain = {node.credential().certificate()};
-        return new TokenPresenter(
-                new ClientTrustManager(policies, clock).validate(chain).id().toString(), chain[0]);
+        var id = new ClientTrustManager(policies, clock).validate(chain).id();
+        return new TokenPresenter(id.toString(), id.caller(), chain[0]);
     }
 
     private VerifiedToken verify(String header, Instant now) {

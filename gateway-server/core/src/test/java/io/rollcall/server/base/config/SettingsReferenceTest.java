@@ -79,6 +79,10 @@ class SettingsReferenceTest {
             String description = description(key).replace("*", "")
                     + (otherSetters(key).isEmpty() ? "" : " Also set by: " + otherSetters(key) + ".");
             text.append(key).append(":\n  description: \"").append(description).append("\"\n");
+            if (key.equals(NamespaceKey.TOKEN_CLAIMS)) {
+                text.append("  type: object\n  additionalProperties: {type: string}\n");
+                continue;
+            }
             if (key.parts().isEmpty()) {
                 text.append(
                         key.ownDefault().orElse(null) instanceof Boolean ? "  type: boolean\n" : "  type: string\n");

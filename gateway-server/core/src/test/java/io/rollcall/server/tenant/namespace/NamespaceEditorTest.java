@@ -344,6 +344,38 @@ class NamespaceEditorTest {
                 .hasMessageContaining("is older");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+                                          | {"azp": "secret"}              | adds token-claims
+            {"azp": "secret"}             | {"azp": "secret2"}             | the entry azp
+            {"azp": "secret", "org": "a"} | {"azp": "secret"}              | the entry org
+            {"azp": "secret"}             |                                | the entry azp
+            {"azp": "secret"}             | {"org": "a", "azp": "secret"}  |
+            """)
+    void i3_aChangeOfTokenClaims_mustBeForced_unlessItOnlyAddsEntries(String before, String after, String refusal)
+            throws IOException {
+        if (before != null) {
+            section.set("token-claims", new ObjectMapper().readTree(before));
+        }
+        TestNamespaces gateway = start();
+        String crl = TestCrls.of(ca);
+        update("apply", gateway, crl);
+        section.remove("token-claims");
+        if (after != null) {
+            section.set("token-claims", new ObjectMapper().readTree(after));
+        }
+
+        if (refusal != null) {
+            Throwable refused = catchThrowable(() -> update("apply", gateway, crl));
+            assertThat(refused).hasMessageContaining(refusal).hasMessageNotContaining("secret");
+            followAdvice(refused);
+        }
+        update("apply", gateway, crl);
+
+        assertThat(store.rows.get(Kind.NAMESPACE, "alpha").contains("token-claims"))
+                .isEqualTo(after != null);
+    }
+
     @Test
     void i3_anOmittedCaOfTheKeySet_isRefused() throws IOException {
         section.put("jwks", "https://localhost:1/keys").put("jwks-ca", "ca");
