@@ -11,7 +11,7 @@
     <h2 id="h-certificates">Expiring certificates</h2>
     !{var expiring = model.expiring();}
     @if(expiring.isEmpty())
-    <p class="muted">No certificate of the gateway or of a CA expires soon.@if(!model.credentials().isEmpty()) The first one expires in ${Durations.describe(Duration.between(model.now(), model.credentials().get(0).expiresAt()))}.@endif</p>
+    <p class="muted">${model.access().canViewAll() ? "No certificate of the gateway or of a CA" : "No CA certificate of your namespaces"} expires soon.@if(!model.credentials().isEmpty()) The first one expires in ${Durations.describe(Duration.between(model.now(), model.credentials().get(0).expiresAt()))}.@endif</p>
     @else
     <table class="table stack">
         <thead><tr><th scope="col">Used by</th><th scope="col">Subject</th><th scope="col">Expires</th></tr></thead>

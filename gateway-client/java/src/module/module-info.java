@@ -27,6 +27,14 @@ module io.rollcall.client {
     requires java.naming;
     requires jdk.unsupported;
 
+    // Netty 4.2 finds its native TLS library only in a resolved module. With the JDK's TLS instead, the client could not
+    // recognize a revocation.
+    requires io.netty.internal.tcnative.openssl.linux.aarch_64;
+    requires io.netty.internal.tcnative.openssl.linux.x86_64;
+    requires io.netty.internal.tcnative.openssl.osx.aarch_64;
+    requires io.netty.internal.tcnative.openssl.osx.x86_64;
+    requires io.netty.internal.tcnative.openssl.windows.x86_64;
+
     exports io.rollcall.client;
     exports io.rollcall.client.legacy;
 

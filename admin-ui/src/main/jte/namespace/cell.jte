@@ -18,7 +18,7 @@
 @elseif(node == null)
 <span class="small">renewed @template.enrollment.renewal(row = row.enrollment().get(), now = model.now())</span>
 @else
-@if(node.hasHeartbeatSince(model.gateway().startedAt()))<time class="nowrap" datetime="${node.lastSeen().toString()}">${Formats.age(node.heartbeatAge())} ago</time>@else<span class="muted nowrap" title="No heartbeat since the gateway started">none yet</span>@endif@if(model.missedHeartbeats(node) > 0) <span class="muted nowrap">${Formats.number(model.missedHeartbeats(node))} missed</span>@endif
+@if(node.hasHeartbeatSince(model.gateway().startedAt()))<time class="nowrap" datetime="${node.lastSeen().toString()}">${Formats.age(node.heartbeatAge())} ago</time>@else<span class="muted nowrap" title="No heartbeat since the gateway started">none since startup</span>@endif@if(model.missedHeartbeats(node) > 0) <span class="muted nowrap">${Formats.number(model.missedHeartbeats(node))} missed</span>@endif
 @endif
 @elseif(column == NodeColumn.CREDENTIALS)
 @if(row.enrollment().isPresent())@template.enrollment.credentials(row = row.enrollment().get())@elseif(row.certificateExpiry().isPresent())<span class="nowrap">expire @template.part.when(time = row.certificateExpiry().get(), now = model.now())</span>@else<span class="muted nowrap">${model.isManaged() ? "not enrolled" : "external"}</span>@endif

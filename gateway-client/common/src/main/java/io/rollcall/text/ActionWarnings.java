@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 public final class ActionWarnings {
 
     public static final String OF_EVICTION =
-            "An evicted node is no longer listed, but keeps its credentials and can register again. To prevent that, revoke it instead.";
+            "An evicted node is no longer registered, but keeps its credentials and can register again. To prevent that, revoke it instead.";
 
     public static final String INSTEAD_OF_A_RESET =
             "start the members that have the cluster's data; if they use 'rollcall run' and too few are left, read 'rollcall volume recover --help'";

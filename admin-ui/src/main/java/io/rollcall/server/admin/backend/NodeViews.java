@@ -38,7 +38,7 @@ public record NodeViews(
     public NodeView of(NamespaceName namespace, NamespaceState state, Node node) {
         Instant now = clock.instant();
         Instant renewal = leases.lastSeen(namespace, node, now);
-        // A restart renews the lease of a suspected node. Its departure still has the time at which it fell silent.
+        // A restart renews the lease of a suspected node. Its departure still has the time of the suspicion.
         Instant lastSeen = state.endedSessions()
                 .departureOf(node.id())
                 .filter(departure -> !node.isLive() && departure.kind() == Departure.Kind.SILENT)

@@ -101,7 +101,7 @@ public enum NodeColumn {
                             + Durations.ago(
                                     row.enrollment().orElseThrow().identity().renewedAt(), now));
         } else if (!node.hasHeartbeatSince(gatewayStart)) {
-            return "none yet";
+            return "none since startup";
         }
         // The ages of running nodes' heartbeats are sometimes equal by chance. Comparing them would make the column
         // come and go with each refresh, so such a node's cell counts as unique.

@@ -188,7 +188,7 @@ class AdminClientTest {
                     status                | alpha      resting  1 of 2
                     status --json         | "health":"resting","mood":{"new":[1]}
                     """)
-    void theFieldsAndValuesOfANewerGateway_areToleratedAndPassedOn(String command, String expected) throws Exception {
+    void theFieldsAndValuesOfANewerGateway_areToleratedAndForwarded(String command, String expected) throws Exception {
         String list = """
                 {"namespaces": [{"name": "alpha", "managed": true, "health": "resting", "mood": {"new": [1]}, "expected": 2,
                 "software": "", "nodes": {"ready": 1, "asleep": 1}, "issues": []}], "unserved": [], "further": 1}""";

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * and after a restart of the gateway.
  *
  * @param since the wall-clock time at which the node stopped serving. If the node keeps crashing and restarting, this
- *     is the time of the first crash. A node that was ready again and then fell silent has the time of that silence.
+ *     is the time of the first crash. A node that was ready again and then missed heartbeats has the later time.
  * @param endedAt the wall-clock time at which the session ended
  * @param hasDisk whether the node was a member of a cluster that keeps its state on disk
  * @param failure the message with which the node reported its failure, or an empty string unless the kind is

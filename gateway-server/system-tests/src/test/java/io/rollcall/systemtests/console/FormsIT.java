@@ -283,7 +283,7 @@ class FormsIT extends ChromiumIT {
         page.navigate(url("/namespaces/shop"));
         page.check("#select-all");
         page.navigate(url("/events"));
-        fixture.submit("/namespaces/shop/remove-nodes", Map.of("node", "4", "reason", "a test"));
+        fixture.submit("/namespaces/shop/remove-nodes?node=4", Map.of("node", "4", "reason", "a test"));
         enrollment.enroll(enrollment.addToken("shop", "another00000", 1, Duration.ZERO), "node/4", Duration.ZERO);
 
         page.goBack();

@@ -56,6 +56,7 @@ class ReleasedClientIT {
                     System.out.println("threads: " + Thread.getAllStackTraces().keySet().stream()
                             .filter(thread -> !before.contains(thread)).map(Thread::getName).toList());
                     System.out.println("module: " + GatewayClient.class.getModule().getName());
+                    System.out.println("native TLS: " + Class.forName(args[0]).getMethod("isAvailable").invoke(null));
                 }
             }
             """;
@@ -103,14 +104,17 @@ class ReleasedClientIT {
                 "ROLLCALL_CREDENTIALS", GATEWAY.newNamespace(1).nodeDirectory(1).toString(),
                 "ROLLCALL_TARGET", GATEWAY.gateway().target());
 
-        try (ChildProcess modular = java(environment, "-p", path, "-m", "app/app.Probe")) {
+        String openSsl = (client.endsWith("shaded") ? "io.rollcall.shaded." : "") + "io.netty.handler.ssl.OpenSsl";
+
+        try (ChildProcess modular = java(environment, "-p", path, "-m", "app/app.Probe", openSsl)) {
             assertThat(modular.exitCode()).as("%s", modular.lines()).isZero();
-            assertThat(modular.lines()).contains("reason: NOT_PERMITTED", "threads: []", "module: io.rollcall.client");
+            assertThat(modular.lines())
+                    .contains("reason: NOT_PERMITTED", "threads: []", "native TLS: true", "module: io.rollcall.client");
         }
         try (ChildProcess single =
-                java(environment, "-cp", project + "/target/node-1-jar-with-dependencies.jar", "app.Probe")) {
+                java(environment, "-cp", project + "/target/node-1-jar-with-dependencies.jar", "app.Probe", openSsl)) {
             assertThat(single.exitCode()).as("%s", single.lines()).isZero();
-            assertThat(single.lines()).contains("reason: NOT_PERMITTED", "threads: []");
+            assertThat(single.lines()).contains("reason: NOT_PERMITTED", "threads: []", "native TLS: true");
         }
     }
 

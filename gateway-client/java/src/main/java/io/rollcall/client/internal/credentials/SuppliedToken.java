@@ -67,7 +67,7 @@ public final class SuppliedToken implements AutoCloseable {
         return String.valueOf(changes);
     }
 
-    /** The issuer may have replaced its key, or the timer may have stood still while this machine slept. */
+    /** The issuer may have replaced its key, or a suspension of this machine may have delayed the timer. */
     private synchronized void onRefused() {
         if (fetch == null) {
             schedule(RETRY_DELAY.minusNanos(System.nanoTime() - fetchedAtNanos));
