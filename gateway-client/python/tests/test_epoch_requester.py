@@ -16,7 +16,7 @@ PROBE_ID = 42
 class EpochRequesterTest(unittest.TestCase):
     def setUp(self):
         self.now, self.port, self.requests = 0, reserve_ports(), []
-        self.has_accepted = False
+        self.has_accepted = self.has_exited = False
         clock = mock.patch(
             "rollcall._internal.session.epoch_requester.time", SimpleNamespace(monotonic=lambda: self.now)
         )
@@ -29,6 +29,7 @@ class EpochRequesterTest(unittest.TestCase):
     def demand_probe(self, _method, request):
         self.requests.append(request)
         member = pb.ProbeTarget(node_id=1, host="127.0.0.1", port=self.port, has_accepted=self.has_accepted)
+        member.has_exited = self.has_exited
         return pb.RequestEpochResponse(probe_id=PROBE_ID, to_probe=[member])
 
     def reports_member_gone_at(self, seconds):
@@ -63,6 +64,15 @@ class EpochRequesterTest(unittest.TestCase):
                     self.assertFalse(self.reports_member_gone_at(10 * NODE_TIMEOUT))
                 self.assertTrue(self.reports_member_gone_at(10 * NODE_TIMEOUT))
                 self.assertEqual([1], self.requests[-1].refusing_node_ids)
+
+    def test_b4_after_the_child_of_an_exited_member_has_accepted_only_silence_must_last(self):
+        self.has_exited = True
+        with socket.create_server(("127.0.0.1", self.port)):
+            self.assertFalse(self.reports_member_gone_at(0))
+        self.assertTrue(self.reports_member_gone_at(1))
+        with mock.patch("socket.socket.connect", side_effect=socket.timeout):
+            self.assertFalse(self.reports_member_gone_at(NODE_TIMEOUT - 1))
+            self.assertTrue(self.reports_member_gone_at(NODE_TIMEOUT))
 
     def test_b4_a_timeout_proves_the_end_of_a_member_that_never_accepted_a_probe(self):
         with mock.patch("socket.socket.connect", side_effect=socket.timeout):

@@ -238,9 +238,10 @@ class LegacyClientTest(LegacyCase):
         program += "runpy.run_module('rollcall.legacy', run_name='__main__')"
         with subprocess.Popen([sys.executable, "-c", program], stdout=subprocess.PIPE) as process:
             process.stdout.readline()
+            (listed,) = self.legacy(2).get_nodes()
             process.terminate()
             self.assertEqual(0, process.wait(TIMEOUT))
-        self.assertEqual("10.0.0.9", self.legacy(2).get_nodes()[0]["ip_address"])
+        self.assertEqual("10.0.0.9", listed["ip_address"])
 
     def test_commands_that_are_still_connecting_exit_with_0_after_sigterm(self):
         for *command, address in (

@@ -86,19 +86,12 @@ class WhenEmptyTest(LegacyCase):
                 getattr(client, end)()
             self.assertEqual([True] * 3 if end == "shutdown" else [], [node.unready for node in self.admin.nodes()])
 
-    def test_b4_a_restarted_node_does_not_join_members_that_may_have_exited_with_it(self):
+    def test_a_restarted_node_joins_a_surviving_member_at_once(self):
         for node_id in range(2):
-            discover(self.legacy(node_id))  # These stay listed as ready, like processes that have just been killed.
-        first, second = self.legacy(0), self.legacy(1)
-        with mock.patch("rollcall.legacy._join._CRASH_DETECTION_TIME", 3600):
-            with without_waiting():
-                self.assertEqual(WAITS, discover(first))
-                first._join.member.wait_for_start(timeout=TIMEOUT)
-                self.assertEqual((WAITS, []), (discover(first), first.get_nodes()))
-            self.assertEqual([BOOTSTRAPS, (False, [1])], [discover(second), discover(first)])
-            self.assertEqual((False, [1]), discover(first), "a repeated registration lists the peers")
-        with mock.patch("rollcall.legacy._join._CRASH_DETECTION_TIME", 0.1):
-            self.assertEqual((False, [1]), discover(self.legacy(0)), "a surviving member is joined")
+            discover(self.legacy(node_id))
+        restarted = self.legacy(0)
+        self.assertEqual((False, [1]), discover(restarted))
+        self.assertEqual((False, [1]), discover(restarted), "a repeated registration lists the peers")
 
     @e2e
     def test_b3_neither_a_grant_nor_a_peer_is_returned_before_the_ready_report(self):

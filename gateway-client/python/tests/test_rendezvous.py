@@ -101,7 +101,8 @@ class RendezvousTest(AgentCase):
 
     def test_a_replaced_agent_advises_separate_credentials(self):
         first = self.agent(1)
-        self.agent(1)
+        with mock.patch("rollcall._internal.session.exit_report._sessions", {}):  # As if in another process.
+            self.agent(1)
         first._reaches_gateway()
         eventually(lambda: first.is_closed, "the first agent notices its replacement")
         for call in first.restart_reasons, first.next_round:

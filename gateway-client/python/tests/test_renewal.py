@@ -1,6 +1,7 @@
 """Tests when the client renews its credentials, and how it behaves if they have expired."""
 
 import contextlib
+import dataclasses
 import hashlib
 import json
 import math
@@ -157,6 +158,15 @@ class RenewalTest(FakeEnrollmentCase):
         self.assertTrue(raised.exception.is_transient)
         self.server.respond = None
         client.register("10.0.0.1", 5000, timeout=TIMEOUT)
+
+    def test_e6_an_expired_ephemeral_node_that_is_not_enrolled_says_first_that_it_must_restart(self):
+        self.enroll_expired()
+        self.server.refuse(403, "not_enrolled")
+        for is_ephemeral, start in ((False, "^the credentials in"), (True, "^restart this program")):
+            with self.subTest(start), self.client() as client:
+                identity = dataclasses.replace(client._connections.identity, is_ephemeral=is_ephemeral)
+                with mock.patch.object(type(client._connections), "identity", identity):
+                    self.assertRaisesRegex(GatewayError, start, client.stats)
 
     def test_a_failed_renewal_is_retried_while_calls_continue(self):
         self.enroll()

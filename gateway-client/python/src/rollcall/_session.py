@@ -93,7 +93,7 @@ class NodeSession:
         return self._loop.heartbeat()
 
     def close(self) -> None:
-        """Stops the heartbeats and deregisters the node. Discards an unsent update. Never raises GatewayError."""
+        """Stops the heartbeats and deregisters the node. Never raises GatewayError."""
         self._loop.close()
 
     def _fail(self, error: Optional[BaseException]) -> None:

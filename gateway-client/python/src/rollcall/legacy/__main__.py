@@ -26,7 +26,7 @@ def main() -> int:
     for signal_number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(signal_number, lambda *_: sys.exit())
     client = GRPCGatewayClient(options.gateway_host, options.gateway_port, credentials=options.credentials)
-    return _run(client, options)  # The node deregisters when the process exits.
+    return _run(client, options)  # The node leaves when the process exits.
 
 
 def _run(client: GRPCGatewayClient, options: argparse.Namespace) -> int:

@@ -16,13 +16,15 @@ from rollcall._internal.connection.calls import REMOVE_NODE
 from rollcall._internal.credentials.credentials import NodeCredentials
 from rollcall._internal.enrollment import environment
 from rollcall._internal.enrollment.enrollment import require_gateway
-from rollcall._internal.session.session_events import REPLACED_CAUSE, SessionListener
+from rollcall._internal.session import exit_report
+from rollcall._internal.session.failure import current_failure
+from rollcall._internal.session.session_events import SessionListener, replaced_cause
 from rollcall._peer_tls import PeerTls
 from rollcall._session import EligibleSession
 from rollcall.testing import _credentials_at
 from rollcall.v1 import gateway_pb2 as pb
 
-from . import _exit
+from . import _sigterm
 from ._join import LegacyJoin
 from ._leader import LeaderReporter, id_of
 
@@ -50,10 +52,9 @@ class GRPCGatewayClient:
     result has neither, register again to keep waiting, or call :meth:`shutdown`. A client that has created or joined a
     cluster belongs to that cluster, so create a new client for each new cluster.
 
-    When the program exits, even after :meth:`shutdown`, its nodes deregister. If an exception has ended the program,
-    they are reported as failed. To do the same on SIGTERM, a client that is created or registered on the main thread
-    installs a signal handler, unless the program has one. If the node's server may outlive the program, for example in
-    a child process, the node instead stays registered until its lease expires.
+    When the program exits, even after :meth:`shutdown`, its nodes leave the node list. If an exception has ended the
+    program, they are reported as failed. To do the same on SIGTERM, a client that is created or registered on the main
+    thread installs a signal handler, unless the program has one.
     """
 
     def __init__(
@@ -84,7 +85,7 @@ class GRPCGatewayClient:
         self._interval: Optional[float] = None
         self._join: Optional[LegacyJoin] = None  # None unless the node began to join under when-empty.
         self._join_lock = threading.Lock()  # Held while a call waits for the join.
-        _exit.handle_sigterm()  # The program may register on another thread, which cannot install a handler.
+        _handle_sigterm()  # The program may register on another thread, which cannot install a handler.
 
     @property
     def last_heartbeat(self) -> float:
@@ -268,7 +269,7 @@ class GRPCGatewayClient:
                     session.update()
                 raise
             reporter.observe(registration.revision, id_of(registration.leader), registration.term)
-        _exit.deregister_at_exit(self._target, session, *address, metadata)
+        _handle_sigterm()
         if self._join is not None:
             with self._join_lock:
                 return self._complete_join(self._join) or self._for_application(registration)
@@ -284,9 +285,8 @@ class GRPCGatewayClient:
         # Only a new node may request the next epoch (B4). One that has joined before may still be running its cluster.
         is_new = self._session is None or self._is_waiting
         if is_new and client.stats().bootstrap_policy == "when-empty":
-            previous = next((node for node in client.nodes() if node.id == client.node_id), None)
             member = client.join(*address, capabilities=capabilities, metadata=metadata, listener=listener)
-            self._join = LegacyJoin(member, previous, self.timeout)
+            self._join = LegacyJoin(member, self.timeout)
             session = EligibleSession(client._calls, member._loop)
         else:
             epoch = self._joined.epoch if self._joined else 0
@@ -420,18 +420,19 @@ class GRPCGatewayClient:
             # Stop the heartbeats first. A heartbeat after the removal could make the session register the node again.
             self.stop_heartbeat()
             self.is_registered = False
-            failure = _exit.current_failure()
+            failure = current_failure()
 
         def remove() -> bool:
             client = self._get_client()
             if session is not None and failure:
-                is_removed = (
-                    client._calls.call(REMOVE_NODE, _exit.removal_request(session, failure)).status == "removed"
+                request = pb.RemoveNodeRequest(
+                    node_id=node_id, incarnation=session.registration.incarnation, failure=failure
                 )
+                is_removed = client._calls.call(REMOVE_NODE, request).status == "removed"
             else:
                 is_removed = client.evict(node_id)
             if session is not None:
-                _exit.forget(self._target, session)
+                exit_report.forget(session._loop)
             return bool(is_removed)
 
         return bool(self._call_or_none("Reporting the failure" if failure else "Removing the node", remove))
@@ -498,6 +499,11 @@ class GRPCGatewayClient:
         self.shutdown()
 
 
+def _handle_sigterm() -> None:
+    """Makes SIGTERM report the exit, if this is the main thread and the program has no handler."""
+    _sigterm.run_before_termination(lambda: exit_report.report(""), exit_report.TIMEOUT)
+
+
 class _LegacyListener(SessionListener):
     """Translates session events into the legacy client's attributes and callbacks."""
 
@@ -515,7 +521,8 @@ class _LegacyListener(SessionListener):
             _notify(self._owner.on_connection_lost, cause)
 
     def replaced(self) -> None:
-        self._on_session_end(REPLACED_CAUSE)
+        session = self._owner._session
+        self._on_session_end(replaced_cause(session is not None and session._loop.has_local_rival))
 
     def evicted(self) -> None:
         self._on_session_end("this node was removed from the gateway's registry")

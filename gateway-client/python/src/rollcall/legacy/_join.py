@@ -11,7 +11,6 @@ from rollcall._internal.watch.view import ClusterView
 from rollcall._member import ClusterMember
 
 _MAX_LEADER_WAIT = 1.0
-_CRASH_DETECTION_TIME = 5.0  # With default settings, a watch shows an exited process as suspected by then.
 
 
 class LegacyJoin:
@@ -26,23 +25,15 @@ class LegacyJoin:
     new epoch, it may require the node to have been connected for longer than the timeout of one call (B4).
     """
 
-    def __init__(self, member: ClusterMember, previous: Optional[Node], timeout: float) -> None:
+    def __init__(self, member: ClusterMember, timeout: float) -> None:
         """Waits for the result of the member's first attempt to register.
 
         If that attempt fails, closes the member and raises the error.
-
-        ``previous`` is what the gateway listed under this node's id before the member registered, such as the entry of
-        a crashed process.
         """
         self.member = member
         self.result: Optional[Registration] = None
         """The registration with the node's bootstrap grant or its ready peers, or None while the node waits."""
         self._reported: Optional[ClusterStart] = None  # The start whose ready report may have been applied.
-        # If this node's previous process is still listed as ready, the whole cluster may have just crashed, so its
-        # peers' entries may be outdated too. A node that joined those dead peers would keep their epoch alive, and no
-        # node would ever bootstrap. So wait until the gateway has had time to detect their crash.
-        self._doubtful_epoch = previous.epoch if previous and not (previous.joining or previous.unready) else 0
-        self._doubtful_until = time.monotonic() + _CRASH_DETECTION_TIME
         loop = member._loop
         try:
             with contextlib.suppress(TimeoutError):
@@ -58,24 +49,9 @@ class LegacyJoin:
 
     def peek(self) -> Optional[ClusterStart]:
         """Returns whether the node could create or join the cluster now, or None if it must wait. Never blocks."""
-        if self.member.state.is_terminal or not self._can_trust(self.member.view):
+        if self.member.state.is_terminal:
             return None
         return self._reported or self.member._find_start()
-
-    def _can_trust(self, view: Optional[ClusterView]) -> bool:
-        is_other_epoch = view is not None and view.epoch != self._doubtful_epoch
-        return not self._doubtful_epoch or is_other_epoch or time.monotonic() >= self._doubtful_until
-
-    def _wait_for_crash_detection(self, deadline: float) -> None:
-        if self._can_trust(self.member.view):
-            return
-        with contextlib.suppress(TimeoutError):
-            self.member.wait_for_view(self._can_trust, timeout=_until(min(deadline, self._doubtful_until)))
-        if not self._can_trust(self.member.view):
-            raise TimeoutError(
-                f"node {self.member.node_id} is still waiting for the gateway to detect whether the peers of its"
-                " previous process have exited too"
-            )
 
     def wait_until_ready(self, deadline: float) -> Registration:
         """Waits until the node can create or join the cluster, reports it as ready, and returns ``result``.
@@ -83,7 +59,6 @@ class LegacyJoin:
         ``deadline`` is a ``time.monotonic`` value. When it has passed, raises a TimeoutError that states what the node
         is waiting for.
         """
-        self._wait_for_crash_detection(deadline)
         while self.result is None:
             start = self._reported = self._reported or self.member.wait_for_start(timeout=_until(deadline))
             try:

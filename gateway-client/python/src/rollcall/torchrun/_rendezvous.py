@@ -18,7 +18,7 @@ from rollcall._internal.base.errors import CredentialsError, GatewayError
 from rollcall._internal.base.model import Node
 from rollcall._internal.connection.calls import GET_LEADER
 from rollcall._internal.session.failure import failure_of
-from rollcall._internal.session.session_events import SessionState, describe_end
+from rollcall._internal.session.session_events import SessionState
 from rollcall._internal.watch.view import ClusterView
 from rollcall._session import EligibleSession
 from rollcall.v1 import gateway_pb2 as pb
@@ -432,4 +432,4 @@ class Rendezvous:
         state = self._session.state
         if state.is_terminal:
             advice = _IF_EVICTED if state is SessionState.EVICTED else ""
-            raise ClosedError(f"the session of node {self.node_id} {describe_end(state)}{advice}")
+            raise ClosedError(f"the session of node {self.node_id} {self._session._loop.end_description}{advice}")

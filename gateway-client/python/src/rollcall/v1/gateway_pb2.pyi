@@ -309,6 +309,18 @@ class LeaderState(_message.Message):
     term: int
     def __init__(self, leader_id: _Optional[int] = ..., term: _Optional[int] = ..., conflict: _Optional[_Union[LeaderConflict, _Mapping]] = ...) -> None: ...
 
+class MemberProcess(_message.Message):
+    __slots__ = ["incarnation", "node_id", "pid", "start_time"]
+    INCARNATION_FIELD_NUMBER: _ClassVar[int]
+    NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    PID_FIELD_NUMBER: _ClassVar[int]
+    START_TIME_FIELD_NUMBER: _ClassVar[int]
+    incarnation: int
+    node_id: int
+    pid: int
+    start_time: int
+    def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., pid: _Optional[int] = ..., start_time: _Optional[int] = ...) -> None: ...
+
 class NodeInfo(_message.Message):
     __slots__ = ["capabilities", "client_version", "epoch", "incarnation", "ip_address", "join_timestamp", "joining", "last_seen", "leader_ineligible", "metadata", "node_id", "port", "revision", "run", "status", "unready"]
     class MetadataEntry(_message.Message):
@@ -352,6 +364,16 @@ class NodeInfo(_message.Message):
     unready: bool
     def __init__(self, node_id: _Optional[int] = ..., ip_address: _Optional[str] = ..., port: _Optional[int] = ..., capabilities: _Optional[_Iterable[str]] = ..., status: _Optional[str] = ..., last_seen: _Optional[float] = ..., join_timestamp: _Optional[float] = ..., metadata: _Optional[_Mapping[str, str]] = ..., incarnation: _Optional[int] = ..., revision: _Optional[int] = ..., joining: bool = ..., leader_ineligible: bool = ..., epoch: _Optional[int] = ..., unready: bool = ..., client_version: _Optional[str] = ..., run: _Optional[str] = ...) -> None: ...
 
+class NodeProcess(_message.Message):
+    __slots__ = ["pid", "scope", "start_time"]
+    PID_FIELD_NUMBER: _ClassVar[int]
+    SCOPE_FIELD_NUMBER: _ClassVar[int]
+    START_TIME_FIELD_NUMBER: _ClassVar[int]
+    pid: int
+    scope: str
+    start_time: int
+    def __init__(self, scope: _Optional[str] = ..., pid: _Optional[int] = ..., start_time: _Optional[int] = ...) -> None: ...
+
 class NodeSummary(_message.Message):
     __slots__ = ["address", "message", "node_id", "reason", "since", "state"]
     ADDRESS_FIELD_NUMBER: _ClassVar[int]
@@ -368,6 +390,25 @@ class NodeSummary(_message.Message):
     state: str
     def __init__(self, node_id: _Optional[int] = ..., state: _Optional[str] = ..., reason: _Optional[str] = ..., since: _Optional[str] = ..., address: _Optional[str] = ..., message: _Optional[str] = ...) -> None: ...
 
+class NodeUpdate(_message.Message):
+    __slots__ = ["capabilities", "ip_address", "metadata", "port"]
+    class MetadataEntry(_message.Message):
+        __slots__ = ["key", "value"]
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
+    CAPABILITIES_FIELD_NUMBER: _ClassVar[int]
+    IP_ADDRESS_FIELD_NUMBER: _ClassVar[int]
+    METADATA_FIELD_NUMBER: _ClassVar[int]
+    PORT_FIELD_NUMBER: _ClassVar[int]
+    capabilities: _containers.RepeatedScalarFieldContainer[str]
+    ip_address: str
+    metadata: _containers.ScalarMap[str, str]
+    port: int
+    def __init__(self, ip_address: _Optional[str] = ..., port: _Optional[int] = ..., capabilities: _Optional[_Iterable[str]] = ..., metadata: _Optional[_Mapping[str, str]] = ...) -> None: ...
+
 class Position(_message.Message):
     __slots__ = ["branch", "registry_id", "revision"]
     BRANCH_FIELD_NUMBER: _ClassVar[int]
@@ -379,18 +420,20 @@ class Position(_message.Message):
     def __init__(self, revision: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ...) -> None: ...
 
 class ProbeTarget(_message.Message):
-    __slots__ = ["has_accepted", "host", "incarnation", "node_id", "port"]
+    __slots__ = ["has_accepted", "has_exited", "host", "incarnation", "node_id", "port"]
     HAS_ACCEPTED_FIELD_NUMBER: _ClassVar[int]
+    HAS_EXITED_FIELD_NUMBER: _ClassVar[int]
     HOST_FIELD_NUMBER: _ClassVar[int]
     INCARNATION_FIELD_NUMBER: _ClassVar[int]
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
     PORT_FIELD_NUMBER: _ClassVar[int]
     has_accepted: bool
+    has_exited: bool
     host: str
     incarnation: int
     node_id: int
     port: int
-    def __init__(self, node_id: _Optional[int] = ..., host: _Optional[str] = ..., port: _Optional[int] = ..., incarnation: _Optional[int] = ..., has_accepted: bool = ...) -> None: ...
+    def __init__(self, node_id: _Optional[int] = ..., host: _Optional[str] = ..., port: _Optional[int] = ..., incarnation: _Optional[int] = ..., has_accepted: bool = ..., has_exited: bool = ...) -> None: ...
 
 class RecoverClusterRequest(_message.Message):
     __slots__ = ["attempt", "epoch", "member_of_epoch", "node_id"]
@@ -417,7 +460,7 @@ class RecoverClusterResponse(_message.Message):
     def __init__(self, revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ...) -> None: ...
 
 class RegisterNodeRequest(_message.Message):
-    __slots__ = ["capabilities", "client_version", "exclusive", "has_disk", "incarnation", "ip_address", "joining", "leader_ineligible", "member_of_epoch", "metadata", "node_id", "nodes_limit", "port", "run", "unready", "waited_ms"]
+    __slots__ = ["capabilities", "client_version", "exclusive", "has_disk", "incarnation", "ip_address", "joining", "leader_ineligible", "member_of_epoch", "metadata", "node_id", "nodes_limit", "port", "process", "run", "unready", "waited_ms"]
     class MetadataEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -438,6 +481,7 @@ class RegisterNodeRequest(_message.Message):
     NODES_LIMIT_FIELD_NUMBER: _ClassVar[int]
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
     PORT_FIELD_NUMBER: _ClassVar[int]
+    PROCESS_FIELD_NUMBER: _ClassVar[int]
     RUN_FIELD_NUMBER: _ClassVar[int]
     UNREADY_FIELD_NUMBER: _ClassVar[int]
     WAITED_MS_FIELD_NUMBER: _ClassVar[int]
@@ -454,10 +498,11 @@ class RegisterNodeRequest(_message.Message):
     node_id: int
     nodes_limit: int
     port: int
+    process: NodeProcess
     run: str
     unready: bool
     waited_ms: int
-    def __init__(self, node_id: _Optional[int] = ..., ip_address: _Optional[str] = ..., port: _Optional[int] = ..., capabilities: _Optional[_Iterable[str]] = ..., metadata: _Optional[_Mapping[str, str]] = ..., incarnation: _Optional[int] = ..., member_of_epoch: _Optional[int] = ..., nodes_limit: _Optional[int] = ..., joining: bool = ..., leader_ineligible: bool = ..., has_disk: bool = ..., unready: bool = ..., client_version: _Optional[str] = ..., exclusive: bool = ..., waited_ms: _Optional[int] = ..., run: _Optional[str] = ...) -> None: ...
+    def __init__(self, node_id: _Optional[int] = ..., ip_address: _Optional[str] = ..., port: _Optional[int] = ..., capabilities: _Optional[_Iterable[str]] = ..., metadata: _Optional[_Mapping[str, str]] = ..., incarnation: _Optional[int] = ..., member_of_epoch: _Optional[int] = ..., nodes_limit: _Optional[int] = ..., joining: bool = ..., leader_ineligible: bool = ..., has_disk: bool = ..., unready: bool = ..., client_version: _Optional[str] = ..., exclusive: bool = ..., waited_ms: _Optional[int] = ..., run: _Optional[str] = ..., process: _Optional[_Union[NodeProcess, _Mapping]] = ...) -> None: ...
 
 class RegisterNodeResponse(_message.Message):
     __slots__ = ["branch", "epoch", "heartbeat_interval_ms", "is_bootstrap", "leader", "message", "node_id", "node_timeout_ms", "nodes", "registry_id", "registry_version", "revision", "status", "term"]
@@ -492,18 +537,20 @@ class RegisterNodeResponse(_message.Message):
     def __init__(self, status: _Optional[str] = ..., node_id: _Optional[int] = ..., is_bootstrap: bool = ..., registry_version: _Optional[int] = ..., nodes: _Optional[_Iterable[_Union[NodeInfo, _Mapping]]] = ..., leader: _Optional[_Union[NodeInfo, _Mapping]] = ..., message: _Optional[str] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., heartbeat_interval_ms: _Optional[int] = ..., node_timeout_ms: _Optional[int] = ..., term: _Optional[int] = ..., branch: _Optional[int] = ...) -> None: ...
 
 class RemoveNodeRequest(_message.Message):
-    __slots__ = ["explicit_node_id", "failure", "incarnation", "node_id", "retire"]
+    __slots__ = ["explicit_node_id", "failure", "incarnation", "last_update", "node_id", "retire"]
     EXPLICIT_NODE_ID_FIELD_NUMBER: _ClassVar[int]
     FAILURE_FIELD_NUMBER: _ClassVar[int]
     INCARNATION_FIELD_NUMBER: _ClassVar[int]
+    LAST_UPDATE_FIELD_NUMBER: _ClassVar[int]
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
     RETIRE_FIELD_NUMBER: _ClassVar[int]
     explicit_node_id: int
     failure: str
     incarnation: int
+    last_update: NodeUpdate
     node_id: int
     retire: bool
-    def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., explicit_node_id: _Optional[int] = ..., failure: _Optional[str] = ..., retire: bool = ...) -> None: ...
+    def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., explicit_node_id: _Optional[int] = ..., failure: _Optional[str] = ..., retire: bool = ..., last_update: _Optional[_Union[NodeUpdate, _Mapping]] = ...) -> None: ...
 
 class RemoveNodeResponse(_message.Message):
     __slots__ = ["branch", "epoch", "message", "node_id", "registry_id", "revision", "status"]
@@ -522,6 +569,30 @@ class RemoveNodeResponse(_message.Message):
     revision: int
     status: str
     def __init__(self, status: _Optional[str] = ..., node_id: _Optional[int] = ..., message: _Optional[str] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ...) -> None: ...
+
+class ReportExitRequest(_message.Message):
+    __slots__ = ["failure", "incarnation", "last_update", "node_id"]
+    FAILURE_FIELD_NUMBER: _ClassVar[int]
+    INCARNATION_FIELD_NUMBER: _ClassVar[int]
+    LAST_UPDATE_FIELD_NUMBER: _ClassVar[int]
+    NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    failure: str
+    incarnation: int
+    last_update: NodeUpdate
+    node_id: int
+    def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., failure: _Optional[str] = ..., last_update: _Optional[_Union[NodeUpdate, _Mapping]] = ...) -> None: ...
+
+class ReportExitResponse(_message.Message):
+    __slots__ = ["branch", "epoch", "registry_id", "revision"]
+    BRANCH_FIELD_NUMBER: _ClassVar[int]
+    EPOCH_FIELD_NUMBER: _ClassVar[int]
+    REGISTRY_ID_FIELD_NUMBER: _ClassVar[int]
+    REVISION_FIELD_NUMBER: _ClassVar[int]
+    branch: int
+    epoch: int
+    registry_id: str
+    revision: int
+    def __init__(self, revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ...) -> None: ...
 
 class ReportReadyRequest(_message.Message):
     __slots__ = ["bootstrapped", "epoch", "has_disk", "incarnation", "node_id", "unready"]
@@ -552,23 +623,25 @@ class ReportReadyResponse(_message.Message):
     def __init__(self, revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ...) -> None: ...
 
 class RequestEpochRequest(_message.Message):
-    __slots__ = ["accepted", "connected_ms", "incarnation", "node_id", "probe_id", "refusing_node_ids"]
+    __slots__ = ["accepted", "connected_ms", "incarnation", "killed", "node_id", "probe_id", "refusing_node_ids"]
     ACCEPTED_FIELD_NUMBER: _ClassVar[int]
     CONNECTED_MS_FIELD_NUMBER: _ClassVar[int]
     INCARNATION_FIELD_NUMBER: _ClassVar[int]
+    KILLED_FIELD_NUMBER: _ClassVar[int]
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
     PROBE_ID_FIELD_NUMBER: _ClassVar[int]
     REFUSING_NODE_IDS_FIELD_NUMBER: _ClassVar[int]
     accepted: _containers.RepeatedCompositeFieldContainer[ProbeTarget]
     connected_ms: int
     incarnation: int
+    killed: _containers.RepeatedCompositeFieldContainer[MemberProcess]
     node_id: int
     probe_id: int
     refusing_node_ids: _containers.RepeatedScalarFieldContainer[int]
-    def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., connected_ms: _Optional[int] = ..., probe_id: _Optional[int] = ..., accepted: _Optional[_Iterable[_Union[ProbeTarget, _Mapping]]] = ..., refusing_node_ids: _Optional[_Iterable[int]] = ...) -> None: ...
+    def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., connected_ms: _Optional[int] = ..., probe_id: _Optional[int] = ..., accepted: _Optional[_Iterable[_Union[ProbeTarget, _Mapping]]] = ..., refusing_node_ids: _Optional[_Iterable[int]] = ..., killed: _Optional[_Iterable[_Union[MemberProcess, _Mapping]]] = ...) -> None: ...
 
 class RequestEpochResponse(_message.Message):
-    __slots__ = ["branch", "epoch", "probe_id", "registry_id", "remedy", "revision", "time_left_ms", "to_probe", "waiting_for"]
+    __slots__ = ["branch", "epoch", "probe_id", "registry_id", "remedy", "revision", "time_left_ms", "to_check", "to_probe", "waiting_for"]
     BRANCH_FIELD_NUMBER: _ClassVar[int]
     EPOCH_FIELD_NUMBER: _ClassVar[int]
     PROBE_ID_FIELD_NUMBER: _ClassVar[int]
@@ -576,6 +649,7 @@ class RequestEpochResponse(_message.Message):
     REMEDY_FIELD_NUMBER: _ClassVar[int]
     REVISION_FIELD_NUMBER: _ClassVar[int]
     TIME_LEFT_MS_FIELD_NUMBER: _ClassVar[int]
+    TO_CHECK_FIELD_NUMBER: _ClassVar[int]
     TO_PROBE_FIELD_NUMBER: _ClassVar[int]
     WAITING_FOR_FIELD_NUMBER: _ClassVar[int]
     branch: int
@@ -585,9 +659,10 @@ class RequestEpochResponse(_message.Message):
     remedy: str
     revision: int
     time_left_ms: int
+    to_check: _containers.RepeatedCompositeFieldContainer[MemberProcess]
     to_probe: _containers.RepeatedCompositeFieldContainer[ProbeTarget]
     waiting_for: str
-    def __init__(self, waiting_for: _Optional[str] = ..., time_left_ms: _Optional[int] = ..., remedy: _Optional[str] = ..., to_probe: _Optional[_Iterable[_Union[ProbeTarget, _Mapping]]] = ..., probe_id: _Optional[int] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ...) -> None: ...
+    def __init__(self, waiting_for: _Optional[str] = ..., time_left_ms: _Optional[int] = ..., remedy: _Optional[str] = ..., to_probe: _Optional[_Iterable[_Union[ProbeTarget, _Mapping]]] = ..., probe_id: _Optional[int] = ..., to_check: _Optional[_Iterable[_Union[MemberProcess, _Mapping]]] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ...) -> None: ...
 
 class ResetBootstrapRequest(_message.Message):
     __slots__ = ["epoch", "force", "reason"]

@@ -60,6 +60,7 @@ WATCH_NODES = Method("WatchNodes", pb.WatchNodesResponse)
 RESET_BOOTSTRAP = Method("ResetBootstrap", pb.ResetBootstrapResponse)
 REPORT_READY = Method("ReportReady", pb.ReportReadyResponse)
 REQUEST_EPOCH = Method("RequestEpoch", pb.RequestEpochResponse)
+REPORT_EXIT = Method("ReportExit", pb.ReportExitResponse)
 
 
 ReplyObserver = Callable[[Revision, Any], None]
@@ -211,14 +212,14 @@ class Calls:
                     raise failure
                 (failures if connection.endpoint in tried else discounted).append(failure)
 
-    def call_without_threads(self, method: Method, request: Any) -> Any:
+    def call_without_threads(self, method: Method, request: Any, timeout: float) -> Any:
         """Makes a single attempt on the calling thread. Raises grpc.RpcError.
 
         Unlike :meth:`call`, this works in an atexit handler, where Python 3.12 cannot start threads.
         """
         with self.connections.preferred() as connection:
             metadata = connection.prepare_call(method.needs_token)
-            return _unary(connection, method)(request, timeout=self.timeout, metadata=metadata)
+            return _unary(connection, method)(request, timeout=timeout, metadata=metadata)
 
     def share(self, deadline: float, connection: Connection, tried: Set[Endpoint]) -> float:
         """Returns the seconds to wait before trying the next address. ``deadline`` is a ``time.monotonic`` value."""

@@ -218,6 +218,10 @@ class Connections:
         return self._material.validity
 
     @property
+    def is_closed(self) -> bool:
+        return self._is_closed
+
+    @property
     def is_inherited(self) -> bool:
         """Whether this process is a fork of the process that created the client.
 

@@ -27,6 +27,7 @@ from .enrolled_directory import EnrolledDirectory
 from .enrollment import EnrollmentOptions, enroll_directory
 from .join_token import JoinToken
 
+DELETION_PRIORITY = -sys.maxsize  # The finalizer of multiprocessing with the lowest priority runs last.
 _CA_BYTES = 8  # This much of the CA's fingerprint tells the directories of different gateways apart.
 
 # The temporary directories by process and join token. All clients of one process that have one token are the same node,
@@ -106,8 +107,8 @@ def _temporary_directory(token: JoinToken) -> Path:
     if directory != created:
         created.rmdir()
     elif multiprocessing.parent_process() is not None and multiprocessing.get_start_method() != "spawn":
-        # A forked worker runs no exit handlers, but only these finalizers. The lowest priority is last.
-        multiprocessing.util.Finalize(None, delete_temporary, exitpriority=-sys.maxsize)
+        # A forked worker runs no exit handlers, but only these finalizers.
+        multiprocessing.util.Finalize(None, delete_temporary, exitpriority=DELETION_PRIORITY)
     return directory
 
 

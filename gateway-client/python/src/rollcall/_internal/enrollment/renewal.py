@@ -26,6 +26,11 @@ _log = logging.getLogger("rollcall")
 # neither a jump of the wall clock nor a renewal by another process.
 _POLL_INTERVAL = 1.0
 _MIN_REQUEST_TIMEOUT = 3.0
+_RESTART_ADVICE = (
+    "restart this program with its join token, because the certificate of this ephemeral node has expired, and the"
+    " gateway no longer knows the node (not_enrolled); if the gateway was restored from a backup instead, an"
+    " administrator can readmit the running node"
+)
 
 
 class Renewal:
@@ -65,11 +70,22 @@ class Renewal:
             if self._is_valid_or_closed():
                 return
             failure = self._failure or _timed_out()
+        if self._requires_restart(failure):
+            raise GatewayError(_RESTART_ADVICE, "PERMISSION_DENIED", reason="not_enrolled")
         message = f"the credentials in {self.directory.path} have expired and are not renewed yet: {failure}"
         if not isinstance(failure, EnrollmentError):
             raise CredentialsError(message)
         raise GatewayError(
             message, "UNAVAILABLE" if failure.is_transient else "PERMISSION_DENIED", reason=failure.reason
+        )
+
+    def _requires_restart(self, failure: Exception) -> bool:
+        """Returns whether the gateway has forgotten an ephemeral node, as it does after the certificate's expiry."""
+        return (
+            isinstance(failure, EnrollmentError)
+            and failure.reason == "not_enrolled"
+            and self._connections.identity.is_ephemeral
+            and self._connections.certificate_validity.has_expired()
         )
 
     def _is_valid_or_closed(self) -> bool:
@@ -201,8 +217,11 @@ class Renewal:
     def _on_failure(self, error: Exception) -> None:
         is_expected = isinstance(error, CredentialsError)
         if cause_of(error) != cause_of(self._failure) and not self.closed.is_set():
-            message = "Cannot renew the credentials in %s; retrying: %s"
-            _log.warning(message, self.directory.path, error, exc_info=not is_expected)
+            if self._requires_restart(error):
+                _log.error("%s", _RESTART_ADVICE)
+            else:
+                message = "Cannot renew the credentials in %s; retrying: %s"
+                _log.warning(message, self.directory.path, error, exc_info=not is_expected)
         with self._changed:
             self._failure = error if isinstance(error, CredentialsError) else CredentialsError(error)
             self._attempts += 1

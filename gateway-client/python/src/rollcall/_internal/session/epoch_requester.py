@@ -1,7 +1,7 @@
 """Requests a new epoch from the gateway while a joining node has no member through which it could join (B4).
 
 Members whose leases have expired may still be running. Before it starts a new epoch, the gateway therefore asks this
-node to check whether those members still accept TCP connections.
+node to check whether their processes still exist on this machine, and whether they still accept TCP connections.
 """
 
 import logging
@@ -15,6 +15,7 @@ from rollcall._internal.connection.calls import REQUEST_EPOCH, Calls
 from rollcall._internal.watch.view import ClusterView
 from rollcall.v1 import gateway_pb2 as pb
 
+from . import local_processes
 from .member_probe import ProbeResult, probe_all
 from .session_loop import SessionLoop
 from .start_finder import is_stalled
@@ -113,8 +114,19 @@ class EpochRequester:
 
     def _request(self, wait: _Wait) -> pb.RequestEpochResponse:
         response = self._send(wait, pb.RequestEpochRequest())
-        if not response.to_probe:
-            return response
+        killed = [process for process in response.to_check if local_processes.has_ended(process)]
+        alive = next((process for process in response.to_check if process not in killed), None)
+        if killed:
+            response = self._send(wait, pb.RequestEpochRequest(killed=killed))
+        if alive and response.waiting_for:
+            return pb.RequestEpochResponse(
+                waiting_for=f"the process that last served as node {alive.node_id}, which has PID {alive.pid} on this"
+                " machine, to reconnect to the gateway or to end",
+                remedy="if that process is paused, resume it or kill it",
+            )
+        return self._probe(wait, response) if response.to_probe else response
+
+    def _probe(self, wait: _Wait, response: pb.RequestEpochResponse) -> pb.RequestEpochResponse:
         results = probe_all(response.to_probe, lambda: wait != self._wait)
         running = [member for member, result in results if result is ProbeResult.ACCEPTED]
         if running:
@@ -128,14 +140,17 @@ class EpochRequester:
             self._send(wait, pb.RequestEpochRequest(accepted=self._unrecorded))
         if running:
             return _waiting_for(response, running[0], ", for as long as {} accepts connections on port {}")
+        may_be_running = False
         for member, result in results:
-            if (member.has_accepted or member in self._unrecorded) and result is not ProbeResult.REFUSED:
+            is_in_doubt = (member.has_accepted or member in self._unrecorded) and result is not ProbeResult.REFUSED
+            may_be_running |= is_in_doubt or not member.has_exited
+            if is_in_doubt and not member.has_exited:
                 condition = ", or for {} to refuse connections on port {}, where it may be paused"
                 return _waiting_for(response, member, condition)
         # No expired member has accepted a connection this time. Tell the gateway that they are gone only when a whole
         # node timeout has passed since the last successful probe. Members that are running but cut off from the gateway
         # may be probed thousands of times, and one brief network fault during a probe must not end their epoch.
-        response.time_left_ms = int((self._presumed_running_until - time.monotonic()) * 1000)
+        response.time_left_ms = int((self._presumed_running_until - time.monotonic()) * 1000) if may_be_running else 0
         if response.time_left_ms > 0 or wait != self._wait or len(results) < len(response.to_probe):
             return _waiting_for(response, response.to_probe[0], "")
         refusing = [member.node_id for member, result in results if result is ProbeResult.REFUSED]
@@ -151,8 +166,10 @@ class EpochRequester:
 
 def _waiting_for(response: pb.RequestEpochResponse, member: pb.ProbeTarget, condition: str) -> pb.RequestEpochResponse:
     """``condition`` is the rest of the sentence, and may have placeholders for the member's host and port."""
-    response.waiting_for = (
-        f"the process that last served as node {member.node_id} to reconnect to the gateway"
-        f"{condition.format(member.host, member.port)}"
+    event = (
+        f"the server that node {member.node_id} has left behind to stop"
+        if member.has_exited
+        else f"the process that last served as node {member.node_id} to reconnect to the gateway"
     )
+    response.waiting_for = event + condition.format(member.host, member.port)
     return response

@@ -18,10 +18,18 @@ from rollcall._internal.credentials.credentials import Validity
 
 _log = logging.getLogger("rollcall")
 
-REPLACED_CAUSE = (
-    "another process has registered as this node. Two processes may share one credentials directory; give each its own,"
-    " or only a join token"
-)
+
+def replaced_cause(has_local_rival: bool) -> str:
+    """Returns the cause of the state REPLACED, and its remedy."""
+    if has_local_rival:
+        return (
+            "another client of this process has registered as this node. Clients with the same credentials or join"
+            " token are one node; close the older client first, or enroll each in its own directory"
+        )
+    return (
+        "another process has registered as this node. Two processes may share one credentials directory; give each its"
+        " own, or only a join token"
+    )
 
 
 class SessionState(enum.Enum):
@@ -44,9 +52,10 @@ class SessionState(enum.Enum):
         return self not in (SessionState.REGISTERED, SessionState.DISCONNECTED, SessionState.REJOINING)
 
 
-def describe_end(state: SessionState) -> str:
+def describe_end(state: SessionState, has_local_rival: bool) -> str:
     """Completes the sentence "The session ..." for a terminal state."""
-    return f"has ended with state {state.value}" + (f": {REPLACED_CAUSE}" if state is SessionState.REPLACED else "")
+    cause = replaced_cause(has_local_rival)
+    return f"has ended with state {state.value}" + (f": {cause}" if state is SessionState.REPLACED else "")
 
 
 class SessionListener:
@@ -162,8 +171,8 @@ class SessionNotifier:
         _log.warning("The gateway refused an update of node %s, so the update is discarded: %s", self._node_id, cause)
         self._notify(lambda: self._listener.update_refused(cause))
 
-    def session_ended(self, state: SessionState) -> None:
-        _log.warning("The session of node %s %s", self._node_id, describe_end(state))
+    def session_ended(self, state: SessionState, description: str) -> None:
+        _log.warning("The session of node %s %s", self._node_id, description)
         callbacks = {
             SessionState.REPLACED: self._listener.replaced,
             SessionState.EVICTED: self._listener.evicted,

@@ -7,7 +7,7 @@ import secrets
 import threading
 import time
 from collections import deque
-from typing import Callable, Dict, Mapping, Optional, Sequence, Tuple
+from typing import Callable, Dict, List, Mapping, Optional, Sequence, Tuple
 
 from rollcall._internal.base.description import NodeDescription
 from rollcall._internal.base.errors import LOCKED_OUT, REVOKED, CredentialsError, GatewayError
@@ -18,7 +18,7 @@ from rollcall._internal.connection.calls import HEARTBEAT, REGISTER_NODE, REMOVE
 from rollcall._internal.connection.route import ADDRESS_LOST, AdvertisedAddress
 from rollcall.v1 import gateway_pb2 as pb
 
-from . import grid
+from . import exit_report, grid, local_processes
 from .details import Details, refuses_details
 from .heartbeats import HeartbeatSender
 from .session_events import SessionListener, SessionNotifier, SessionState, describe_end
@@ -84,6 +84,8 @@ class SessionLoop:
         """Called on the session's thread whenever ``is_address_lost`` has changed."""
         self.has_disk = False
         self.is_retiring = False
+        self.has_local_rival = False
+        """Whether another client of this process has begun a later session of the same node."""
         self.failure = ""
         """The failure that the deregistration reports, or an empty string for an orderly stop (H2)."""
         self.lists_nodes = True
@@ -132,6 +134,30 @@ class SessionLoop:
         return self.latest
 
     @property
+    def listed_incarnations(self) -> List[int]:
+        """The sessions that the gateway may list.
+
+        The node may have chosen a new incarnation without having registered it yet, for example after a new epoch
+        began. The gateway then still lists the previous session.
+        """
+        current, latest = self.incarnation, self.latest
+        return [current] if latest is None or latest.incarnation == current else [current, latest.incarnation]
+
+    @property
+    def unsent_update(self) -> Optional[pb.NodeUpdate]:
+        """The details that the gateway has not accepted yet, for the report of a failure."""
+        if not self._details.is_pending:
+            return None
+        latest = self._details.latest
+        host, port = latest.address
+        return pb.NodeUpdate(ip_address=host, port=port, capabilities=latest.capabilities, metadata=latest.metadata)
+
+    @property
+    def end_description(self) -> str:
+        """Completes the sentence "The session ..." for a terminal state."""
+        return describe_end(self._state, self.has_local_rival)
+
+    @property
     def connected_for(self) -> float:
         """The seconds for which the session has been registered without a failed heartbeat."""
         return time.monotonic() - self._connected_since if self.state is SessionState.REGISTERED else 0.0
@@ -152,11 +178,13 @@ class SessionLoop:
     def start(self, timeout: float, canceled: threading.Event) -> None:
         """Registers for the first time on the caller's thread, then starts the session's thread."""
         self._calls.add_observer(self._on_revision)
+        exit_report.track(self, self._calls)
         try:
             self._register_first(timeout, canceled)
             self._thread.start()
         except BaseException as e:
             self.close(remove=self.latest is not None)
+            exit_report.forget(self)
             if self._thread.ident is None:
                 self._calls.remove_observer(self._on_revision)
             if self.latest is None and _may_have_been_applied(e):
@@ -186,6 +214,7 @@ class SessionLoop:
         """Registers for the first time in the background, as a joining node (B3). Retries until the loop ends."""
         self._is_joining = True
         self._calls.add_observer(self._on_revision)
+        exit_report.track(self, self._calls)
         self._thread.start()
 
     def mark_ready(self, incarnation: int, epoch: int) -> bool:
@@ -312,7 +341,7 @@ class SessionLoop:
 
     def require_open(self) -> None:
         if self._state.is_terminal:
-            raise ValueError(f"the session of node {self.node_id} {describe_end(self._state)}")
+            raise ValueError(f"the session of node {self.node_id} {self.end_description}")
 
     def stop_soon(self) -> None:
         """Ends the loop without deregistering the node. Unlike :meth:`close`, this does not wait for its threads."""
@@ -328,11 +357,10 @@ class SessionLoop:
             self._thread.join()
         self._updater.close()
         if was_open and remove:
-            timeout = min(self._calls.timeout, _LEAVE_TIMEOUT)
-            # The node may have chosen a new incarnation without having registered it yet, for example after a new epoch
-            # began. The gateway then still lists the previous session, so remove that one too.
-            if self._leave(self.incarnation, timeout) and self.latest and self.latest.incarnation != self.incarnation:
-                self._leave(self.latest.incarnation, timeout)
+            for incarnation in self.listed_incarnations:
+                if not self._leave(incarnation, min(self._calls.timeout, _LEAVE_TIMEOUT)):
+                    break
+            exit_report.forget(self)
         self._on_end()
 
     def _leave(self, incarnation: int, timeout: float) -> bool:
@@ -340,6 +368,8 @@ class SessionLoop:
         request = pb.RemoveNodeRequest(node_id=self.node_id, incarnation=incarnation, retire=self.is_retiring)
         if not self.is_retiring:
             request.failure = self.failure
+        if request.failure and (update := self.unsent_update):
+            request.last_update.CopyFrom(update)
         try:
             self._calls.call(REMOVE_NODE, request, timeout)
         except (GatewayError, CredentialsError, ValueError) as e:
@@ -498,7 +528,8 @@ class SessionLoop:
 
     def _end(self, state: SessionState) -> None:
         if self._transition_to(state):
-            self.notifier.session_ended(state)
+            exit_report.forget(self)
+            self.notifier.session_ended(state, self.end_description)
 
     def _register_again(self, has_lost_lease: bool) -> None:
         was_registered = self._state is SessionState.REGISTERED
@@ -560,6 +591,7 @@ class SessionLoop:
                 leader_ineligible=not description.leader_eligible,
                 run=description.run or "",
                 client_version=_VERSION,
+                process=local_processes.own(),
                 nodes_limit=None if self.lists_nodes else 0,
             )
             reply = self._calls.call(REGISTER_NODE, request, timeout)

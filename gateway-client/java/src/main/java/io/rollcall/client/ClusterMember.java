@@ -7,7 +7,6 @@ import io.rollcall.client.internal.session.Crashes;
 import io.rollcall.client.internal.session.EpochRequester;
 import io.rollcall.client.internal.session.MemberReports;
 import io.rollcall.client.internal.session.MemberSession;
-import io.rollcall.client.internal.session.SessionEnds;
 import io.rollcall.client.internal.session.SessionLoop;
 import io.rollcall.client.internal.session.SessionOptions;
 import io.rollcall.client.internal.session.StartFinder;
@@ -449,7 +448,7 @@ public final class ClusterMember implements AutoCloseable {
             throw epochEnded();
         }
         if (state.isTerminal()) {
-            throw new IllegalStateException(SessionEnds.describe(nodeId, state));
+            throw new IllegalStateException(loop.describeEnd());
         }
     }
 

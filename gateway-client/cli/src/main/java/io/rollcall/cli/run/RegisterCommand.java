@@ -9,6 +9,7 @@ import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
 import io.rollcall.client.Registration;
 import io.rollcall.client.SessionListener;
+import io.rollcall.client.internal.connection.Failures;
 import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.client.internal.enrollment.EnrollmentOptions;
 import io.rollcall.client.internal.session.AdvertisedAddress;
@@ -158,7 +159,11 @@ public final class RegisterCommand extends GatewayCommand implements SessionList
 
     @Override
     public void outage(GatewayException cause) {
-        output.event("outage", Formats.outage(cause));
+        if (cause.hasReason(Failures.MUST_RESTART)) {
+            terminate("removed", cause.getMessage()); // A service manager then starts a new node.
+        } else {
+            output.event("outage", Formats.outage(cause));
+        }
     }
 
     @Override

@@ -73,11 +73,7 @@ public final class ClusterMembership {
         LegacyJoin step = readyStep;
         if (isNew && (step == null || !step.resume(description, listener))) {
             step = read(client::stats, deadline).bootstrapPolicy().equals("when-empty")
-                    ? new LegacyJoin(
-                            client,
-                            description,
-                            listener,
-                            read(() -> client.nodes().nodes(), deadline))
+                    ? new LegacyJoin(client, description, listener)
                     : null;
             readyStep = step;
         }

@@ -73,17 +73,12 @@ class WhenEmptyTest implements SessionListener {
     }
 
     @Test
-    void b4_aRestartedNode_doesNotJoinMembersThatMayHaveExitedWithIt() throws Exception {
-        ClusterMember old = other.join(NODE);
-        old.start(start -> {});
+    void aRestartedNode_joinsASurvivingMember_atOnce() throws Exception {
+        other.join(NODE).start(start -> {});
         client.join(NODE).start(start -> {});
-        RaftNode node = new RaftNode(new ClusterMembership(client, Duration.ofMillis(200)));
+        RaftNode node = new RaftNode(new ClusterMembership(client));
 
-        assertThatThrownBy(() -> node.joinCluster(NODE)).hasMessageContaining("previous process");
-        old.close();
-
-        await().ignoreException(GatewayException.class)
-                .until(() -> node.joinCluster(NODE), DiscoverySession::isBootstrap);
+        assertThat(node.joinCluster(NODE).isBootstrap()).isFalse();
     }
 
     @Test

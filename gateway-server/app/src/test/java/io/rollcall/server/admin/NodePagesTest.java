@@ -598,7 +598,7 @@ class NodePagesTest extends GatewayConsoleTest {
     void evictingANode_requiresAReason_andIsAuditedFirst() {
         fixture.register("alpha", 7, nodes(3));
         String path = "/namespaces/alpha/evict-nodes?node=2";
-        assertThat(browser.get(path).body()).contains("This stops node/2", "no longer listed");
+        assertThat(browser.get(path).body()).contains("This stops node/2", "no longer registered");
         assertThat(act(path, " ").statusCode()).isEqualTo(422);
         fixture.audit.setFailing(true);
         assertThat(act(path, "broken disk").statusCode()).isEqualTo(503);

@@ -14,12 +14,14 @@ import io.rollcall.server.api.heartbeat.GrantReceipts;
 import io.rollcall.server.api.heartbeat.HeartbeatMessages;
 import io.rollcall.server.api.heartbeat.HeartbeatService;
 import io.rollcall.server.api.registry.ClusterChecks;
+import io.rollcall.server.api.registry.DepartureService;
 import io.rollcall.server.api.registry.EncodedReplies;
 import io.rollcall.server.api.registry.LeaderService;
 import io.rollcall.server.api.registry.NodeLists;
 import io.rollcall.server.api.registry.RecoveryService;
 import io.rollcall.server.api.registry.RegistryMessages;
 import io.rollcall.server.api.registry.RegistryService;
+import io.rollcall.server.api.registry.Relaunches;
 import io.rollcall.server.api.registry.ReplyEnvelope;
 import io.rollcall.server.api.watch.ChangeMessages;
 import io.rollcall.server.api.watch.WatchService;
@@ -48,6 +50,7 @@ import java.util.Optional;
  */
 public final class GatewayService implements BindableService {
     private final RegistryService registry;
+    private final DepartureService departures;
     private final RecoveryService recovery;
     private final LeaderService leader;
     private final HeartbeatService heartbeats;
@@ -79,7 +82,18 @@ public final class GatewayService implements BindableService {
         ReplyEnvelope envelope = new ReplyEnvelope(registry.id(), registry.freshness());
         Instant startedAt = clock.instant();
         this.registry = new RegistryService(
-                registry, renewer, settings, quotas, lostBranches, threads.lists, lists, envelope, clock, startedAt);
+                registry,
+                renewer,
+                settings,
+                quotas,
+                lostBranches,
+                new Relaunches(registry, leases, clock),
+                threads.lists,
+                lists,
+                envelope,
+                clock,
+                startedAt);
+        this.departures = new DepartureService(registry, quotas, envelope, clock);
         this.recovery = new RecoveryService(registry, tenants.state(), envelope, clock);
         this.leader = new LeaderService(registry, nodes.claims(), splits, messages, envelope, threads.lists, clock);
         Optional<Rollout> rollout = tenants.enrollment().rollout();
@@ -115,7 +129,8 @@ public final class GatewayService implements BindableService {
                 .plain(GatewayServiceGrpc.getReportReadyMethod(), asyncUnaryCall(registry::reportReady))
                 .plain(GatewayServiceGrpc.getRequestEpochMethod(), asyncUnaryCall(registry::requestEpoch))
                 .plain(GatewayServiceGrpc.getRecoverClusterMethod(), asyncUnaryCall(recovery::recoverCluster))
-                .plain(GatewayServiceGrpc.getRemoveNodeMethod(), asyncUnaryCall(registry::removeNode))
+                .plain(GatewayServiceGrpc.getRemoveNodeMethod(), asyncUnaryCall(departures::removeNode))
+                .plain(GatewayServiceGrpc.getReportExitMethod(), asyncUnaryCall(departures::reportExit))
                 .encoded(GatewayServiceGrpc.getGetNodesMethod(), asyncUnaryCall(registry::getNodes))
                 .plain(GatewayServiceGrpc.getGetStatsMethod(), asyncUnaryCall(registry::getStats))
                 .plain(GatewayServiceGrpc.getResetBootstrapMethod(), asyncUnaryCall(registry::resetBootstrap))

@@ -112,6 +112,38 @@ public final class Draft {
         markFailed(node, end(node, SessionEnd.Reason.REMOVED, false, departure), now);
     }
 
+    /** Ends the session of a node whose process is exiting. Its server may outlive it, so a member must be probed (B4). */
+    void exit(Node node, String failure, Instant now) {
+        Departure.Kind kind = failure.isEmpty() ? Departure.Kind.STOPPED : Departure.Kind.FAILED;
+        Optional<SessionEnd> ended =
+                endOfProcess(node, SessionEnd.Reason.REMOVED, Departure.of(state, node, kind, failure, now));
+        if (failure.isEmpty()) {
+            drop(node, ended, now);
+        } else {
+            markFailed(node, ended, now);
+        }
+    }
+
+    /** Like {@link #expire}, for a node whose process is known to have ended. */
+    void kill(Node node, Instant now) {
+        Departure departure = Departure.of(state, node, Departure.Kind.SILENT, "", now);
+        markFailed(node, endOfProcess(node, SessionEnd.Reason.EXPIRED, departure), now);
+    }
+
+    private Optional<SessionEnd> endOfProcess(Node node, SessionEnd.Reason reason, @Nullable Departure departure) {
+        return end(node, reason, false, departure)
+                .map(end -> node.role().isMember()
+                        ? end.withMember(ExpiredMember.of(node).afterExit())
+                        : end);
+    }
+
+    /** Replaces or deletes what is known about an expired member, and leaves its ID's entry in the node list as it is. */
+    void replaceExpiredMember(NodeId id, @Nullable ExpiredMember member) {
+        Optional<SessionEnd> last =
+                Optional.of(state.endedSessions().of(id).get(0).withMember(member));
+        state.node(id).ifPresentOrElse(node -> put(node, last), () -> drop(id, last));
+    }
+
     private void markFailed(Node node, Optional<SessionEnd> ended, Instant now) {
         endSession(node, () -> put(node.with(NodeStatus.FAILED, now), ended), now);
     }

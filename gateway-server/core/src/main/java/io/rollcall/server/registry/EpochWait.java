@@ -5,6 +5,7 @@ import com.google.common.hash.Hashing;
 import io.rollcall.server.base.identity.Session;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param leaseHolder the node whose lease must end before the next epoch can start. Null unless the kind is
  *     {@code LEASE}
  * @param toProbe the expired members that the waiting node must try to connect to, in order to check that they have
- *     stopped. Ordered by node id, and empty unless the kind is {@code PROBE}
+ *     stopped. Ordered by node id, and empty unless the kind is {@code PROBE}, {@code EXITED} or {@code EXITED_BATCH}
  */
 public record EpochWait(
         Kind kind, String waitingFor, @Nullable Node leaseHolder, List<ExpiredMember> toProbe) {
@@ -34,6 +35,18 @@ public record EpochWait(
          * try to connect to each expired member, and may start the next epoch only if none of them is reachable.
          */
         PROBE,
+        /** Like {@code PROBE}, but the processes of all members have ended, so none needs time to return. */
+        EXITED,
+        /**
+         * Too many members have exited to probe them at once. Those that a waiting node has found to be gone are
+         * forgotten, and the epoch continues.
+         */
+        EXITED_BATCH,
+        /**
+         * An expired member has run on the machine of a waiting node, which has not reported the end of its process. The
+         * process may be paused, and need not have a port that a probe would find.
+         */
+        PROCESS,
         /** The namespace was restored, and a cluster that the backup does not show may be running (B11). */
         RESTORE,
         /** A waiting node cannot end the epoch, however long it waits. An operator can reset the cluster. */
@@ -102,10 +115,11 @@ public record EpochWait(
 
     private static Optional<EpochWait> forExpired(NamespaceState state) {
         List<ExpiredMember> expired = expiredMembers(state);
-        // Without expired members, there is normally nothing to wait for. The exception is a cluster that the registry
-        // learned of from a returning member (B7), and for which it therefore has no bootstrap node. That cluster may
-        // have other members that the registry has never seen.
-        if (expired.isEmpty() && state.bootstrap().bootstrapNode() != null) {
+        // A cluster that the registry learned of from a returning member (B7) has no bootstrap node. It may have other
+        // members that the registry has never seen, and that need time to return.
+        boolean mayReturn =
+                state.bootstrap().bootstrapNode() == null || !expired.stream().allMatch(ExpiredMember::hasExited);
+        if (expired.isEmpty() && !mayReturn) {
             return Optional.empty();
         }
         // Do not probe an address that now belongs to an active, joining node, because the expired member cannot be
@@ -118,23 +132,64 @@ public record EpochWait(
         List<ExpiredMember> toProbe = expired.stream()
                 .filter(member -> !takenOver.contains(member.address()))
                 .toList();
-        if (toProbe.size() > MAX_PROBED) {
-            return Optional.of(forReset("one of " + toProbe.size() + " expired members, which are too many to probe"));
+        if (toProbe.isEmpty() && !mayReturn) {
+            return Optional.empty();
         }
-        // The message says "the process that last served as node 3" instead of just "node 3". If node 3 has restarted
-        // at another address, it may be waiting for its own previous process. The shorter message would then say that
-        // node 3 is waiting for node 3.
-        Optional<Session> reached = toProbe.stream()
-                .map(ExpiredMember::session)
-                .filter(state.bootstrap().precautions()::wasReached)
+        return forProcess(state, expired).or(() -> Optional.of(forProbes(state, toProbe, mayReturn)));
+    }
+
+    private static Optional<EpochWait> forProcess(NamespaceState state, List<ExpiredMember> expired) {
+        // Only the leader-eligible nodes request epochs, and so look up processes.
+        Map<Long, List<NodeProcess>> checkers = state.liveNodes()
+                .filter(node -> node.role() == NodeRole.JOINING && node.status() == NodeStatus.ACTIVE)
+                .flatMap(node -> Optional.ofNullable(node.details().process()).stream())
+                .distinct()
+                .collect(Collectors.groupingBy(NodeProcess::scope));
+        for (ExpiredMember member : expired) {
+            NodeProcess process = member.process();
+            if (process != null
+                    && checkers.getOrDefault(process.scope(), List.of()).stream()
+                            .anyMatch(it -> it.canCheck(process))) {
+                String waitingFor = describe(member) + " to reconnect to the gateway, or to end";
+                return Optional.of(new EpochWait(Kind.PROCESS, waitingFor, null, List.of()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static EpochWait forProbes(NamespaceState state, List<ExpiredMember> toProbe, boolean mayReturn) {
+        List<ExpiredMember> exited =
+                toProbe.stream().filter(ExpiredMember::hasExited).toList();
+        List<ExpiredMember> silent =
+                toProbe.stream().filter(member -> !member.hasExited()).toList();
+        if (silent.size() > MAX_PROBED) {
+            return forReset("one of " + silent.size() + " expired members, which are too many to probe");
+        } else if (toProbe.size() > MAX_PROBED) {
+            return forExited(Kind.EXITED_BATCH, exited.subList(0, Math.min(exited.size(), MAX_PROBED)));
+        } else if (!mayReturn) {
+            return forExited(Kind.EXITED, exited);
+        }
+        Optional<ExpiredMember> reached = silent.stream()
+                .filter(member -> state.bootstrap().precautions().wasReached(member.session()))
                 .findFirst();
-        String member = reached.or(() -> toProbe.stream().findFirst().map(ExpiredMember::session))
-                .map(session -> "the process that last served as node " + session.node())
+        String member = reached.or(() -> silent.stream().findFirst())
+                .map(EpochWait::describe)
                 .orElse("a member");
         String alternative =
                 reached.isPresent() ? ", or to refuse connections, because it has accepted one, and may be paused" : "";
-        return Optional.of(
-                new EpochWait(Kind.PROBE, member + " to reconnect to the gateway" + alternative, null, toProbe));
+        return new EpochWait(Kind.PROBE, member + " to reconnect to the gateway" + alternative, null, toProbe);
+    }
+
+    private static EpochWait forExited(Kind kind, List<ExpiredMember> members) {
+        return new EpochWait(kind, "the servers of the members that have exited to stop", null, members);
+    }
+
+    /**
+     * If node 3 has restarted at another address, it may be waiting for its own previous process. A shorter text would
+     * then say that node 3 is waiting for node 3.
+     */
+    private static String describe(ExpiredMember member) {
+        return "the process that last served as node " + member.session().node();
     }
 
     static List<ExpiredMember> expiredMembers(NamespaceState state) {

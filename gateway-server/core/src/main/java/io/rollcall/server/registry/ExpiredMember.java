@@ -4,22 +4,41 @@ import io.rollcall.net.HostPort;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A member whose lease has expired, or whose access was revoked. Its process may still be running without the gateway.
- * Before a waiting node may start a new cluster, it must therefore probe the member by trying to open a TCP connection
- * to its address (B4).
+ * A member whose session has ended, although nobody has stated that its server has stopped. Its lease has expired, its
+ * access was revoked, or its process has exited and may have left a child behind. Before a waiting node may start a new
+ * cluster, it must therefore probe the member by trying to open a TCP connection to its address (B4).
  *
  * <p>The record is stored in the node's latest {@link SessionEnd}, so it remains after the node has left the node list.
  * There is at most one record per node ID, so {@code quota-node-ids} bounds their number.
  *
  * @param port the TCP port to probe
+ * @param process the member's process, or null if it is unknown or has exited
+ * @param exited true if the member's process has exited or was killed, and otherwise null
  */
-public record ExpiredMember(Session session, long epoch, String host, int port) {
+public record ExpiredMember(
+        Session session,
+        long epoch,
+        String host,
+        int port,
+        @Nullable NodeProcess process,
+        @Nullable Boolean exited) {
 
     static ExpiredMember of(Node node) {
         NodeDetails details = node.details();
-        return new ExpiredMember(node.session(), node.epoch(), details.host(), details.probePort());
+        return new ExpiredMember(
+                node.session(), node.epoch(), details.host(), details.probePort(), details.process(), null);
+    }
+
+    ExpiredMember afterExit() {
+        return new ExpiredMember(session, epoch, host, port, null, true);
+    }
+
+    /** Returns whether the process has ended, so that it cannot return, and a waiting node may probe at once. */
+    public boolean hasExited() {
+        return exited != null;
     }
 
     /**

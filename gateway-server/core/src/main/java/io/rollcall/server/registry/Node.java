@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param timing the heartbeat interval and node timeout of the session. They are stored so that a gateway that takes
  *     over the namespace honors the lease that the node was promised, even if its own settings differ (T1)
  * @param lapses the latest series of occasions on which the node stopped serving, or null if there is none
+ * @param succession null unless the node is ephemeral, and has taken the place of another or has given up its own
  */
 public record Node(
         Session session,
@@ -29,7 +30,8 @@ public record Node(
         long revision,
         NodeRole role,
         LeaseTiming timing,
-        @Nullable Lapses lapses) {
+        @Nullable Lapses lapses,
+        @Nullable Succession succession) {
     private static final BoundedInterner<LeaseTiming> TIMINGS = new BoundedInterner<>(512);
 
     public Node {
@@ -50,7 +52,7 @@ public record Node(
             long revision,
             NodeRole role,
             LeaseTiming timing) {
-        this(session, details, status, statusSince, epoch, joinedAt, revision, role, timing, null);
+        this(session, details, status, statusSince, epoch, joinedAt, revision, role, timing, null, null);
     }
 
     public NodeId id() {
@@ -76,11 +78,14 @@ public record Node(
 
     Node with(NodeStatus newStatus, Instant now) {
         Lapses counted = newStatus == NodeStatus.SUSPECTED ? lapsesAfterOneAt(now) : lapses;
-        return new Node(session, details, newStatus, now, epoch, joinedAt, revision, role, timing, counted);
+        // A node that resumes its heartbeats has not failed after all, so its next failure needs another successor.
+        Succession kept = newStatus == NodeStatus.ACTIVE && hasSuccessor() ? null : succession;
+        return new Node(session, details, newStatus, now, epoch, joinedAt, revision, role, timing, counted, kept);
     }
 
     Node with(LeaseTiming newTiming) {
-        return new Node(session, details, status, statusSince, epoch, joinedAt, revision, role, newTiming, lapses);
+        return new Node(
+                session, details, status, statusSince, epoch, joinedAt, revision, role, newTiming, lapses, succession);
     }
 
     /**
@@ -95,7 +100,8 @@ public record Node(
     Node with(NodeRole newRole, Instant now) {
         Instant since = status == NodeStatus.ACTIVE && (role.isUnready() || newRole.isUnready()) ? now : statusSince;
         Lapses counted = newRole.isUnready() ? lapsesAfterOneAt(now) : lapses;
-        return new Node(session, details, status, since, epoch, joinedAt, revision, newRole, timing, counted);
+        return new Node(
+                session, details, status, since, epoch, joinedAt, revision, newRole, timing, counted, succession);
     }
 
     /** Counts a lapse, unless one has already begun. */
@@ -109,14 +115,26 @@ public record Node(
     }
 
     Node continuing(@Nullable Lapses earlier) {
-        return new Node(session, details, status, statusSince, epoch, joinedAt, revision, role, timing, earlier);
+        return new Node(
+                session, details, status, statusSince, epoch, joinedAt, revision, role, timing, earlier, succession);
+    }
+
+    /** Returns whether another ephemeral node has taken this one's place (H4). */
+    public boolean hasSuccessor() {
+        return succession == Succession.PREDECESSOR;
+    }
+
+    Node as(Succession part) {
+        return new Node(session, details, status, statusSince, epoch, joinedAt, revision, role, timing, lapses, part);
     }
 
     Node with(NodeDetails newDetails) {
-        return new Node(session, newDetails, status, statusSince, epoch, joinedAt, revision, role, timing, lapses);
+        return new Node(
+                session, newDetails, status, statusSince, epoch, joinedAt, revision, role, timing, lapses, succession);
     }
 
     Node at(long newRevision) {
-        return new Node(session, details, status, statusSince, epoch, joinedAt, newRevision, role, timing, lapses);
+        return new Node(
+                session, details, status, statusSince, epoch, joinedAt, newRevision, role, timing, lapses, succession);
     }
 }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param run the name of the node's run, or null for the unnamed run (B10)
  * @param sourceAddress the IP address from which the gateway received these details, or null if it is unknown. It is
  *     only for display to administrators, and the node port never reveals it
+ * @param process the node's process, or null if its client cannot identify it
  */
 public record NodeDetails(
         String host,
@@ -27,7 +28,8 @@ public record NodeDetails(
         Map<String, String> metadata,
         @Nullable String clientVersion,
         @Nullable String run,
-        @Nullable String sourceAddress) {
+        @Nullable String sourceAddress,
+        @Nullable NodeProcess process) {
     public static final int MAX_VERSION_LENGTH = 64;
 
     /** The prefix of metadata keys that declare a node's additional ports, such as {@code port.metrics}. */
@@ -62,25 +64,46 @@ public record NodeDetails(
     }
 
     public NodeDetails(String host, int port, List<String> capabilities, Map<String, String> metadata) {
-        this(host, port, capabilities, metadata, null, null, null);
+        this(host, port, capabilities, metadata, null, null, null, null);
     }
 
     public NodeDetails inRun(@Nullable String name) {
-        return new NodeDetails(host, port, capabilities, metadata, clientVersion, name, sourceAddress);
+        return new NodeDetails(host, port, capabilities, metadata, clientVersion, name, sourceAddress, process);
     }
 
     public NodeDetails withSourceAddress(@Nullable String source) {
-        return new NodeDetails(host, port, capabilities, metadata, clientVersion, run, source);
+        return new NodeDetails(host, port, capabilities, metadata, clientVersion, run, source, process);
+    }
+
+    public NodeDetails inProcess(@Nullable NodeProcess owner) {
+        return new NodeDetails(host, port, capabilities, metadata, clientVersion, run, sourceAddress, owner);
+    }
+
+    /** Returns these details with the address, the capabilities and the metadata of {@code update}. */
+    NodeDetails updatedBy(NodeDetails update) {
+        return new NodeDetails(
+                update.host,
+                update.port,
+                update.capabilities,
+                update.metadata,
+                clientVersion,
+                run,
+                sourceAddress,
+                process);
     }
 
     /**
-     * Returns whether {@code other} has the same details as this object, ignoring the source address. A retried
-     * registration may arrive through another NAT address or load balancer, and that difference alone must not cause a
-     * write to the store.
+     * Returns whether {@code other} has the same details as this object, ignoring the source address and the process. A
+     * retried registration may arrive through another NAT address or load balancer, and that difference alone must not
+     * cause a write to the store. Similarly, a restart is a minor change, although its process is another one.
      */
     boolean isRepeatedBy(NodeDetails other) {
-        return equals(
-                Objects.equals(sourceAddress, other.sourceAddress) ? other : other.withSourceAddress(sourceAddress));
+        return host.equals(other.host)
+                && port == other.port
+                && capabilities.equals(other.capabilities)
+                && metadata.equals(other.metadata)
+                && Objects.equals(clientVersion, other.clientVersion)
+                && Objects.equals(run, other.run);
     }
 
     private static List<String> intern(List<String> texts) {

@@ -98,7 +98,7 @@ public record RegisterNode(
     public Registration decide(Draft draft) {
         NamespaceState before = draft.state();
         Optional<Node> existing = before.live(id);
-        checkMetadataQuota(before);
+        checkMetadataQuota(before, id, details, quotas);
         Optional<Node> repeated = existing.filter(this::isSameSession);
         if (repeated.isEmpty()) {
             checkSessionNotEnded(before);
@@ -243,7 +243,7 @@ public record RegisterNode(
         }
     }
 
-    private void checkMetadataQuota(NamespaceState state) {
+    static void checkMetadataQuota(NamespaceState state, NodeId id, NodeDetails details, NodeQuotas quotas) {
         int before = state.node(id).map(node -> node.details().bytes()).orElse(0);
         int after = details.bytes();
         long total = state.detailBytes() - before + after;

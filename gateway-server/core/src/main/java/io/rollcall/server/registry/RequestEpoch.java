@@ -1,10 +1,12 @@
 package io.rollcall.server.registry;
 
+import com.google.common.collect.Comparators;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NodeId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -38,8 +40,10 @@ public record RequestEpoch(
      * @param remaining what the node must still wait for, or empty if the next epoch has begun
      * @param untilProbe how much longer the node must stay connected to the gateway before it may probe (try to connect
      *     to) the members whose leases have expired. Zero if the node is not waiting for that time to pass
+     * @param toCheck the processes that the node must look up on its machine
      */
-    public record Result(NamespaceState state, Optional<EpochWait> remaining, Duration untilProbe) {}
+    public record Result(
+            NamespaceState state, Optional<EpochWait> remaining, Duration untilProbe, List<MemberProcess> toCheck) {}
 
     @Override
     public Map<String, Object> parameters() {
@@ -49,34 +53,57 @@ public record RequestEpoch(
     @Override
     public Result decide(Draft draft) {
         NamespaceState state = draft.state();
+        Node node = requireCaller(state, id, incarnationNumber);
+        if (node.epoch() == state.bootstrap().epoch()) {
+            Optional<EpochWait> wait = EpochWait.in(state, policy);
+            if (wait.isPresent() && !isOver(wait.get(), node, state)) {
+                return waiting(node, state, wait.get());
+            } else if (wait.isPresent() && wait.get().kind() == EpochWait.Kind.EXITED_BATCH) {
+                wait.get()
+                        .toProbe()
+                        .forEach(member ->
+                                draft.replaceExpiredMember(member.session().node(), null));
+                return waiting(
+                        node, draft.state(), EpochWait.in(draft.state(), policy).orElseThrow());
+            }
+            draft.openNextEpoch(now);
+        }
+        return new Result(draft.state(), Optional.empty(), Duration.ZERO, List.of());
+    }
+
+    static Node requireCaller(NamespaceState state, NodeId id, long incarnationNumber) {
         Node node = state.live(id, incarnationNumber)
                 .orElseThrow(() ->
                         Refusal.SESSION_ENDED.because("incarnation: this session is not registered; register again"));
         if (!node.role().isLeaderEligible()) {
             throw Refusal.BAD_FIELD.because("node_id: only a leader-eligible node can request an epoch");
         }
-        if (node.epoch() == state.bootstrap().epoch()) {
-            Optional<EpochWait> wait = EpochWait.in(state, policy);
-            if (wait.isPresent() && wait.get().kind() != EpochWait.Kind.PROBE) {
-                return new Result(state, wait, Duration.ZERO);
-            }
-            Duration timeout = node.timing().nodeTimeout();
-            if (wait.isPresent() && connected.compareTo(timeout) < 0) {
-                return new Result(state, wait, timeout.minus(connected));
-            }
-            if (wait.isPresent() && !wait.get().toProbe().isEmpty() && !provesEnd(wait.get(), state)) {
-                return new Result(state, wait, Duration.ZERO);
-            }
-            draft.openNextEpoch(now);
-        }
-        return new Result(draft.state(), Optional.empty(), Duration.ZERO);
+        return node;
     }
 
-    private boolean provesEnd(EpochWait wait, NamespaceState state) {
+    private Result waiting(Node node, NamespaceState state, EpochWait wait) {
+        Duration untilProbe = wait.kind() == EpochWait.Kind.PROBE ? untilTimeout(node) : Duration.ZERO;
+        return new Result(state, Optional.of(wait), untilProbe, MemberProcess.toCheckBy(node, state, policy));
+    }
+
+    private Duration untilTimeout(Node node) {
+        return Comparators.max(Duration.ZERO, node.timing().nodeTimeout().minus(connected));
+    }
+
+    private boolean isOver(EpochWait wait, Node node, NamespaceState state) {
+        boolean hasWaited = untilTimeout(node).isZero();
+        return switch (wait.kind()) {
+            case PROBE -> hasWaited && (wait.toProbe().isEmpty() || provesEnd(wait, state, true));
+            case EXITED, EXITED_BATCH -> provesEnd(wait, state, hasWaited);
+            case LEASE, PROCESS, RESTORE, RESET, RETIRED -> false;
+        };
+    }
+
+    private boolean provesEnd(EpochWait wait, NamespaceState state, boolean hasWaited) {
         return wait.probeId() == probeId
                 && wait.toProbe().stream()
-                        .map(ExpiredMember::session)
-                        .filter(state.bootstrap().precautions()::wasReached)
-                        .allMatch(member -> refusing.contains(member.node()));
+                        .filter(member -> state.bootstrap().precautions().wasReached(member.session()))
+                        .allMatch(member ->
+                                refusing.contains(member.session().node()) || (member.hasExited() && hasWaited));
     }
 }

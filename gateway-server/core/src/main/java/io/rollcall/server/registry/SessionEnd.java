@@ -24,6 +24,10 @@ public record SessionEnd(
         this(incarnation, reason, null, null, false);
     }
 
+    SessionEnd withMember(@Nullable ExpiredMember member) {
+        return new SessionEnd(incarnation, reason, member, departure, hasBeenMember);
+    }
+
     SessionEnd with(@Nullable Departure newDeparture) {
         return new SessionEnd(incarnation, reason, expiredMember, newDeparture, hasBeenMember);
     }
@@ -35,9 +39,9 @@ public record SessionEnd(
     public enum Reason {
         /** The node registered again with a new session. */
         REPLACED,
-        /** The session's lease expired. */
+        /** The session's lease expired, or another node found that its process had been killed. */
         EXPIRED,
-        /** The node deregistered or reported a failure, or an operator evicted it. */
+        /** The node deregistered, reported a failure or its exit, or an operator evicted it. */
         REMOVED,
         /** An operator took away the node's access. */
         REVOKED,

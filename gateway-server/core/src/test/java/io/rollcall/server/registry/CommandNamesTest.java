@@ -18,6 +18,8 @@ class CommandNamesTest {
                                 RegisterNode.class,
                                 RemoveNode.class,
                                 RemoveStoppedNode.class,
+                                ReportExit.class,
+                                ReportKilled.class,
                                 ReportReady.class,
                                 RequestEpoch.class,
                                 ResetBootstrap.class)
@@ -31,6 +33,8 @@ class CommandNamesTest {
                         "RegisterNode",
                         "RemoveNode",
                         "RemoveStoppedNode",
+                        "ReportExit",
+                        "ReportKilled",
                         "ReportReady",
                         "RequestEpoch",
                         "ResetBootstrap");

@@ -3,8 +3,10 @@ package io.rollcall.server.registry;
 import com.google.common.base.Splitter;
 import io.rollcall.protocol.SupervisorStatus;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.health.ClusterHealth;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -18,6 +20,7 @@ abstract class HealthHistory {
 
     final SynchronousNamespace alpha = new SynchronousNamespace();
     final Map<Integer, Long> sessions = new HashMap<>();
+    final List<Session> disconnected = new ArrayList<>();
     Map<String, String> metadata = Map.of();
     List<String> capabilities = List.of();
 
@@ -43,7 +46,12 @@ abstract class HealthHistory {
         alpha.now = alpha.now.plusSeconds(1);
         long session = sessions.getOrDefault(node, 0L);
         long epoch = alpha.state().bootstrap().epoch();
+        NamespaceState before = alpha.state();
         switch (verb) {
+            case "exit" -> alpha.decide(new ReportExit(NodeId.of(node), session, "", alpha.now));
+            case "throw" -> alpha.decide(new ReportExit(NodeId.of(node), session, "ValueError", alpha.now));
+            case "disconnect" ->
+                disconnected.add(before.live(NodeId.of(node)).orElseThrow().session());
             case "etcd", "galera", "ratis", "torchrun", "wrapped", "memory" -> form(verb, node);
             case "awaitCa" -> {
                 metadata = Map.of("rollcall.waiting-for", SupervisorStatus.CLUSTER_CA);
@@ -92,6 +100,12 @@ abstract class HealthHistory {
             case "reset" -> alpha.reset(true, epoch);
             case "force" -> alpha.decide(new RecoverCluster(NodeId.of(node), ++lastSession, epoch, epoch, alpha.now));
             default -> alpha.applyVerdict(LeaseVerdict.Kind.valueOf(verb.toUpperCase(Locale.ROOT)), node);
+        }
+        if (machine.isEphemeral() && List.of("ready", "service").contains(verb)) {
+            List<NodeId> listed = before.nodes().values().stream().map(Node::id).toList();
+            RecordSuccessor.newcomer(before, alpha.state(), NodeId.of(node))
+                    .ifPresent(
+                            newcomer -> alpha.decide(new RecordSuccessor(newcomer, listed, disconnected, alpha.now)));
         }
     }
 

@@ -8,7 +8,9 @@ import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.Health;
 import io.rollcall.server.registry.health.NodeHealth;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +42,7 @@ class HealthPropertiesTest {
             new OrderlyHistory(seed).check();
             new FlappingHistory(seed).check();
             new RollingRestart(seed).check();
+            new EphemeralServices(seed).check();
         }
     }
 
@@ -210,6 +213,36 @@ class HealthPropertiesTest {
             assertThat(perform("elect " + node + ", wait 600").health())
                     .as("%s", steps)
                     .isEqualTo(Health.HEALTHY);
+        }
+    }
+
+    /** Ephemeral services of two roles fail, leave and start. Each start makes up for one failure in its role (H4). */
+    private static final class EphemeralServices extends RandomHistory {
+        private static final List<String> FAILURES = List.of("crash", "throw", "suspect", "expire");
+
+        EphemeralServices(int seed) {
+            super(seed);
+            machine = new Machine(true, true, Optional.empty());
+        }
+
+        void check() {
+            List<Deque<Integer>> running = List.of(new ArrayDeque<>(), new ArrayDeque<>());
+            int[] missing = new int[running.size()];
+            for (int node = 1; node <= STEPS; node++) {
+                int role = random.nextInt(running.size());
+                if (running.get(role).isEmpty() || random.nextBoolean()) {
+                    perform("role " + role + ", service " + node);
+                    running.get(role).add(node);
+                    missing[role] = Math.max(0, missing[role] - 1);
+                } else if (random.nextInt(3) == 0) {
+                    perform("exit " + running.get(role).remove());
+                } else {
+                    perform(FAILURES.get(random.nextInt(FAILURES.size())) + " "
+                            + running.get(role).remove());
+                    missing[role]++;
+                }
+                assertThat(health().awaited().count()).as("%s", steps).isEqualTo(missing[0] + missing[1]);
+            }
         }
     }
 

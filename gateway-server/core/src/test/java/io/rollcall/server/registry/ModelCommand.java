@@ -34,7 +34,11 @@ interface ModelCommand {
             implements ModelCommand {
         @Override
         public String runOn(SynchronousNamespace server, long now) {
-            NodeDetails details = new NodeDetails("10.0.0." + node, port, List.of("raft"), Map.of());
+            NodeDetails details = new NodeDetails("10.0.0." + node, port, List.of("raft"), Map.of())
+                    .inProcess(
+                            RegistryModel.hasProcess(node)
+                                    ? new NodeProcess(RegistryModel.machineOf(node), node, 0)
+                                    : null);
             try {
                 RegisterNode.Registration registration = server.decide(new RegisterNode(
                         NodeId.of(node),
@@ -115,6 +119,43 @@ interface ModelCommand {
         @Override
         public String runOn(RegistryModel model, long now) {
             return model.requestEpoch(this);
+        }
+    }
+
+    /** A node reports that its process ends in order. */
+    record Exit(int node, long incarnation) implements ModelCommand {
+        @Override
+        public String runOn(SynchronousNamespace server, long now) {
+            server.decide(new ReportExit(NodeId.of(node), incarnation, "", Instant.ofEpochSecond(now)));
+            return "exited";
+        }
+
+        @Override
+        public String runOn(RegistryModel model, long now) {
+            model.exit(node, incarnation);
+            return "exited";
+        }
+    }
+
+    /** A node reports that another node's process has ended. */
+    record Kill(int reporter, long reporterIncarnation, int node, long incarnation) implements ModelCommand {
+        @Override
+        public String runOn(SynchronousNamespace server, long now) {
+            try {
+                server.decide(new ReportKilled(
+                        NodeId.of(reporter),
+                        reporterIncarnation,
+                        Map.of(NodeId.of(node), incarnation),
+                        Instant.ofEpochSecond(now)));
+                return "killed";
+            } catch (RefusedException e) {
+                return e.refusal().name();
+            }
+        }
+
+        @Override
+        public String runOn(RegistryModel model, long now) {
+            return model.kill(this, now);
         }
     }
 

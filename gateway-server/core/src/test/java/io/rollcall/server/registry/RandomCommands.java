@@ -54,6 +54,9 @@ final class RandomCommands {
             long epoch = random.nextInt(4) > 0 ? model.epoch : epochNearCurrent();
             return new Ready(node, incarnation(node, 5), epoch, random.nextInt(3) == 0, random.nextInt(4) == 0);
         }
+        if (kind < 49) {
+            return new ModelCommand.Exit(node, incarnation(node, 5));
+        }
         if (kind < 54) {
             boolean byOperator = random.nextInt(3) == 0;
             return new Remove(node, byOperator && random.nextBoolean() ? 0 : incarnation(node, 5), byOperator);
@@ -78,6 +81,10 @@ final class RandomCommands {
         }
         if (kind == 84 && model.term == 0) {
             return new EndConflict();
+        }
+        if (kind > 95) {
+            int other = node();
+            return new ModelCommand.Kill(node, incarnation(node, 5), other, incarnation(other, 5));
         }
         return new Sweep(verdicts(), incarnations);
     }

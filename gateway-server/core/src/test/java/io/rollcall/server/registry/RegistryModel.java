@@ -40,6 +40,9 @@ final class RegistryModel {
     /** The ports of the expired members of this epoch. Each node has its own host. */
     private final Map<Integer, Integer> expiredPorts = new HashMap<>();
 
+    /** The sessions of those members, unless their processes are known to have ended. */
+    private final Map<Integer, Session> mayReturn = new HashMap<>();
+
     /** The ended sessions of each node, oldest first. */
     final Map<Integer, List<Session>> ended = new HashMap<>();
 
@@ -242,8 +245,14 @@ final class RegistryModel {
             return "BAD_FIELD";
         }
         boolean mustProbe = expiredPorts.keySet().stream().anyMatch(this::mayBeRunning);
-        boolean mustWait = mustProbe || bootstrapNode == null;
+        List<Integer> silent =
+                mayReturn.keySet().stream().filter(this::mayBeRunning).toList();
+        boolean mustWait = !silent.isEmpty() || bootstrapNode == null;
+        boolean isFoundAlive = entries.values().stream()
+                .filter(it -> it.status.equals("active") && it.isJoining && it.isEligible)
+                .anyMatch(it -> silent.stream().anyMatch(node -> canCheck(it.session.node, node)));
         if (entry.epoch != epoch
+                || isFoundAlive
                 || !isClusterGone()
                 || (mustWait && !request.hasWaited())
                 || (mustProbe && !request.hasProbed())) {
@@ -251,6 +260,65 @@ final class RegistryModel {
         }
         openEpoch(epoch + 1);
         return "opened";
+    }
+
+    static boolean hasProcess(int node) {
+        return node % 4 != 3;
+    }
+
+    static int machineOf(int node) {
+        return node % 4 / 2;
+    }
+
+    private static boolean canCheck(int checker, int node) {
+        return checker != node && hasProcess(checker) && hasProcess(node) && machineOf(checker) == machineOf(node);
+    }
+
+    void exit(int node, long incarnation) {
+        Entry entry = live(node);
+        if (entry != null && entry.session.incarnation == incarnation) {
+            expire(entry);
+            entries.remove(node);
+            mayReturn.remove(node, entry.session);
+        } else if (isAwaited(node, incarnation)) {
+            mayReturn.remove(node);
+        }
+    }
+
+    String kill(ModelCommand.Kill report, long now) {
+        Entry reporter = live(report.reporter());
+        if (reporter == null || reporter.session.incarnation != report.reporterIncarnation()) {
+            return "SESSION_ENDED";
+        }
+        Entry entry = live(report.node());
+        boolean isLive = entry != null && entry.session.incarnation == report.incarnation();
+        if (reporter.isEligible && isLive && entry.status.equals("active")) {
+            return "NODES_RUNNING";
+        }
+        boolean isKnown = isLive || isAwaited(report.node(), report.incarnation());
+        if (!reporter.isEligible || (isKnown && !canCheck(report.reporter(), report.node()))) {
+            return "BAD_FIELD";
+        }
+        if (isLive) {
+            expire(entry);
+            entry.setStatus("failed", now);
+            mayReturn.remove(report.node(), entry.session);
+        } else if (isKnown) {
+            mayReturn.remove(report.node());
+        }
+        return "killed";
+    }
+
+    private boolean isAwaited(int node, long incarnation) {
+        return mayBeRunning(node) && mayReturn.containsKey(node) && mayReturn.get(node).incarnation == incarnation;
+    }
+
+    private void expire(Entry entry) {
+        end(entry.session);
+        if (entry.isEligible && !entry.isJoining && entry.epoch == epoch) {
+            expiredPorts.put(entry.session.node, entry.port);
+            mayReturn.put(entry.session.node, entry.session);
+        }
     }
 
     private boolean mayBeRunning(int node) {
@@ -396,11 +464,8 @@ final class RegistryModel {
                 case "SUSPECT" -> entry.setStatus("suspected", now);
                 case "RECOVER" -> entry.setStatus("active", now);
                 case "EXPIRE" -> {
-                    end(session);
+                    expire(entry);
                     entry.setStatus("failed", now);
-                    if (entry.isEligible && !entry.isJoining && entry.epoch == epoch) {
-                        expiredPorts.put(session.node, entry.port);
-                    }
                 }
                 default -> entries.remove(session.node);
             }
@@ -451,6 +516,10 @@ final class RegistryModel {
                 + term
                 + " elected " + elected + " leader " + leader + " conflict " + conflict + "\n"
                 + entries.values().stream().map(Entry::toString).collect(Collectors.joining("\n"))
-                + "\nsuspected " + count("suspected") + " failed " + count("failed");
+                + "\nsuspected " + count("suspected") + " failed " + count("failed") + "\nmay return "
+                + mayReturn.keySet().stream()
+                        .filter(this::mayBeRunning)
+                        .sorted()
+                        .toList();
     }
 }

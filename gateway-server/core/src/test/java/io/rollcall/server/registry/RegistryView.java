@@ -18,7 +18,11 @@ final class RegistryView {
                 + name(state.leader().leader()) + " conflict "
                 + conflict(state.leader().conflict()) + "\n"
                 + state.nodes().values().stream().map(RegistryView::line).collect(Collectors.joining("\n"))
-                + "\nsuspected " + state.suspected() + " failed " + state.failed();
+                + "\nsuspected " + state.suspected() + " failed " + state.failed() + "\nmay return "
+                + EpochWait.expiredMembers(state).stream()
+                        .filter(member -> !member.hasExited())
+                        .map(member -> member.session().node())
+                        .toList();
     }
 
     private static String line(Node node) {

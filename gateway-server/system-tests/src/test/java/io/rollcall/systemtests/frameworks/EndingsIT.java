@@ -14,6 +14,9 @@ import io.rollcall.client.Node;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionListener;
 import io.rollcall.client.internal.session.HealthCalls;
+import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.systemtests.frameworks.Programs.Program;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.EnrollingGateway;
@@ -43,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -177,6 +181,119 @@ class EndingsIT {
         softly.assertAll();
     }
 
+    /** The programs have only a join token. The node timeout is so long that no run can have waited for it. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Python, `join`",
+                "Python without `with`",
+                "Python, asyncio",
+                "Python, legacy classes",
+                "Java, `join`",
+                "`rollcall register`"
+            })
+    @Tag("long")
+    void b4_h4_afterEveryEnding_theNextRunStartsAtOnce_andIsHealthy(String row) throws Exception {
+        Program program = programs.prepare(row);
+        List<List<String>> table = table("Program");
+        List<String> outcomes = table.stream()
+                .filter(cells -> cells.get(0).equals(row))
+                .findFirst()
+                .orElseThrow();
+        for (Ending ending : Ending.values()) {
+            String outcome = outcomes.get(table.get(0).indexOf(ending.heading));
+            if (outcome.equals("-")) {
+                continue;
+            }
+            ManagedNamespace namespace = newNamespaceWithToken(
+                    program,
+                    NamespaceSettings.NONE
+                            .with(NamespaceKey.NODE_TIMEOUT, Duration.ofHours(1))
+                            .with(NamespaceKey.HEARTBEAT_INTERVAL, Duration.ofSeconds(5)));
+            String health = outcome.equals("quiet") ? "empty" : "down";
+
+            run(program, ending, namespace);
+            await(row + ", " + ending).untilAsserted(() -> assertThat(
+                            summary(namespace).get("health").asText())
+                    .isEqualTo(health));
+            Files.deleteIfExists(namespace.dir.resolve("throw"));
+            Files.delete(namespace.dir.resolve("end"));
+
+            try (ChildProcess next = startServing(program, namespace)) {
+                await().untilAsserted(() -> assertThat(
+                                summary(namespace).get("health").asText())
+                        .as("%s, %s: %s", row, ending, next.lines())
+                        .isEqualTo("healthy"));
+            }
+            System.out.println("Observed: " + row + ", " + ending + ": " + health + ", then healthy");
+        }
+    }
+
+    /** Each client must build the same scope as the other. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"Python, `join` | Java, `join`", "Java, `join` | Python, `join`"})
+    @Tag("long")
+    void b4_aPausedProgramWithoutAServer_isNamedByItsPid_untilItIsKilled(String first, String second) throws Exception {
+        Program program = programs.prepare(first);
+        ManagedNamespace namespace = newNamespaceWithToken(
+                program,
+                NamespaceSettings.NONE
+                        .with(NamespaceKey.NODE_TIMEOUT, Duration.ofSeconds(10))
+                        .with(NamespaceKey.HEARTBEAT_INTERVAL, Duration.ofSeconds(1)));
+        try (ChildProcess paused = startServing(program, namespace)) {
+            paused.pause();
+            namespace.poll("the expiry").until(() -> namespace.nodes().isEmpty());
+            try (ChildProcess twin = programs.prepare(second).launcher().start(namespace)) {
+                namespace.poll("the twin").until(() -> namespace.nodes().size() == 1);
+                namespace
+                        .poll("no second cluster")
+                        .during(Duration.ofSeconds(15))
+                        .until(() -> namespace.epoch() == 1);
+                assertThat(summary(namespace).toString()).contains("to reconnect to the gateway, or to end");
+
+                paused.kill();
+
+                namespace.poll("the next epoch").until(() -> namespace.epoch() == 2);
+                assertThat(twin.lines()).anyMatch(line -> line.contains("which has PID " + paused.pid()));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"`rollcall register`", "Java, `join`", "Python, `join`"})
+    @Tag("long")
+    @Timeout(300)
+    void e6_aNodeThatHasSleptUntilItsCertificateExpired_saysThatItMustRestart(String row) throws Exception {
+        Program program = programs.prepare(row);
+        ManagedNamespace namespace = newNamespaceWithToken(
+                program,
+                NamespaceSettings.NONE
+                        .with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofSeconds(30))
+                        .withInitialTimeouts(NamespaceSettings.NONE));
+        try (ChildProcess node = startServing(program, namespace)) {
+            int id = namespace.nodes().get(0).id();
+            node.pause();
+            namespace
+                    .poll("the expiry")
+                    .atMost(Duration.ofMinutes(2))
+                    .pollDelay(Duration.ofSeconds(32))
+                    .until(() -> namespace.nodes().isEmpty());
+            gateway.forget(namespace.name, IdentityName.parse("node/" + id));
+
+            node.resume();
+
+            await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> assertThat(node.lines())
+                    .anyMatch(line -> line.contains("restart this program with its join token")));
+            if (row.equals("`rollcall register`")) {
+                assertThat(node.exitCode()).isNotZero();
+            } else {
+                await().during(Duration.ofSeconds(3)).until(node::isAlive);
+            }
+        }
+    }
+
     @Test
     @Tag("long")
     void h2_aMemberThatIsKilled16TimesIn18Minutes_raisesAnAlert_evenWhileItIsReady() throws Exception {
@@ -223,7 +340,10 @@ class EndingsIT {
 
     /** Returns the program's namespace after its process has exited. */
     private ManagedNamespace run(Program program, Ending ending) throws Exception {
-        ManagedNamespace namespace = newNamespace(program);
+        return run(program, ending, newNamespace(program));
+    }
+
+    private static ManagedNamespace run(Program program, Ending ending, ManagedNamespace namespace) throws Exception {
         try (ChildProcess process = startServing(program, namespace)) {
             assertThat(summary(namespace).get("health").asText()).isEqualTo("healthy");
             switch (ending) {
@@ -249,6 +369,17 @@ class EndingsIT {
     private ManagedNamespace newNamespace(Program program) throws Exception {
         var namespace = new ManagedNamespace(gateway, dir, "ending-" + names.incrementAndGet(), program.policy());
         namespaces.add(namespace);
+        return namespace;
+    }
+
+    private ManagedNamespace newNamespaceWithToken(Program program, NamespaceSettings settings) throws Exception {
+        var namespace = new ManagedNamespace(
+                gateway,
+                dir,
+                "ending-" + names.incrementAndGet(),
+                settings.with(NamespaceKey.BOOTSTRAP_POLICY, program.policy()));
+        namespaces.add(namespace);
+        namespace.joinToken = gateway.token(namespace.name, 2).format();
         return namespace;
     }
 

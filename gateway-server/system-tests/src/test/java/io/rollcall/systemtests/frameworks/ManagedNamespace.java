@@ -25,15 +25,26 @@ final class ManagedNamespace implements AutoCloseable {
     final String name;
     final Path dir;
     final int gatewayPort;
+
+    /** A join token with which the programs enroll by themselves, or null if they run as the enrolled node 1. */
+    String joinToken;
+
     private final GatewayClient observer;
 
     ManagedNamespace(EnrollingGateway gateway, Path parent, String name, String policy) throws Exception {
+        this(
+                gateway,
+                parent,
+                name,
+                NamespaceSettings.NONE
+                        .with(NamespaceKey.BOOTSTRAP_POLICY, policy)
+                        .withInitialTimeouts(NamespaceSettings.NONE));
+    }
+
+    ManagedNamespace(EnrollingGateway gateway, Path parent, String name, NamespaceSettings settings) throws Exception {
         this.name = name;
         gatewayPort = gateway.gateway().port();
         dir = Files.createDirectories(parent.resolve(name));
-        NamespaceSettings settings = NamespaceSettings.NONE
-                .with(NamespaceKey.BOOTSTRAP_POLICY, policy)
-                .withInitialTimeouts(NamespaceSettings.NONE);
         gateway.createNamespace(name, settings);
         for (int id = 1; id < OBSERVER; id++) {
             enroll(gateway, id).close();

@@ -42,6 +42,12 @@ final class Programs {
             with rollcall.GatewayClient() as client, client.register("127.0.0.1", 5000):
                 serve()
             """;
+    private static final String PYTHON_WITHOUT_WITH = """
+            import rollcall
+            member = rollcall.GatewayClient().join("127.0.0.1", 5000)
+            member.report_ready(member.wait_for_start())
+            serve()
+            """;
     private static final String PYTHON_ASYNCIO = """
             async def main():
                 async with rollcall.aio.GatewayClient() as client:
@@ -57,7 +63,7 @@ final class Programs {
     private static final String PYTHON_LEGACY = """
             client = rollcall.legacy.GRPCGatewayClient("localhost", int(os.environ["GATEWAY_PORT"]))
             try:
-                client.discover_cluster(1, "127.0.0.1", 5000, [])
+                client.discover_cluster(7 if "ROLLCALL_JOIN_TOKEN" in os.environ else 1, "127.0.0.1", 5000, [])
                 serve()
             finally:
                 %s
@@ -118,6 +124,7 @@ final class Programs {
             case "Python, `join`" ->
                 python(replace(
                         find("`join.py`.*?```python\n(.*?)```", readme), "member\\.wait_for_end\\(\\)", "serve()"));
+            case "Python without `with`" -> python(PYTHON_WITHOUT_WITH);
             case "Python, `register`" -> python(PYTHON_PRELUDE + PYTHON_REGISTER);
             case "Python, asyncio" -> python(PYTHON_PRELUDE + PYTHON_ASYNCIO);
             case "Python, legacy classes with `unregister_node()`" ->
@@ -167,7 +174,6 @@ final class Programs {
                         Stream.concat(launcher.stream(), wrapper(namespace).stream())
                                 .toList(),
                         List.of(
-                                "-Drollcall.credentials=" + namespace.credentials(1),
                                 "-Drollcall.targets=localhost:" + namespace.gatewayPort,
                                 "-Dratis.port=" + TestPorts.reserve()),
                         classes + ":" + CLASS_PATH,
@@ -235,7 +241,11 @@ final class Programs {
                 "env",
                 "--default-signal=INT",
                 "--chdir=" + namespace.dir,
-                "ROLLCALL_CREDENTIALS=" + namespace.credentials(1),
+                namespace.joinToken == null
+                        ? "ROLLCALL_CREDENTIALS=" + namespace.credentials(1)
+                        : "ROLLCALL_JOIN_TOKEN=" + namespace.joinToken,
+                "HOME=" + namespace.dir,
+                "TMPDIR=" + namespace.dir,
                 "GATEWAY_PORT=" + namespace.gatewayPort,
                 "FREE_PORT=" + reserveTwoPorts());
     }

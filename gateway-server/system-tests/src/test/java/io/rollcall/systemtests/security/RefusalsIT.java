@@ -27,6 +27,7 @@ import io.rollcall.v1.HeartbeatResponse;
 import io.rollcall.v1.RecoverClusterRequest;
 import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.RemoveNodeRequest;
+import io.rollcall.v1.ReportExitRequest;
 import io.rollcall.v1.ReportReadyRequest;
 import io.rollcall.v1.RequestEpochRequest;
 import io.rollcall.v1.ResetBootstrapRequest;
@@ -144,6 +145,8 @@ class RefusalsIT {
                     ReportReadyRequest.newBuilder().setNodeId(2).setEpoch(1).build()));
             assertDenied(() -> stub.recoverCluster(
                     RecoverClusterRequest.newBuilder().setNodeId(2).build()));
+            assertDenied(() ->
+                    stub.reportExit(ReportExitRequest.newBuilder().setNodeId(2).build()));
             assertDenied(() -> stub.requestEpoch(
                     RequestEpochRequest.newBuilder().setNodeId(2).build()));
         }

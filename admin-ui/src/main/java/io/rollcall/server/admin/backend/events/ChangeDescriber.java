@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,10 @@ final class ChangeDescriber {
      * gives only the number of nodes, such as "40 nodes".
      */
     private static final int MAX_LISTED_NODES = 5;
+
+    /** The methods whose changes show a node as failed or suspected only because it already was. */
+    private static final Set<String> REPEAT_EARLIER_STATUS =
+            Set.of("RecordSuccessor", "RecordLastUpdate", "RequestEpoch");
 
     private final String method;
     private final List<Map<?, ?>> changes;
@@ -115,6 +120,9 @@ final class ChangeDescriber {
 
     /** Returns the severity of the worst change, or empty if all changes are routine. */
     Optional<Severity> severity() {
+        if (REPEAT_EARLIER_STATUS.contains(method)) {
+            return Optional.empty();
+        }
         if (changes.stream().anyMatch(fields -> hasFailed(fields) || fields.containsKey("conflict_with"))) {
             return Optional.of(Severity.PROBLEM);
         }
@@ -200,11 +208,23 @@ final class ChangeDescriber {
         if (method.equals("ChangeLeaseTimings")) {
             return "got a new heartbeat interval or timeout";
         }
+        if (method.equals("RecordSuccessor")) {
+            return fields.containsKey("has_successor") ? "was replaced" : "took over from a failed node";
+        }
         if ("reset".equals(fields.get("ended"))) {
             return "was dropped and had to register again";
         }
+        if (method.equals("RequestEpoch")) {
+            return "was found to have stopped serving";
+        }
+        if (method.equals("ReportKilled")) {
+            return "was found to have been killed";
+        }
+        if (method.equals("ReportExit") && !fields.containsKey("failure")) {
+            return "exited";
+        }
         String status = String.valueOf(fields.get("status"));
-        if (method.equals(UPDATE) && status.equals("active")) {
+        if (method.equals("RecordLastUpdate") || (method.equals(UPDATE) && status.equals("active"))) {
             return "updated its registration";
         }
         return switch (status) {

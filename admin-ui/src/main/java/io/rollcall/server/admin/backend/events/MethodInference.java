@@ -7,11 +7,13 @@ import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeMap;
 import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.SessionEnd;
 import io.rollcall.server.registry.leader.LeaderRegister;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,10 +39,15 @@ final class MethodInference {
 
     /** Returns the method, or an empty string if it is unknown. Must be called for every change, in order. */
     String next(Change change) {
+        Optional<String> exit = change.ended().flatMap(MethodInference::reportOfExit);
         if (change instanceof Change.NodeChanged changed) {
-            return next(changed.node());
+            String method = next(changed.node());
+            return changed.node().isLive() ? method : exit.orElse(method);
         }
         if (change instanceof Change.NodeRemoved removed) {
+            if (exit.isPresent()) {
+                return exit.get();
+            }
             return removed.ended().filter(end -> end.reason().isRemoval()).isPresent() ? "RemoveNode" : "";
         }
         if (change instanceof Change.LeaderChanged changed) {
@@ -58,6 +65,13 @@ final class MethodInference {
             return methodOf(before, changed.bootstrap());
         }
         return "";
+    }
+
+    private static Optional<String> reportOfExit(SessionEnd end) {
+        return Optional.ofNullable(end.expiredMember())
+                .filter(member ->
+                        member.hasExited() && member.session().incarnation().equals(end.incarnation()))
+                .map(member -> end.reason() == SessionEnd.Reason.EXPIRED ? "ReportKilled" : "ReportExit");
     }
 
     private static String methodOf(@Nullable Bootstrap before, Bootstrap after) {
@@ -81,6 +95,9 @@ final class MethodInference {
         if (before != null && before.session().equals(node.session())) {
             if (before.epoch() != node.epoch() || !before.details().equals(node.details())) {
                 return ChangeDescriber.UPDATE;
+            }
+            if (node.succession() != null && before.succession() != node.succession()) {
+                return "RecordSuccessor";
             }
             if (before.role() != node.role()) {
                 return "ReportReady";

@@ -1,6 +1,7 @@
 package io.rollcall.server.admin.backend.history;
 
 import io.rollcall.server.admin.view.NamespaceHistory;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
@@ -47,7 +48,7 @@ final class NamespaceHour {
 
     synchronized void committed(NamespaceState after, List<LogEntry> entries) {
         int ended = (int) entries.stream()
-                .filter(entry -> entry.change().ended().isPresent() && !isRetirement(entry.change()))
+                .filter(entry -> entry.change().ended().isPresent() && !isAmendment(entry.change()))
                 .count();
         leftSinceSample += ended;
         // The number of joins is the net change in the live node count, plus the number of sessions that ended. A node
@@ -58,13 +59,15 @@ final class NamespaceHour {
     }
 
     /**
-     * Returns whether the change removes a node whose session had already ended. That node was counted as a departure
-     * when its session ended, and must not be counted again.
+     * Returns whether the change only amends the record of a session that had already ended. That node was counted as a
+     * departure when its session ended, and must not be counted again.
      */
-    private boolean isRetirement(Change change) {
-        return change instanceof Change.NodeRemoved removal
-                && state.endedSessions().of(removal.node()).stream().anyMatch(end -> end.incarnation()
-                        .equals(removal.ended().orElseThrow().incarnation()));
+    private boolean isAmendment(Change change) {
+        NodeId node = change instanceof Change.NodeRemoved removal
+                ? removal.node()
+                : ((Change.NodeChanged) change).node().id();
+        return state.endedSessions().of(node).stream().anyMatch(end -> end.incarnation()
+                .equals(change.ended().orElseThrow().incarnation()));
     }
 
     private void addLeaders(List<LogEntry> entries) {

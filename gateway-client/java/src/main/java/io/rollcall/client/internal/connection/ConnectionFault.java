@@ -31,11 +31,13 @@ import org.jspecify.annotations.Nullable;
  *     explanation also names that file.
  * @param isTransient whether a retry may succeed even if the client's credential files and target addresses stay the
  *     same
- * @param isRevoked whether an authenticated gateway has stated that the credentials are revoked
+ * @param reason {@link Failures#REVOKED} or {@link Failures#MUST_RESTART} if an authenticated gateway has stated that
+ *     the credentials are lost for good, and otherwise null
  */
-public record ConnectionFault(String message, boolean isTransient, boolean isRevoked) {
+public record ConnectionFault(
+        String message, boolean isTransient, @Nullable String reason) {
     public ConnectionFault(String message, boolean isTransient) {
-        this(message, isTransient, false);
+        this(message, isTransient, null);
     }
 
     /** Matches the name of a TLS alert in an error message of BoringSSL or the JDK. */
@@ -122,7 +124,9 @@ public record ConnectionFault(String message, boolean isTransient, boolean isRev
         Matcher alert = ALERT.matcher(text);
         return alert.find()
                 ? Optional.of(new ConnectionFault(
-                        gateway + " " + describeAlert(alert.group(1), tls), false, provesRevocation(cause)))
+                        gateway + " " + describeAlert(alert.group(1), tls),
+                        false,
+                        provesRevocation(cause) ? Failures.REVOKED : null))
                 : Optional.empty();
     }
 

@@ -27,6 +27,10 @@ public final class Failures {
             Status.Code.INVALID_ARGUMENT,
             Status.Code.UNIMPLEMENTED);
     public static final String REVOKED = "certificate_revoked";
+
+    /** The reason of a failure after which an ephemeral node can register again only as a new node. */
+    public static final String MUST_RESTART = "not_enrolled";
+
     private static final long MAX_RETRY_SECONDS = Duration.ofDays(1).toSeconds();
 
     private Failures() {}
@@ -43,9 +47,7 @@ public final class Failures {
 
     private static GatewayException of(StatusRuntimeException e, String gateway, Optional<ConnectionFault> fault) {
         Status status = e.getStatus();
-        String reason = fault.filter(ConnectionFault::isRevoked).isPresent()
-                ? REVOKED
-                : reasonOf(e).orElse(null);
+        String reason = fault.map(ConnectionFault::reason).or(() -> reasonOf(e)).orElse(null);
         Duration retryAfter = detail(e, RetryInfo.class)
                 .map(RetryInfo::getRetryDelay)
                 .map(Failures::bounded)

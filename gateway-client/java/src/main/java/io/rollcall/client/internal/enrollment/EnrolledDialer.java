@@ -9,6 +9,7 @@ import io.rollcall.client.CredentialsException;
 import io.rollcall.client.EnrollmentException;
 import io.rollcall.client.internal.connection.ConnectionFault;
 import io.rollcall.client.internal.connection.Dialer;
+import io.rollcall.client.internal.connection.Failures;
 import io.rollcall.client.internal.connection.Target;
 import io.rollcall.client.internal.connection.TlsDialer;
 import io.rollcall.client.internal.credentials.Validity;
@@ -45,6 +46,9 @@ public record EnrolledDialer(TlsDialer tls, EnrollmentState state, List<Target> 
                 + (isValid ? "" : ", which are valid only from " + state.notBefore() + " to " + state.expiresAt());
         boolean isRenewing = renewer.onRefused(state);
         Optional<CredentialsException> obstacle = renewer.lastFailure();
+        if (obstacle.filter(renewer::requiresRestart).isPresent()) {
+            return Optional.of(new ConnectionFault(Renewer.RESTART_ADVICE, false, Failures.MUST_RESTART));
+        }
         if (obstacle.isPresent()) {
             // Look for a revocation both in this call's failure and in that of the last renewal. If the certificate has
             // expired, the gateway's node port refuses it without checking for a revocation, so only the renewal's
@@ -54,7 +58,7 @@ public record EnrolledDialer(TlsDialer tls, EnrollmentState state, List<Target> 
             return Optional.of(new ConnectionFault(
                     refusal + ", and their renewal failed: " + obstacle.get().getMessage(),
                     !isRevoked && obstacle.get() instanceof EnrollmentException e && e.isTransient(),
-                    isRevoked));
+                    isRevoked ? Failures.REVOKED : null));
         }
         if (isRenewing) {
             return Optional.of(new ConnectionFault(refusal + "; renewing them", true));

@@ -8,8 +8,6 @@ import io.rollcall.client.internal.concurrent.Backoff;
 import io.rollcall.client.internal.concurrent.SystemScheduler;
 import io.rollcall.client.internal.connection.CallLimits;
 import io.rollcall.client.internal.connection.Target;
-import io.rollcall.client.internal.credentials.CredentialFile;
-import io.rollcall.client.internal.credentials.SpiffeId;
 import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import io.rollcall.protocol.JoinToken;
@@ -167,7 +165,7 @@ public final class Enrollment {
         }
         // Nothing depends on the ID of an ephemeral node. It may therefore start over by itself if it was away for so
         // long that another machine has its ID, or that the gateway has another CA.
-        boolean mayStartOver = options.acceptsAnyId() && isEphemeral(state);
+        boolean mayStartOver = options.acceptsAnyId() && state.isEphemeral();
         if (!isForAnotherGateway(token, state, options)) {
             try {
                 return verify(state, options, addresses(state, List.of(), explicit), token.addresses());
@@ -182,12 +180,6 @@ public final class Enrollment {
                     + " reinstallation; to replace the credentials, run 'rollcall enroll --replace' with this token");
         }
         return useToken(token, options, Optional.of(state.identity()), mayStartOver);
-    }
-
-    private static boolean isEphemeral(EnrollmentState state) {
-        Path file = state.files().certificate();
-        return state.isUsable()
-                && SpiffeId.of(CredentialFile.certificates(file).get(0), file).isEphemeral();
     }
 
     private EnrollmentResult enrollAs(int nodeId, JoinToken token, EnrollmentOptions options) {

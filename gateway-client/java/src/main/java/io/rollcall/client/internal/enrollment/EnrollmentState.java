@@ -1,6 +1,8 @@
 package io.rollcall.client.internal.enrollment;
 
 import io.rollcall.client.NodeCredentials;
+import io.rollcall.client.internal.credentials.CredentialFile;
+import io.rollcall.client.internal.credentials.SpiffeId;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -49,5 +51,12 @@ public record EnrollmentState(
     /** Returns whether the certificate and the token are valid at the given time. */
     public boolean isValidAt(Instant time) {
         return !time.isBefore(notBefore) && time.isBefore(expiresAt);
+    }
+
+    /** Returns whether the node has enrolled as an ephemeral one. Reads its certificate. */
+    boolean isEphemeral() {
+        Path file = files.certificate();
+        return isUsable()
+                && SpiffeId.of(CredentialFile.certificates(file).get(0), file).isEphemeral();
     }
 }

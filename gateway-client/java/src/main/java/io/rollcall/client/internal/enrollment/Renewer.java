@@ -47,6 +47,10 @@ public final class Renewer implements Renewal {
      */
     private static final Duration MAX_GATEWAY_LAG = Duration.ofSeconds(20);
 
+    static final String RESTART_ADVICE = "restart this program with its join token, because the certificate of this"
+            + " ephemeral node has expired, and the gateway no longer knows the node (not_enrolled); if the gateway was"
+            + " restored from a backup instead, an administrator can readmit the running node";
+
     private final Supplier<EnrollmentState> directory;
     private final BooleanSupplier isWritable;
     private final Consumer<List<String>> renewal;
@@ -239,8 +243,26 @@ public final class Renewer implements Renewal {
             dueAt = scheduler.nanoTime() + delay.toNanos();
             lastFailure = failure;
         }
-        log.warn("Cannot renew the credentials; retrying in {} ms: {}", delay.toMillis(), failure.getMessage());
+        if (requiresRestart(failure)) {
+            log.error("{}", RESTART_ADVICE);
+        } else {
+            log.warn("Cannot renew the credentials; retrying in {} ms: {}", delay.toMillis(), failure.getMessage());
+        }
         Callbacks.run("A renewal listener", () -> listener.failed(failure, delay));
+    }
+
+    /** Returns whether the gateway has forgotten an ephemeral node, as it does once the certificate has expired (E6). */
+    boolean requiresRestart(CredentialsException failure) {
+        EnrollmentState current = state();
+        try {
+            return failure instanceof EnrollmentException e
+                    && e.reason().equals("not_enrolled")
+                    && !clock.instant().isBefore(current.expiresAt())
+                    && current.isEphemeral();
+        } catch (CredentialsException unreadable) {
+            log.debug("Cannot tell whether this node is ephemeral: {}", unreadable.getMessage());
+            return false;
+        }
     }
 
     /** Polls at random times, so that processes that share the directory rarely renew concurrently. */

@@ -7,6 +7,7 @@ import io.rollcall.client.internal.concurrent.SessionScheduler;
 import io.rollcall.client.internal.connection.RetryingCalls;
 import io.rollcall.client.internal.session.MemberProbe.Result;
 import io.rollcall.v1.GatewayServiceGrpc;
+import io.rollcall.v1.MemberProcess;
 import io.rollcall.v1.ProbeTarget;
 import io.rollcall.v1.RequestEpochRequest;
 import io.rollcall.v1.RequestEpochResponse;
@@ -19,14 +20,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Requests the next epoch from the gateway in the background, while a joining node has no member to join (B4). If
- * members have stopped sending heartbeats, the gateway returns their addresses, and this class checks whether they
- * still accept TCP connections.
+ * members have stopped sending heartbeats, this class checks whether their processes still exist on this machine, and
+ * whether their addresses still accept TCP connections.
  *
  * <p>Thread-safe; the mutable state is guarded by {@code this}, which is never held during a call.
  */
@@ -148,9 +150,21 @@ public final class EpochRequester {
 
     private RequestEpochResponse request(Wait current) throws InterruptedException, ExecutionException {
         RequestEpochResponse reply = send(current, RequestEpochRequest.newBuilder());
-        if (reply.getToProbeCount() == 0) {
-            return reply;
+        Map<Boolean, List<MemberProcess>> byEnd =
+                reply.getToCheckList().stream().collect(Collectors.partitioningBy(LocalProcesses::hasEnded));
+        List<MemberProcess> killed = byEnd.getOrDefault(true, List.of());
+        List<MemberProcess> alive = byEnd.getOrDefault(false, List.of());
+        if (!killed.isEmpty()) {
+            reply = send(current, RequestEpochRequest.newBuilder().addAllKilled(killed));
         }
+        if (!alive.isEmpty() && !reply.getWaitingFor().isEmpty()) {
+            return waitingFor(reply, alive.get(0));
+        }
+        return reply.getToProbeCount() == 0 ? reply : probe(current, reply);
+    }
+
+    private RequestEpochResponse probe(Wait current, RequestEpochResponse reply)
+            throws InterruptedException, ExecutionException {
         Map<ProbeTarget, Result> results = MemberProbe.probe(reply.getToProbeList());
         List<ProbeTarget> running = having(Result.ACCEPTED, results);
         if (!running.isEmpty()) {
@@ -166,18 +180,22 @@ public final class EpochRequester {
             return waitingFor(reply, running.get(0), ", for as long as %s accepts connections on port %d");
         }
         List<ProbeTarget> refusing = having(Result.REFUSED, results);
+        boolean mayBeRunning = false;
         for (ProbeTarget member : results.keySet()) {
-            if ((member.getHasAccepted() || unrecorded.contains(member)) && results.get(member) != Result.REFUSED) {
+            boolean isInDoubt =
+                    (member.getHasAccepted() || unrecorded.contains(member)) && results.get(member) != Result.REFUSED;
+            if (isInDoubt && !member.getHasExited()) {
                 return waitingFor(
                         reply, member, ", or for %s to refuse connections on port %d, where it may be paused");
             }
+            mayBeRunning |= isInDoubt || !member.getHasExited();
         }
         // No member accepts connections now, but report that to the gateway only after it has been so for a whole node
         // timeout. If running members are cut off from the gateway for long, this node probes them thousands of times,
         // and one brief network fault must not end their epoch.
         long leftMillis =
                 Duration.ofNanos(presumedRunningUntil - scheduler.nanoTime()).toMillis();
-        if (leftMillis > 0) {
+        if (mayBeRunning && leftMillis > 0) {
             return waitingFor(reply, reply.getToProbe(0), "").toBuilder()
                     .setTimeLeftMs(leftMillis)
                     .build();
@@ -195,10 +213,20 @@ public final class EpochRequester {
 
     /** @param condition the rest of the sentence, as a format that may use the member's host and port */
     private static RequestEpochResponse waitingFor(RequestEpochResponse reply, ProbeTarget member, String condition) {
+        String event = member.getHasExited()
+                ? "the server that node " + member.getNodeId() + " has left behind to stop"
+                : "the process that last served as node " + member.getNodeId() + " to reconnect to the gateway";
         return reply.toBuilder()
-                .setWaitingFor("the process that last served as node " + member.getNodeId()
-                        + " to reconnect to the gateway"
-                        + String.format(Locale.ROOT, condition, member.getHost(), member.getPort()))
+                .setWaitingFor(event + String.format(Locale.ROOT, condition, member.getHost(), member.getPort()))
+                .build();
+    }
+
+    private static RequestEpochResponse waitingFor(RequestEpochResponse reply, MemberProcess alive) {
+        return reply.toBuilder()
+                .setWaitingFor("the process that last served as node " + alive.getNodeId() + ", which has PID "
+                        + alive.getPid() + " on this machine, to reconnect to the gateway or to end")
+                .setRemedy("if that process is paused, resume it or kill it")
+                .clearTimeLeftMs()
                 .build();
     }
 

@@ -37,25 +37,9 @@ public final class LegacyJoin {
     private static final Logger log = LoggerFactory.getLogger(LegacyJoin.class);
     private static final Duration MAX_LEADER_WAIT = Duration.ofSeconds(1);
 
-    /**
-     * How long the gateway needs, with its default settings, to suspect a process that has exited. The exit breaks the
-     * heartbeat stream. The gateway gives the node time to reconnect (the setting {@code stream-grace}), and then
-     * suspects it at the next check of the leases.
-     */
-    private static final Duration CRASH_DETECTION_TIME = Duration.ofSeconds(5);
-
     private final ClientContext context;
     private final LegacyListener events;
     private final ClusterMember member;
-
-    /**
-     * The epoch in which this node's previous process was still listed as ready when this process began to join, or 0
-     * if it was not listed as ready. The other members of that epoch may have crashed too; see
-     * {@link #awaitCrashDetection}.
-     */
-    private final long doubtfulEpoch;
-
-    private final long doubtfulUntil;
 
     /**
      * The epoch and role (bootstrap or join) for which a ready report has been sent, or null if none has. If
@@ -67,18 +51,10 @@ public final class LegacyJoin {
     /** The registration that {@link #await} has returned, or null while the node is waiting. */
     private volatile @Nullable Registration result;
 
-    /** @param listed the namespace's nodes before this node registers */
-    public LegacyJoin(GatewayClient client, NodeDescription description, SessionListener listener, List<Node> listed) {
+    public LegacyJoin(GatewayClient client, NodeDescription description, SessionListener listener) {
         context = GatewayChannel.contextOf(client.channel());
         events = new LegacyListener(listener);
         member = client.join(description, events);
-        int self = member.nodeId();
-        doubtfulEpoch = listed.stream()
-                .filter(node -> node.id() == self && !node.joining() && !node.unready())
-                .mapToLong(Node::epoch)
-                .findFirst()
-                .orElse(0);
-        doubtfulUntil = System.nanoTime() + CRASH_DETECTION_TIME.toNanos();
     }
 
     /**
@@ -105,7 +81,6 @@ public final class LegacyJoin {
         long deadline = System.nanoTime() + timeout.toNanos();
         SessionLoop loop = events.loop();
         try {
-            awaitCrashDetection(deadline);
             ClusterStart start = awaitReady(deadline);
             LegacySession session = new LegacySession(context.calls(), loop, new SystemScheduler(), this);
             context.closeWithClient(session);
@@ -125,26 +100,6 @@ public final class LegacyJoin {
         } catch (GatewayException e) {
             close();
             throw e;
-        }
-    }
-
-    /**
-     * Waits until the gateway has had time to detect crashed peers. If this node's previous process is still listed as
-     * ready, the whole cluster may have just crashed, so its peers' entries may be outdated too. A node that joined
-     * those dead peers would keep their epoch alive, and no node would ever bootstrap.
-     */
-    private void awaitCrashDetection(long deadline) throws InterruptedException, TimeoutException {
-        if (doubtfulEpoch == 0) {
-            return;
-        }
-        boolean outlastsCall = doubtfulUntil - deadline > 0;
-        try {
-            member.awaitView(view -> view.epoch() != doubtfulEpoch, until(outlastsCall ? deadline : doubtfulUntil));
-        } catch (TimeoutException e) {
-            if (outlastsCall) {
-                throw new TimeoutException("node " + member.nodeId() + " is still waiting for the gateway to detect"
-                        + " whether the peers of its previous process have exited too");
-            }
         }
     }
 

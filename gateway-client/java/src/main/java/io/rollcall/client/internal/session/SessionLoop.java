@@ -21,6 +21,7 @@ import io.rollcall.process.Version;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
+import io.rollcall.v1.NodeUpdate;
 import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.RegisterNodeResponse;
 import io.rollcall.v1.RemoveNodeRequest;
@@ -74,6 +75,7 @@ public final class SessionLoop {
     private final Optional<String> run;
     private final DescriptionUpdates updates;
     private final SessionNotifier notifier;
+    private final SessionEnds ends;
     private final HeartbeatSender heartbeats;
     private final SessionScheduler scheduler;
     private final RandomGenerator random;
@@ -138,6 +140,7 @@ public final class SessionLoop {
         this.longBackoff = new LongBackoff(scheduler, random, calls::credentialStamps);
         this.memberOfEpoch = description.memberOfEpoch();
         this.incarnation = freshIncarnation();
+        this.ends = new SessionEnds(client.identity().uri());
     }
 
     /**
@@ -355,7 +358,7 @@ public final class SessionLoop {
     /** Replaces the node's description in the background. */
     public void update(NodeDescription description) {
         if (state.isTerminal()) {
-            throw new IllegalStateException(SessionEnds.describe(nodeId, state));
+            throw new IllegalStateException(describeEnd());
         }
         if (description.run().isPresent() && !description.run().equals(run)) {
             throw new IllegalArgumentException("an update cannot change the run; close the member, and join again");
@@ -558,6 +561,7 @@ public final class SessionLoop {
         if (!options.needsNodeList()) {
             request.setNodesLimit(0);
         }
+        LocalProcesses.own().ifPresent(request::setProcess);
         return request.setNodeId(nodeId)
                 .setIpAddress(details.host())
                 .setPort(details.port())
@@ -618,7 +622,7 @@ public final class SessionLoop {
         if (transitionTo(finalState)) {
             scheduler.close();
             heartbeats.close();
-            notifier.sessionEnded(finalState);
+            notifier.sessionEnded(finalState, ends.cause(finalState));
         }
     }
 
@@ -635,6 +639,9 @@ public final class SessionLoop {
             return false;
         }
         state = next;
+        if (next.isTerminal()) {
+            ends.close();
+        }
         return true;
     }
 
@@ -657,6 +664,14 @@ public final class SessionLoop {
     void closeAndLeave(RemoveNodeRequest.Builder removal) {
         if (!removal.getRetire() && removal.getFailure().isEmpty()) {
             removal.setFailure(client.failure().isEmpty() ? Crashes.uncaught() : client.failure());
+        }
+        if (!removal.getFailure().isEmpty() && updates.dueIn().isPresent()) {
+            NodeDescription last = updates.latest();
+            removal.setLastUpdate(NodeUpdate.newBuilder()
+                    .setIpAddress(last.host())
+                    .setPort(last.port())
+                    .addAllCapabilities(last.capabilities())
+                    .putAllMetadata(last.metadata()));
         }
         if (close()) {
             long current = incarnation;
@@ -759,6 +774,11 @@ public final class SessionLoop {
         return current == SessionState.REGISTERED && disconnectedSince().isPresent()
                 ? SessionState.DISCONNECTED
                 : current;
+    }
+
+    /** Returns the message for a session that is in a terminal state. */
+    public String describeEnd() {
+        return "the session of node " + nodeId + " has ended with state " + state + ends.cause(state);
     }
 
     /** Returns the time at which the current outage began, or empty if no outage has been detected. */

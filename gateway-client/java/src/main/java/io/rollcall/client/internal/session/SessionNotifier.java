@@ -128,8 +128,7 @@ final class SessionNotifier {
     /**
      * Notifies the listener that the session has ended. Not called when the application closes the session.
      */
-    void sessionEnded(SessionState finalState) {
-        String cause = finalState == SessionState.REPLACED ? ": " + SessionEnds.REPLACED : "";
+    void sessionEnded(SessionState finalState, String cause) {
         log.warn("The session of node {} has ended with state {}{}", nodeId, finalState, cause);
         onChange.run();
         invokeListener(

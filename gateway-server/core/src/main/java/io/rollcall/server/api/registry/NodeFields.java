@@ -1,5 +1,6 @@
 package io.rollcall.server.api.registry;
 
+import com.google.common.hash.Hashing;
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.Host;
 import io.rollcall.protocol.FieldRules;
@@ -8,10 +9,13 @@ import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.EpochWait;
 import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeProcess;
 import io.rollcall.server.registry.NodeQuery;
 import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.RemoveNode;
+import io.rollcall.text.Printable;
+import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -30,6 +34,7 @@ final class NodeFields {
     static final int MAX_REASON_LENGTH = 512;
     static final int MAX_PAGE_SIZE = 10_000;
     private static final int MAX_FAILURE_LENGTH = 1_024;
+    private static final int MAX_SCOPE_LENGTH = 256;
     private static final FieldRules RULES = new FieldRules(NodeFields::invalid);
     private static final int MAX_PORT = 65535;
     private static final Pattern VERSION = Pattern.compile("[A-Za-z0-9.+_-]*");
@@ -60,7 +65,8 @@ final class NodeFields {
         if (!VERSION.matcher(version).matches()) {
             throw invalid("client_version: invalid character (expected: ASCII letters, digits or any of .+-_)");
         }
-        return new NodeDetails(host, port, capabilities, metadata, version.isEmpty() ? null : version, null, null);
+        return new NodeDetails(
+                host, port, capabilities, metadata, version.isEmpty() ? null : version, null, null, null);
     }
 
     /**
@@ -131,8 +137,22 @@ final class NodeFields {
         return isUnready ? role.asUnready() : role;
     }
 
+    static NodeProcess process(io.rollcall.v1.NodeProcess process) {
+        RULES.checkText("process.scope", process.getScope(), 1, MAX_SCOPE_LENGTH);
+        atLeast("process.pid", process.getPid(), 1);
+        long scope = Hashing.sha256()
+                .hashString(process.getScope(), StandardCharsets.UTF_8)
+                .asLong();
+        return new NodeProcess(scope, process.getPid(), process.getStartTime());
+    }
+
+    /** Validates a node's description of its failure, and returns the part that the gateway keeps. */
+    static String failure(String text) {
+        RULES.checkText("failure", text, 0, MAX_FAILURE_LENGTH);
+        return Printable.line(text, Printable.MAX_MESSAGE_LENGTH);
+    }
+
     static RemoveNode.Kind removal(String failure, boolean retires, boolean isOperator) {
-        RULES.checkText("failure", failure, 0, MAX_FAILURE_LENGTH);
         if (failure.isEmpty() && !retires) {
             return isOperator ? RemoveNode.Kind.EVICTION : RemoveNode.Kind.STOP;
         } else if (isOperator || (retires && !failure.isEmpty())) {

@@ -19,6 +19,7 @@ import io.rollcall.v1.BootstrapState;
 import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.LeaderConflict;
 import io.rollcall.v1.LeaderState;
+import io.rollcall.v1.MemberProcess;
 import io.rollcall.v1.NodeInfo;
 import io.rollcall.v1.ProbeTarget;
 import io.rollcall.v1.RemoveNodeRequest;
@@ -28,6 +29,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -103,6 +105,12 @@ public record RegistryMessages(Leases leases, Clock clock) {
 
     RequestEpochResponse.Builder epochWait(NamespaceName namespace, RequestEpoch.Result result) {
         RequestEpochResponse.Builder response = RequestEpochResponse.newBuilder();
+        result.toCheck()
+                .forEach(member -> response.addToCheck(MemberProcess.newBuilder()
+                        .setNodeId(member.session().node().value())
+                        .setIncarnation(member.session().incarnation().number())
+                        .setPid(member.process().pid())
+                        .setStartTime(member.process().startTime())));
         result.remaining().ifPresent(wait -> {
             Duration left = result.untilProbe();
             Node holder = wait.leaseHolder();
@@ -131,6 +139,7 @@ public record RegistryMessages(Leases leases, Clock clock) {
                 .setNodeId(member.session().node().value())
                 .setHost(member.host())
                 .setPort(member.port())
+                .setHasExited(member.hasExited())
                 .setIncarnation(member.session().incarnation().number());
     }
 
@@ -224,6 +233,15 @@ public record RegistryMessages(Leases leases, Clock clock) {
         Map<NodeId, Long> incarnations = new HashMap<>();
         members.forEach(
                 member -> incarnations.put(NodeFields.nodeId("accepted", member.getNodeId()), member.getIncarnation()));
+        return incarnations;
+    }
+
+    /** Returns the incarnation number of each member whose process has ended. */
+    static Map<NodeId, Long> killed(List<MemberProcess> members) {
+        NodeFields.requireProbed("killed", members.size());
+        Map<NodeId, Long> incarnations = new LinkedHashMap<>();
+        members.forEach(
+                member -> incarnations.put(NodeFields.nodeId("killed", member.getNodeId()), member.getIncarnation()));
         return incarnations;
     }
 }

@@ -28,7 +28,7 @@ import io.rollcall.server.registry.RateLimitedCommand;
 import io.rollcall.server.registry.RecordProbes;
 import io.rollcall.server.registry.RegisterNode;
 import io.rollcall.server.registry.Registry;
-import io.rollcall.server.registry.RemoveNode;
+import io.rollcall.server.registry.ReportKilled;
 import io.rollcall.server.registry.ReportReady;
 import io.rollcall.server.registry.RequestEpoch;
 import io.rollcall.server.registry.ResetBootstrap;
@@ -38,15 +38,12 @@ import io.rollcall.server.registry.advice.UnreachableAddresses;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.liveness.LeaseRenewer;
 import io.rollcall.server.registry.liveness.Leases;
-import io.rollcall.text.Printable;
 import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.GetNodesResponse;
 import io.rollcall.v1.GetStatsRequest;
 import io.rollcall.v1.GetStatsResponse;
 import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.RegisterNodeResponse;
-import io.rollcall.v1.RemoveNodeRequest;
-import io.rollcall.v1.RemoveNodeResponse;
 import io.rollcall.v1.ReportReadyRequest;
 import io.rollcall.v1.ReportReadyResponse;
 import io.rollcall.v1.RequestEpochRequest;
@@ -62,13 +59,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements RegisterNode, ReportReady, RequestEpoch, RemoveNode, GetNodes, GetStats and ResetBootstrap.
+ * Implements RegisterNode, ReportReady, RequestEpoch, GetNodes, GetStats and ResetBootstrap.
  * The caller's identity comes from the current gRPC context. Thread-safe.
  *
  * @param listExecutor the executor that builds replies with node lists, to keep that work off the writer thread and
@@ -80,6 +78,7 @@ public record RegistryService(
         LeaseSettings settings,
         NamespaceQuotas quotas,
         LostBranchDetector lostBranches,
+        Relaunches relaunches,
         Executor listExecutor,
         NodeLists lists,
         ReplyEnvelope envelope,
@@ -106,7 +105,8 @@ public record RegistryService(
                         request.getCapabilitiesList(),
                         request.getMetadataMap(),
                         request.getClientVersion())
-                .inRun(run);
+                .inRun(run)
+                .inProcess(request.hasProcess() ? NodeFields.process(request.getProcess()) : null);
         long memberOfEpoch = NodeFields.atLeast("member_of_epoch", request.getMemberOfEpoch(), 0);
         NodeRole role = NodeFields.role(
                 request.getJoining(),
@@ -134,14 +134,17 @@ public record RegistryService(
                         request.getExclusive()),
                 RegisterNode.Registration::isIncarnationOnly);
         NamespaceRegistry served = registry.of(namespace);
-        Runnable release = quotas.budget()
-                .of(namespace)
-                .reserveRegistration(details, served.state().live(id));
-        CompletableFuture<Renewed> registered = served.submit(CurrentCall.identity(), command)
+        NamespaceState before = served.state();
+        CallIdentity identity = CurrentCall.identity();
+        Runnable release = quotas.budget().of(namespace).reserveRegistration(details, before.live(id));
+        CompletableFuture<Renewed> registered = (role.isJoining()
+                        ? relaunches.beforeJoin(served).thenCompose(done -> served.submit(identity, command))
+                        : served.submit(identity, command))
                 .exceptionallyCompose(failure -> {
-                    if (failure instanceof RefusedException e && e.refusal() == Refusal.EPOCH_UNKNOWN) {
+                    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+                    if (cause instanceof RefusedException e && e.refusal() == Refusal.EPOCH_UNKNOWN) {
                         lostBranches.reportUnknownEpoch(namespace, memberOfEpoch, caller);
-                    } else if (failure instanceof RefusedException e
+                    } else if (cause instanceof RefusedException e
                             && e.refusal() == Refusal.NODE_ID_IN_USE
                             && renewer.wasRenewedWithin(namespace, id, waited)) {
                         throw Refusal.DUPLICATE_NODE.because(e.getMessage() + ", which is sending heartbeats");
@@ -149,6 +152,9 @@ public record RegistryService(
                     return CompletableFuture.failedFuture(failure);
                 })
                 .whenComplete((registration, failure) -> release.run())
+                .thenCompose(registration -> relaunches
+                        .afterChange(served, before, registration.state(), id)
+                        .thenApply(done -> registration))
                 // Renew the lease explicitly: a repeated registration counts as a heartbeat even if it changes nothing.
                 .thenCompose(registration -> renewer.renewAsOwner(namespace, id, request.getIncarnation())
                         .thenApply(renewal -> requireLive(registration, renewal)));
@@ -212,7 +218,12 @@ public record RegistryService(
                         request.getUnready(),
                         clock.instant()),
                 state -> false);
-        Replies.send(reply, submit(command), state -> envelope.stamp(ReportReadyResponse.newBuilder(), state)
+        NamespaceRegistry served = registry.of(caller.namespace());
+        NamespaceState before = served.state();
+        CompletableFuture<NamespaceState> reported = submit(command).thenCompose(after -> relaunches
+                .afterChange(served, before, after, caller.node())
+                .thenApply(done -> after));
+        Replies.send(reply, reported, state -> envelope.stamp(ReportReadyResponse.newBuilder(), state)
                 .build());
     }
 
@@ -223,6 +234,7 @@ public record RegistryService(
         BootstrapPolicy policy = quotas.bootstrapPolicy(namespace);
         requireWithinRate();
         Map<NodeId, Long> reached = RegistryMessages.accepted(request.getAcceptedList());
+        Map<NodeId, Long> killed = RegistryMessages.killed(request.getKilledList());
         RequestEpoch command = new RequestEpoch(
                 caller.node(),
                 request.getIncarnation(),
@@ -236,6 +248,10 @@ public record RegistryService(
         CompletableFuture<?> recorded = reached.isEmpty()
                 ? CompletableFuture.completedFuture(null)
                 : served.submit(identity, new RecordProbes(caller.node(), reached, clock.instant()));
+        if (!killed.isEmpty()) {
+            ReportKilled report = new ReportKilled(caller.node(), request.getIncarnation(), killed, clock.instant());
+            recorded = recorded.thenCompose(done -> served.submit(identity, report));
+        }
         Replies.send(
                 reply,
                 recorded.thenCompose(done -> served.submit(identity, command)),
@@ -253,28 +269,6 @@ public record RegistryService(
         DeferredRefusal.current().ifPresent(refusal -> {
             throw refusal;
         });
-    }
-
-    public void removeNode(RemoveNodeRequest request, StreamObserver<RemoveNodeResponse> reply) {
-        Caller caller = CurrentCall.caller();
-        boolean isOperator = caller instanceof Caller.OperatorCaller;
-        NodeId id = RegistryMessages.removedId(request, isOperator);
-        RemoveNode.Kind kind = NodeFields.removal(request.getFailure(), request.getRetire(), isOperator);
-        String failure = Printable.line(request.getFailure(), Printable.MAX_MESSAGE_LENGTH);
-        RemoveNode command = new RemoveNode(id, request.getIncarnation(), kind, failure, clock.instant());
-        Replies.send(reply, submit(command), removal -> removalReply(id, removal));
-    }
-
-    private RemoveNodeResponse removalReply(NodeId id, RemoveNode.Removal removal) {
-        return envelope.stamp(RemoveNodeResponse.newBuilder(), removal.state())
-                .setStatus(removal.found() ? "removed" : "not_found")
-                .setNodeId(id.value())
-                .setMessage(
-                        removal.found()
-                                ? ""
-                                : "node " + id
-                                        + " is not registered, or is registered with a different incarnation than the one in the request")
-                .build();
     }
 
     public void getNodes(GetNodesRequest request, StreamObserver<EncodedReply> reply) {

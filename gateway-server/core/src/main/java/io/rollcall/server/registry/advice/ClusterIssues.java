@@ -322,6 +322,12 @@ public record ClusterIssues(
         if (wait.kind() == EpochWait.Kind.RESTORE) {
             return "a new cluster starts only if no member returns, and no node is refused";
         }
+        if (wait.kind() == EpochWait.Kind.PROCESS) {
+            return "no new cluster starts while a waiting node finds that process on its machine; its log has the PID";
+        }
+        if (wait.kind() == EpochWait.Kind.EXITED || wait.kind() == EpochWait.Kind.EXITED_BATCH) {
+            return "a new cluster starts as soon as no child process accepts connections at those members' addresses";
+        }
         if (wait.kind() != EpochWait.Kind.PROBE) {
             return "the wait ends when a member that has the cluster's data returns";
         }

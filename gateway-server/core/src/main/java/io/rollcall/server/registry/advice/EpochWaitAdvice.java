@@ -16,6 +16,9 @@ public final class EpochWaitAdvice {
      */
     public static String remedy(EpochWait wait, NamespaceName namespace, Bootstrap bootstrap) {
         String lastResort = lastResort(wait, namespace, bootstrap);
+        if (wait.kind() == EpochWait.Kind.PROCESS) {
+            return "resume or stop that process; the log of a waiting node on its machine has the PID";
+        }
         return wait.kind() == EpochWait.Kind.RETIRED && !bootstrap.hasDisks()
                 ? lastResort + "; a cluster that keeps its state only in memory needs no reset after "
                         + policyCommand(namespace)

@@ -23,13 +23,14 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, List<Integer> nodes
     String remedy(Reason reason) {
         return switch (reason) {
             case REPORTED_FAILURE ->
-                readLog() + ", and correct the cause" + (isPod() ? "" : "; if the node has stopped, start it again");
+                readLog() + ", and correct the cause" + (isPod() ? "" : "; if the node has stopped, " + restart());
             case NO_HEARTBEATS ->
                 isPod()
                         ? "check the pod with " + kubectl("describe pod") + ", and its network path to the gateway;"
                                 + " delete a pod only if it has stopped, because running nodes reconnect"
                         : "check the machine and its network path to the gateway;"
-                                + " start a node only if it has stopped, because running nodes reconnect";
+                                + (machine.isEphemeral() ? " run the program again" : " start a node")
+                                + " only if it has stopped, because running nodes reconnect";
             case STOPPED ->
                 (isPod() ? "check the pod with " + kubectl("describe pod") : "start the node with its data")
                         + "; if it does not start, " + readLog();
@@ -69,6 +70,10 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, List<Integer> nodes
     String forFlapping() {
         return readLog() + ", to find out why the node becomes unready or misses heartbeats;"
                 + " an overloaded machine or an unreliable network can cause both";
+    }
+
+    private String restart() {
+        return machine.isEphemeral() ? "run its program again, which starts a new node in its place" : "start it again";
     }
 
     private String readLog() {

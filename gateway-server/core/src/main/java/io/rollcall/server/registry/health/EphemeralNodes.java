@@ -2,21 +2,22 @@ package io.rollcall.server.registry.health;
 
 import com.google.common.base.Suppliers;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.Bootstrap;
+import io.rollcall.server.registry.Equivalence;
 import io.rollcall.server.registry.Machine;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeStatus;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Decides when a cluster stops expecting an ephemeral node that has gone silent, such as a spot machine that its
- * provider has reclaimed (H4).
+ * Decides when a cluster stops expecting an ephemeral node (H4). Either another node has taken its place, or it has
+ * gone silent, as when a provider reclaims a spot machine.
  *
  * <p>The decision affects only the cluster's health. The node stays listed, and it still counts as possibly running
  * when the gateway decides whether to allow another bootstrap (B4) or to reuse the node's ID (E6).
@@ -26,15 +27,7 @@ final class EphemeralNodes {
 
     private final NamespaceState state;
     private final IntFunction<Machine> machines;
-    private final Supplier<Set<Role>> readyRoles = Suppliers.memoize(this::findReadyRoles);
-
-    /** A node's leader eligibility and capabilities. Nodes for which both are equal can take each other's place. */
-    private record Role(boolean isLeaderEligible, Set<String> capabilities) {
-        static Role of(Node node) {
-            List<String> capabilities = node.details().capabilities();
-            return new Role(node.role().isLeaderEligible(), Set.copyOf(capabilities));
-        }
-    }
+    private final Supplier<Set<Equivalence>> readyRoles = Suppliers.memoize(this::findReadyRoles);
 
     EphemeralNodes(NamespaceState state, IntFunction<Machine> machines) {
         this.state = state;
@@ -49,10 +42,28 @@ final class EphemeralNodes {
         if (health.reason() != NodeHealth.Reason.NO_HEARTBEATS || !contains(health)) {
             return Instant.MAX;
         }
-        Role role = Role.of(state.node(NodeId.of(health.id())).orElseThrow());
+        Equivalence role = Equivalence.of(state.node(NodeId.of(health.id())).orElseThrow());
         Instant deadline = deadline(health);
         boolean isNeeded = role.isLeaderEligible() && (state.bootstrap().hasDisks() || isLeaderlessSince(deadline));
         return !isNeeded && readyRoles.get().contains(role) ? deadline : Instant.MAX;
+    }
+
+    /**
+     * Returns whether a failed or suspected node has been replaced, either by its successor or, outside named runs, by
+     * the cluster of a later epoch.
+     */
+    boolean isReplaced(NodeHealth health, Node node) {
+        if (node.status() == NodeStatus.ACTIVE || !contains(health)) {
+            return false;
+        }
+        Bootstrap bootstrap = state.bootstrap();
+        if (node.epoch() != bootstrap.epoch()) {
+            boolean hasLaterCluster = bootstrap.confirmed() || bootstrap.epoch() - node.epoch() > 1;
+            return node.hasSuccessor() || (hasLaterCluster && node.details().run() == null);
+        }
+        boolean mayLackQuorum =
+                isLeaderlessSince(deadline(health)) && !readyRoles.get().isEmpty();
+        return node.hasSuccessor() && !(node.role().isLeaderEligible() && (bootstrap.hasDisks() || mayLackQuorum));
     }
 
     boolean contains(NodeHealth health) {
@@ -77,10 +88,10 @@ final class EphemeralNodes {
                 && state.leader().since().isBefore(deadline);
     }
 
-    private Set<Role> findReadyRoles() {
+    private Set<Equivalence> findReadyRoles() {
         return state.readyNodes()
                 .filter(node -> node.status() == NodeStatus.ACTIVE)
-                .map(Role::of)
+                .map(Equivalence::of)
                 .collect(Collectors.toSet());
     }
 }

@@ -22,6 +22,7 @@ import java.util.function.IntFunction;
  * <li>If it reported its failure, it is expected for as long as it is listed, even after the next run has begun.
  * <li>If it went silent, it is expected until the other members have finished, or a new epoch has begun.
  * <li>If it went silent in a named run, it counts like a reported failure, because that run's result may be incomplete.
+ * <li>If it is ephemeral, and so cannot return, it is expected only until it is replaced; see {@link EphemeralNodes}.
  * </ul>
  */
 final class ExpectationRule {
@@ -70,7 +71,9 @@ final class ExpectationRule {
             return Optional.of(new Expected(health, Standing.ELIGIBLE, Instant.MAX));
         }
         Node node = state.node(id).orElseThrow();
-        if (!isOfAnotherCluster(node)) {
+        if (ephemeral.isReplaced(health, node)) {
+            return Optional.empty();
+        } else if (!isOfAnotherCluster(node)) {
             return Optional.of(new Expected(health, standingOf(node), ephemeral.expectedUntil(health)));
         } else if (node.isLive() || hadDisk(state, id)) {
             return Optional.empty(); // The node waits for its run, or an operator has given up its data.

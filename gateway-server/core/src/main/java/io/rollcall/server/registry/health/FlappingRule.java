@@ -45,7 +45,9 @@ final class FlappingRule {
 
     private static Optional<FlappingNode> decide(Node node, NamespaceState state, Instant lastRestart) {
         Lapses lapses = Objects.requireNonNull(node.lapses());
-        boolean isRestartLoop = !lapses.last().isAfter(node.joinedAt());
+        // A successor may have registered before its predecessor was suspected.
+        boolean isRestartLoop =
+                !lapses.last().isAfter(node.joinedAt()) || node.statusSince().equals(node.joinedAt());
         String failure = isRestartLoop
                 ? state.endedSessions()
                         .departureOf(node.id())

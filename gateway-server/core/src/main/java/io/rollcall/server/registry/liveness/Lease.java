@@ -7,6 +7,7 @@ import io.rollcall.server.base.identity.Session;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import java.util.function.LongPredicate;
@@ -60,6 +61,7 @@ final class Lease implements RenewableSession {
             AtomicLongFieldUpdater.newUpdater(Lease.class, "suspectedRenewal");
 
     private final Session session;
+    private final Set<Lease> disconnected;
     /**
      * The time of the last renewal, with the {@link #ENDED} and {@link #SEALED} flags in its two lowest bits. Updated
      * through {@link #LAST_RENEWAL}, which avoids allocating an AtomicLong for every lease.
@@ -99,8 +101,12 @@ final class Lease implements RenewableSession {
      */
     private @Nullable Deque<Waiter> waiters;
 
-    /** @param now the initial renewal time, as a {@link Ticker} time */
-    Lease(Session session, long now, LeaseTiming timing) {
+    /**
+     * @param now the initial renewal time, as a {@link Ticker} time
+     * @param disconnected the set to which this lease adds itself when its heartbeat stream breaks
+     */
+    Lease(Session session, long now, LeaseTiming timing, Set<Lease> disconnected) {
+        this.disconnected = disconnected;
         this.timing = timing;
         this.announcedTiming = timing;
         this.session = session;
@@ -380,7 +386,13 @@ final class Lease implements RenewableSession {
         long last = lastHeartbeat & ~STATE_MASK;
         if (lastRenewal() == last) {
             brokenStream = new BrokenStream(last, now);
+            disconnected.add(this);
         }
+    }
+
+    /** Returns whether the heartbeat stream has broken, but the node is not suspected yet. */
+    boolean isDisconnected() {
+        return isRunning() && !isSuspected() && brokenStream() != null;
     }
 
     /**

@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.collect.Comparators;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,11 +65,16 @@ public final class Leases implements RegistryListener {
     @Override
     public void promoted(NamespaceName namespace, NamespaceState state, Ownership ownership) {
         long now = ticker.read();
-        Map<NodeId, Lease> leases = new ConcurrentHashMap<>(state.nodes().size());
+        NamespaceLeases owned = new NamespaceLeases(
+                new ConcurrentHashMap<>(state.nodes().size()),
+                ownership,
+                now,
+                ConcurrentHashMap.newKeySet(),
+                ConcurrentHashMap.newKeySet());
         long extendedStart = now + ownership.credit().toNanos();
-        state.nodes().values().forEach(node -> update(leases, node, extendedStart, now));
-        leases.values().forEach(Lease::markReconnecting);
-        namespaces.put(namespace, new NamespaceLeases(leases, ownership, now));
+        state.nodes().values().forEach(node -> update(owned, node, extendedStart, now));
+        owned.byNode().values().forEach(Lease::markReconnecting);
+        namespaces.put(namespace, owned);
     }
 
     /**
@@ -96,14 +103,14 @@ public final class Leases implements RegistryListener {
         if (owned == null) {
             return; // this gateway does not own the namespace, or no longer serves it
         }
-        Map<NodeId, Lease> leases = owned.byNode();
         long now = ticker.read();
         for (LogEntry entry : entries) {
             Change change = entry.change();
             if (change instanceof Change.NodeChanged changed) {
-                update(leases, changed.node(), now, now);
+                update(owned, changed.node(), now, now);
             } else if (change instanceof Change.NodeRemoved removal) {
-                Optional.ofNullable(leases.remove(removal.node())).ifPresent(lease -> lease.end(now));
+                Optional.ofNullable(owned.byNode().remove(removal.node())).ifPresent(lease -> lease.end(now));
+                owned.absent().remove(removal.node());
             }
         }
     }
@@ -113,10 +120,11 @@ public final class Leases implements RegistryListener {
      *
      * @param renewedAt the initial renewal time, used only if a lease is created
      */
-    private static void update(Map<NodeId, Lease> leases, Node node, long renewedAt, long now) {
+    private static void update(NamespaceLeases owned, Node node, long renewedAt, long now) {
+        Map<NodeId, Lease> leases = owned.byNode();
         Lease lease = leases.get(node.id());
         if (lease == null || !lease.session().equals(node.session())) {
-            Lease fresh = new Lease(node.session(), renewedAt, node.timing());
+            Lease fresh = new Lease(node.session(), renewedAt, node.timing(), owned.disconnected());
             Optional.ofNullable(leases.put(node.id(), fresh)).ifPresent(replaced -> replaced.end(now));
             lease = fresh;
         }
@@ -124,6 +132,37 @@ public final class Leases implements RegistryListener {
         lease.setSuspected(node.status() == NodeStatus.SUSPECTED);
         if (!node.isLive()) {
             lease.end(now);
+        }
+        if (node.status() == NodeStatus.ACTIVE || node.hasSuccessor()) {
+            owned.absent().remove(node.id());
+        } else {
+            owned.absent().add(node.id());
+        }
+    }
+
+    /**
+     * Returns the active sessions whose heartbeat streams have broken at this owner. The caller may suspect any of them
+     * without waiting for {@code stream-grace}, and a later heartbeat then makes the node active again (T1).
+     */
+    public Stream<Session> disconnected(NamespaceName namespace) {
+        NamespaceLeases owned = namespaces.get(namespace);
+        return owned == null
+                ? Stream.empty()
+                : owned.disconnected().stream()
+                        .filter(lease -> lease.suspectIf(renewedAt -> lease.isDisconnected()))
+                        .map(Lease::session);
+    }
+
+    /** Returns the suspected and failed nodes that have no successor, if this gateway owns the namespace. */
+    public Stream<NodeId> absent(NamespaceName namespace) {
+        NamespaceLeases owned = namespaces.get(namespace);
+        return owned == null ? Stream.empty() : owned.absent().stream();
+    }
+
+    void forgetReconnected(NamespaceName namespace) {
+        NamespaceLeases owned = namespaces.get(namespace);
+        if (owned != null) {
+            owned.disconnected().removeIf(lease -> !lease.isDisconnected());
         }
     }
 

@@ -215,6 +215,7 @@ final class NamespaceSweep {
 
     /** Checks every lease, and submits the resulting status changes to the registry without waiting for the commit. */
     void sweep() {
+        leases.forgetReconnected(namespace.name());
         if (!pendingCommit.isDone()) {
             return; // the previous sweep is still being committed, so do not add load to a slow store
         }

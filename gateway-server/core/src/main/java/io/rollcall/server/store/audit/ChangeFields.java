@@ -61,6 +61,7 @@ public final class ChangeFields {
         put("address", AuditEvent.truncate(node.details().address()));
         put("joining", node.role().isJoining() ? true : null);
         put("unready", node.role().isUnready() ? true : null);
+        put("has_successor", node.hasSuccessor() ? true : null);
         put("leader_ineligible", node.role().isLeaderEligible() ? null : true);
     }
 

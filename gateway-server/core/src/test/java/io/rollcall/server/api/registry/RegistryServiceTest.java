@@ -239,6 +239,6 @@ class RegistryServiceTest {
                 .setNodeId(1)
                 .setIncarnation(incarnation)
                 .build();
-        return alpha.invoke(caller, reply -> alpha.service.removeNode(request, reply));
+        return alpha.invoke(caller, reply -> alpha.departures.removeNode(request, reply));
     }
 }

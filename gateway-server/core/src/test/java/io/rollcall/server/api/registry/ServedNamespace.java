@@ -6,6 +6,7 @@ import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.access.grpc.CurrentCall;
+import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.Settings;
@@ -72,6 +73,7 @@ final class ServedNamespace implements AutoCloseable {
 
     final Registry registry;
     final RegistryService service;
+    final DepartureService departures;
     final LeaderService leaders;
 
     ServedNamespace() throws IOException {
@@ -82,16 +84,20 @@ final class ServedNamespace implements AutoCloseable {
                 List.of(leases, splits, claims),
                 clock,
                 System::nanoTime);
+        NamespaceQuotas quotas = TestQuotas.of(Map.of(
+                ALPHA,
+                SETTINGS.with(Setting.QUOTA_NODES, Integer.MAX_VALUE)
+                        .with(Setting.QUOTA_NODE_IDS, Integer.MAX_VALUE)
+                        .with(Setting.QUOTA_METADATA, Long.MAX_VALUE)));
+        departures =
+                new DepartureService(registry, quotas, new ReplyEnvelope(registry.id(), registry.freshness()), clock);
         service = new RegistryService(
                 registry,
                 TestLease.renewer(leases),
                 SETTINGS.leases(namespace -> Optional.empty()),
-                TestQuotas.of(Map.of(
-                        ALPHA,
-                        SETTINGS.with(Setting.QUOTA_NODES, Integer.MAX_VALUE)
-                                .with(Setting.QUOTA_NODE_IDS, Integer.MAX_VALUE)
-                                .with(Setting.QUOTA_METADATA, Long.MAX_VALUE))),
+                quotas,
                 new LostBranchDetector(alarms, System::nanoTime),
+                new Relaunches(registry, leases, clock),
                 task -> {
                     offloadedLists.incrementAndGet();
                     task.run();

@@ -6,6 +6,7 @@ import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jetbrains.lincheck.Lincheck;
 import org.jetbrains.lincheck.datastructures.IntGen;
@@ -27,8 +28,11 @@ import org.junit.jupiter.api.Test;
 public class LeaseLincheckTest {
     private static final int TIMEOUT = 4;
 
-    private final Lease lease =
-            new Lease(new Session(NodeId.of(1), new Incarnation(11, false)), 0, TestSettings.TIMING);
+    private final Lease lease = new Lease(
+            new Session(NodeId.of(1), new Incarnation(11, false)),
+            0,
+            TestSettings.TIMING,
+            ConcurrentHashMap.newKeySet());
     private final Queue<CompletableFuture<Boolean>> pendingRenewals = new ConcurrentLinkedQueue<>();
 
     @Operation
@@ -96,7 +100,7 @@ public class LeaseLincheckTest {
     @Test
     void t4_theFirstHeartbeatOfARestoredLease_neverExposesTheOldRenewalTime() {
         Lincheck.runConcurrentTest(50, () -> {
-            Lease restored = new Lease(lease.session(), 0, TestSettings.TIMING);
+            Lease restored = new Lease(lease.session(), 0, TestSettings.TIMING, ConcurrentHashMap.newKeySet());
             restored.markReconnecting();
             new Thread(() -> restored.renew(nanos(9))).start();
             if (!restored.awaitsFirstHeartbeat() && restored.lastRenewal() == 0) {

@@ -16,6 +16,7 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,8 +28,11 @@ class LeaseRenewerTest {
 
     private final TestTicker ticker = new TestTicker();
     private final Leases leases = new Leases(ticker);
-    private final RenewableSession remoteSession =
-            new Lease(new Session(NodeId.of(1), new Incarnation(11, false)), 0, TestSettings.TIMING);
+    private final RenewableSession remoteSession = new Lease(
+            new Session(NodeId.of(1), new Incarnation(11, false)),
+            0,
+            TestSettings.TIMING,
+            ConcurrentHashMap.newKeySet());
     private final LeaseRenewer renewer = new LeaseRenewer(
             leases,
             (namespace, node, incarnation) -> CompletableFuture.completedFuture(Optional.of(remoteSession)),

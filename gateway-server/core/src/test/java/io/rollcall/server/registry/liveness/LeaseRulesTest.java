@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -36,7 +37,7 @@ class LeaseRulesTest {
     private static final Session NODE_1 = new Session(NodeId.of(1), new Incarnation(11, false));
 
     private final TestTicker ticker = new TestTicker();
-    private Lease lease = new Lease(NODE_1, ticker.read(), TestSettings.TIMING);
+    private Lease lease = new Lease(NODE_1, ticker.read(), TestSettings.TIMING, ConcurrentHashMap.newKeySet());
     /** The number of clock reads after which a heartbeat is injected, or 0 to inject none. */
     private int readsUntilHeartbeat;
 
@@ -94,7 +95,7 @@ class LeaseRulesTest {
      * failed node, the lease expired that long ago.
      */
     private Lease agedLease(NodeStatus status, int ageSeconds, boolean isBroken) {
-        Lease aged = new Lease(NODE_1, ticker.read(), TestSettings.TIMING);
+        Lease aged = new Lease(NODE_1, ticker.read(), TestSettings.TIMING, ConcurrentHashMap.newKeySet());
         if (status == NodeStatus.SUSPECTED) {
             aged.suspectIf(renewedAt -> true);
             aged.setSuspected(true);
@@ -141,7 +142,7 @@ class LeaseRulesTest {
      */
     private void assertNoHeartbeatIsLost(Runnable causeSuspicion) {
         for (int clockRead = 1; ; clockRead++) {
-            lease = new Lease(NODE_1, ticker.read(), TestSettings.TIMING);
+            lease = new Lease(NODE_1, ticker.read(), TestSettings.TIMING, ConcurrentHashMap.newKeySet());
             causeSuspicion.run();
             readsUntilHeartbeat = clockRead;
             Optional<Kind> verdict = evaluate(NodeStatus.ACTIVE);

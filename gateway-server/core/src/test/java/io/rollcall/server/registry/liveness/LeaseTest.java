@@ -12,6 +12,7 @@ import io.rollcall.server.registry.liveness.Lease.RenewResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +21,7 @@ class LeaseTest {
     private static final long TIMEOUT = 10 * SECOND;
     private static final Session NODE_1 = new Session(NodeId.of(1), new Incarnation(11, false));
 
-    private final Lease lease = new Lease(NODE_1, 0, TestSettings.TIMING);
+    private final Lease lease = new Lease(NODE_1, 0, TestSettings.TIMING, ConcurrentHashMap.newKeySet());
 
     @Test
     void t1_aLease_doesNotExpire_beforeItsLastRenewalPlusTheTimeout() {
@@ -50,7 +51,7 @@ class LeaseTest {
     @Test
     void theMonotonicClock_mayBeNegative_andOverflow() {
         long nearOverflow = Long.MAX_VALUE - SECOND;
-        Lease overflowing = new Lease(NODE_1, nearOverflow, TestSettings.TIMING);
+        Lease overflowing = new Lease(NODE_1, nearOverflow, TestSettings.TIMING, ConcurrentHashMap.newKeySet());
         assertThat(overflowing.renew(nearOverflow + 2 * SECOND)).isEqualTo(RenewResult.RENEWED);
         assertThat(overflowing.heartbeatAge(nearOverflow + 5 * SECOND)).isBetween(3 * SECOND, 3 * SECOND + 4);
         assertThat(tryExpire(overflowing, nearOverflow + 13 * SECOND)).isTrue();
@@ -72,7 +73,7 @@ class LeaseTest {
      */
     @Test
     void t1_aSuspicion_isClearedByAHeartbeat_evenOnAnExtendedLease() {
-        Lease extended = new Lease(NODE_1, 8 * SECOND, TestSettings.TIMING);
+        Lease extended = new Lease(NODE_1, 8 * SECOND, TestSettings.TIMING, ConcurrentHashMap.newKeySet());
         extended.setSuspected(true);
         assertThat(extended.wasRenewedSinceSuspected()).isFalse();
         extended.renew(2 * SECOND);
@@ -91,7 +92,8 @@ class LeaseTest {
      */
     @Test
     void t1_aNewLease_doesNotCountAsAHeartbeat() {
-        assertThat(new Lease(NODE_1, 5 * SECOND + 1, TestSettings.TIMING).wasRenewedSinceSuspected())
+        assertThat(new Lease(NODE_1, 5 * SECOND + 1, TestSettings.TIMING, ConcurrentHashMap.newKeySet())
+                        .wasRenewedSinceSuspected())
                 .isFalse();
     }
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Simulates nodes that form a cluster while processes crash, disks and messages are lost, leases expire, the network
- * splits, processes are paused, addresses are reused, an operator resets the namespace, and the registry is lost or
+ * splits, processes are paused or leave a server behind, proxies close connections, addresses are reused, an operator resets the namespace, and the registry is lost or
  * restored from an older backup. {@link SafetyChecker} checks every step. After the faults have stopped, all nodes must serve in one cluster. With several runs, each
  * node moves on to its next run at its own pace, and that cluster must belong to the last run.
  *
@@ -228,11 +228,15 @@ class BootstrapSimulationTest {
         }
 
         private void injectFault(SimulatedMember member) {
-            int kind = random.nextInt(62);
+            int kind = random.nextInt(member.session.isOrphaned ? 31 : 74);
             if (random.nextInt(4) == 0) {
                 backups.add(gateway.state);
             }
-            if (kind < 16) {
+            if (kind >= 68) {
+                gateway.state.live(member.id).ifPresent(node -> apply(node, LeaseVerdict.Kind.SUSPECT));
+            } else if (kind >= 62) {
+                endProcess(member);
+            } else if (kind < 16) {
                 restart(member, kind < 2);
                 members.get(member.id.value()).session.isCutOff = random.nextInt(4) == 0;
             } else if (kind == 16 && gateway.processes.get(member.id) == member.session) {
@@ -267,8 +271,29 @@ class BootstrapSimulationTest {
             }
         }
 
+        /** The process exits or is killed, and its server may outlive it. */
+        private void endProcess(SimulatedMember member) {
+            if (random.nextBoolean()) {
+                member.reportExit();
+            }
+            if (member.storage.hasBeenReady
+                    && gateway.processes.get(member.id) == member.session
+                    && random.nextBoolean()) {
+                outlastPredecessors(member);
+                member.session.isOrphaned = true;
+                member.session.isCutOff = true;
+                member.session.isPaused = false;
+            } else {
+                restart(member, false);
+            }
+        }
+
         /** Repairs the network, and expires dead processes. If needed, an operator resets a cluster that is lost. */
         private void repair(SimulatedMember member) {
+            if (member.session.isOrphaned) {
+                restart(member, false);
+                return;
+            }
             member.session.isCutOff = false;
             member.session.isPaused = false;
             member.session.isIsolated = false;

@@ -5,9 +5,13 @@ import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.EpochWait;
 import io.rollcall.server.registry.ExpiredMember;
+import io.rollcall.server.registry.MemberProcess;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.NodeRole;
+import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.RecordProbes;
+import io.rollcall.server.registry.ReportExit;
+import io.rollcall.server.registry.ReportKilled;
 import io.rollcall.server.registry.ReportReady;
 import io.rollcall.server.registry.RequestEpoch;
 import io.rollcall.server.registry.simulation.SimulatedSession.Registration;
@@ -19,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -127,11 +132,21 @@ final class SimulatedMember {
                 () -> {
                     // Members that can reach the gateway return within a node timeout, so only a node that has waited
                     // for that long may take an unreachable member for one that is cut off from both.
-                    checker.cutOffFromBoth = connected.isZero() ? Set.of() : unreachable;
+                    // An orphaned server cannot return, so it is detected only by the probe.
+                    checker.cutOffFromBoth = all.stream()
+                            .filter(other -> !connected.isZero() || other.session.isOrphaned)
+                            .filter(other -> other.session.isOrphaned || !sharesMachineWith(other))
+                            .map(other -> other.session.listedIncarnation)
+                            .filter(unreachable::contains)
+                            .collect(Collectors.toSet());
                     return gateway.commit(request);
                 },
                 result -> {
                     isRequesting = false;
+                    if (!result.toCheck().isEmpty()) {
+                        reportKilled(result.toCheck(), all);
+                        return;
+                    }
                     result.remaining()
                             .filter(wait -> probeId == 0
                                     && result.untilProbe().isZero()
@@ -139,6 +154,34 @@ final class SimulatedMember {
                             .ifPresent(wait -> probe(wait, all, checker));
                 },
                 refusal -> isRequesting = false);
+    }
+
+    /** Returns whether this node is listed as waiting, and can look up the process of the other. */
+    private boolean sharesMachineWith(SimulatedMember other) {
+        return session.process != null
+                && other.session.process != null
+                && session.process.scope() == other.session.process.scope()
+                && gateway.state
+                        .live(id)
+                        .filter(self -> self.status() == NodeStatus.ACTIVE && self.role() == NodeRole.JOINING)
+                        .isPresent();
+    }
+
+    private void reportKilled(List<MemberProcess> toCheck, List<SimulatedMember> all) {
+        Map<NodeId, Long> killed = toCheck.stream()
+                .filter(member -> all.stream()
+                        .noneMatch(
+                                it -> !it.session.isOrphaned && member.process().equals(it.session.process)))
+                .collect(Collectors.toMap(
+                        member -> member.session().node(),
+                        member -> member.session().incarnation().number()));
+        ReportKilled report = new ReportKilled(id, session.incarnation, killed, Instant.EPOCH);
+        gateway.call(() -> gateway.commit(report), state -> {}, refusal -> {});
+    }
+
+    void reportExit() {
+        ReportExit report = new ReportExit(id, session.listedIncarnation, "", Instant.EPOCH);
+        gateway.call(() -> gateway.commit(report), state -> {}, refusal -> {});
     }
 
     /** While there are faults, the probes sometimes follow the rules of the first release, which reports no details. */

@@ -3,7 +3,11 @@ package io.rollcall.server.registry.simulation;
 import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
+import io.rollcall.server.registry.ApplyLeaseVerdicts;
+import io.rollcall.server.registry.LeaseVerdict;
 import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeProcess;
 import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.RegisterNode;
 import io.rollcall.server.registry.Registrations;
@@ -35,6 +39,12 @@ final class SimulatedSession {
     /** The name of the run, which is set before the first step, or null for the unnamed run. */
     @Nullable
     String run;
+
+    /** The process, on one of two machines, or null if the client cannot identify it. */
+    final @Nullable NodeProcess process;
+
+    /** Whether the process has ended, but has left a child that serves on its port. */
+    boolean isOrphaned;
 
     /** Whether the process cannot reach the gateway. */
     boolean isCutOff;
@@ -91,6 +101,7 @@ final class SimulatedSession {
         this.gateway = gateway;
         this.random = random;
         this.incarnation = random.nextLong();
+        this.process = random.nextInt(4) == 0 ? null : new NodeProcess(random.nextInt(2), 1, random.nextLong());
     }
 
     void step() {
@@ -112,7 +123,9 @@ final class SimulatedSession {
         NodeRole role = NodeRole.of(isJoining, isEligible);
         RegisterNode request = new RegisterNode(
                 id,
-                new NodeDetails("10.0.0.1", port, List.of(), Map.of()).inRun(run),
+                new NodeDetails("10.0.0.1", port, List.of(), Map.of())
+                        .inRun(run)
+                        .inProcess(process),
                 session,
                 memberOfEpoch,
                 Registrations.UNBOUNDED,
@@ -159,6 +172,9 @@ final class SimulatedSession {
         boolean isLive = gateway.state.live(id, session).isPresent();
         if (isLive) {
             settledRegistry = gateway.registryId;
+            Session listed = gateway.state.live(id).orElseThrow().session();
+            gateway.commit(new ApplyLeaseVerdicts(
+                    List.of(new LeaseVerdict(listed, LeaseVerdict.Kind.RECOVER)), Instant.EPOCH));
         }
         return new HeartbeatReply(
                 isLive,

@@ -11,15 +11,18 @@ import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.ClusterKind;
 import io.rollcall.server.registry.Departure;
+import io.rollcall.server.registry.ExpiredMember;
 import io.rollcall.server.registry.Lapses;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeMap;
+import io.rollcall.server.registry.NodeProcess;
 import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.SessionEnd;
 import io.rollcall.server.registry.Software;
+import io.rollcall.server.registry.Succession;
 import io.rollcall.server.registry.leader.LeaderConflict;
 import io.rollcall.server.registry.leader.LeaderRegister;
 import io.rollcall.server.store.Row;
@@ -42,7 +45,8 @@ class StoredFormatTest {
     private static final Session SESSION = new Session(NodeId.of(7), new Incarnation(-71, false));
     private static final Node NODE = new Node(
             SESSION,
-            new NodeDetails("10.0.0.7", 5000, List.of("raft"), Map.of("zone", "\"ä\u0000"), "0.1.0", null, "192.0.2.7"),
+            new NodeDetails(
+                    "10.0.0.7", 5000, List.of("raft"), Map.of("zone", "\"ä\u0000"), "0.1.0", null, "192.0.2.7", null),
             NodeStatus.SUSPECTED,
             AT,
             2,
@@ -71,6 +75,37 @@ class StoredFormatTest {
     @Test
     void aNode_roundTrips() throws IOException {
         assertRoundTrip(Row.NODE, NODE, NODE_TEXT);
+    }
+
+    @Test
+    void aProcess_aSuccession_andAnExit_roundTrip() throws IOException {
+        NodeProcess process = new NodeProcess(-3, 42, 900);
+        String processText = "\"process\":{\"scope\":-3,\"pid\":42,\"startTime\":900}";
+        for (String part : List.of("PREDECESSOR", "SUCCESSOR")) {
+            Node node = new Node(
+                    SESSION,
+                    NODE.details().inProcess(process),
+                    NODE.status(),
+                    AT,
+                    2,
+                    AT,
+                    9,
+                    NODE.role(),
+                    NODE.timing(),
+                    null,
+                    Succession.valueOf(part));
+            assertRoundTrip(
+                    Row.NODE,
+                    node,
+                    NODE_TEXT
+                            .replace("192.0.2.7\"", "192.0.2.7\"," + processText)
+                            .replaceFirst("}$", ",\"succession\":\"" + part + "\"}"));
+        }
+        Row<ExpiredMember> row = new Row<>("member", ExpiredMember.class);
+        String released = "{\"session\":" + SESSION_TEXT + ",\"epoch\":2,\"host\":\"h\",\"port\":1";
+        assertRoundTrip(row, new ExpiredMember(SESSION, 2, "h", 1, null, null), released + "}");
+        assertRoundTrip(row, new ExpiredMember(SESSION, 2, "h", 1, process, null), released + "," + processText + "}");
+        assertRoundTrip(row, new ExpiredMember(SESSION, 2, "h", 1, null, true), released + ",\"exited\":true}");
     }
 
     @Test

@@ -1,4 +1,4 @@
-"""Tests what happens to a legacy node when its program ends (B4, H2)."""
+"""Tests what happens to a node when its program ends (B4, H2)."""
 
 import contextlib
 import os
@@ -22,8 +22,8 @@ def pause():
         pass
     os.read(0, 1)
 
-{before_import}
-import rollcall.legacy._exit
+import rollcall
+from rollcall._internal.session import exit_report
 from rollcall.legacy import GRPCGatewayClient
 
 def register():
@@ -31,8 +31,10 @@ def register():
     client = GRPCGatewayClient("localhost", int(sys.argv[1]), timeout=90, credentials=sys.argv[2])
     client.discover_cluster(1, "127.0.0.1", PORT, [])
 
-def pause_after_leaving(real=rollcall.legacy._exit._deregister):
-    rollcall.legacy._exit._deregister = lambda *arguments: real(*arguments) or pause()
+def join():
+    member = rollcall.GatewayClient("localhost:" + sys.argv[1], sys.argv[2], timeout=90).join("127.0.0.1", PORT)
+    member.report_ready(member.wait_for_start())
+    return member
 
 def on_thread(function, daemon=True):
     thread = threading.Thread(target=function, daemon=daemon)
@@ -44,37 +46,6 @@ def listen():
 """
 LEFT, LISTED = "left", "listed"
 
-# Servers that echo what they receive. Their threads wait in different system calls.
-SERVERS = {
-    "threads": """
-def echo(connection):
-    while data := connection.recv(1):
-        connection.send(data)
-def serve(listener=listen()):
-    while True:
-        on_thread(lambda connection=listener.accept()[0]: echo(connection))
-on_thread(serve)
-""",
-    "socketserver": """
-import socketserver
-class Echo(socketserver.BaseRequestHandler):
-    def handle(self):
-        while data := self.request.recv(1):
-            self.request.send(data)
-socketserver.ThreadingTCPServer.allow_reuse_address = socketserver.ThreadingTCPServer.daemon_threads = True
-on_thread(socketserver.ThreadingTCPServer(("127.0.0.1", PORT), Echo).serve_forever)
-""",
-    "asyncio": """
-import asyncio
-async def echo(reader, writer):
-    while data := await reader.read(1):
-        writer.write(data)
-async def serve(listener=listen()):
-    await (await asyncio.start_server(echo, sock=listener)).serve_forever()
-on_thread(lambda: asyncio.run(serve()))
-""",
-}
-
 
 @e2e
 class ExitTest(GatewayCase):
@@ -85,9 +56,9 @@ class ExitTest(GatewayCase):
         self.port = reserve_ports()
 
     @contextlib.contextmanager
-    def running(self, program, before_import=""):
+    def running(self, program):
         arguments = [str(self.gateway.port), str(self.node(1)), str(self.port)]
-        command = interruptible(sys.executable, "-c", PRELUDE.format(before_import=before_import) + program, *arguments)
+        command = interruptible(sys.executable, "-c", PRELUDE + program, *arguments)
         pipes = {name: subprocess.PIPE for name in ("stdin", "stdout", "stderr")}
         with subprocess.Popen(command, text=True, start_new_session=True, **pipes) as process:
             try:
@@ -107,10 +78,8 @@ class ExitTest(GatewayCase):
         failures = [node.message for node in cluster.not_ready if node.state == "failed"]
         return failures[0] if failures else LISTED if self.admin.nodes() else LEFT
 
-    def test_h2_b4_a_program_that_ends_has_left_unless_its_server_may_outlive_it(self):
+    def test_h2_b4_a_program_that_ends_reports_its_exit_and_only_its_own(self):
         child = "server = subprocess.Popen(['sleep', '600'])"
-        # The server is no child of the program, but shares its socket.
-        daemon = "server = listen(); subprocess.run(['sh', '-c', 'sleep 600 &'], pass_fds=[server.fileno()])"
         for ending, outcome in (
             ("pass", LEFT),
             ("client.shutdown()", LEFT),
@@ -120,36 +89,36 @@ class ExitTest(GatewayCase):
             ("try: 1 / 0\nexcept Exception: client.shutdown()", LEFT),
             ("atexit.register(client.unregister_node); 1 / 0", "ZeroDivisionError"),
             ("import multiprocessing; multiprocessing.get_context('spawn').Lock()", LEFT),
-            (child, LISTED),
-            (child + "; 1 / 0", LISTED),
-            (child + "; signal.raise_signal(signal.SIGTERM)", LISTED),
-            (daemon, LISTED),
-            ("1 / 0  # Another process listens.", LISTED),
+            (child, LEFT),
+            (child + "; 1 / 0", "ZeroDivisionError"),
+            (child + "; signal.raise_signal(signal.SIGTERM)", LEFT),
+            ("import multiprocessing; multiprocessing.get_context('spawn').Pool(1)", LEFT),
             ("if not os.fork(): sys.exit()\nos.wait(); os._exit(0)", LISTED),
         ):
-            with self.subTest(ending), contextlib.ExitStack() as stack:
-                if "Another process" in ending:
-                    stack.enter_context(socket.create_server(("127.0.0.1", self.port)))
-                process = stack.enter_context(self.running("register()\n" + ending))
+            with self.subTest(ending), self.running("register()\n" + ending) as process:
                 process.wait(TIMEOUT)
                 self.assertEqual(outcome, self.outcome())
             eventually(self.is_port_closed, "the processes have exited")
 
-    def test_h2_a_helper_of_multiprocessing_that_is_still_starting_is_not_taken_for_a_server(self):
-        # Linux reports an empty command line for a moment after a child has started, so repeat the start.
-        program = """
-import os, signal
-from multiprocessing.util import spawnv_passfds
-from rollcall.legacy._own_server import has_child_process
-for _ in range(200):
-    helper = ["sh", "-c", "kill -STOP $$", "from multiprocessing.resource_tracker import main"]
-    pid = spawnv_passfds(b"/bin/sh", helper, [])
-    print(has_child_process())
-    os.kill(pid, signal.SIGKILL)
-    os.waitpid(pid, 0)
-"""
-        answers = subprocess.check_output([sys.executable, "-c", program], text=True, timeout=TIMEOUT)
-        self.assertEqual({"False"}, set(answers.split()))
+    def test_h2_a_program_of_the_current_classes_reports_its_exit_and_its_last_update(self):
+        self.use_when_empty()
+        # More updates than the write rate permits leave the last one unsent.
+        updates = "for step in range(100): member.update(metadata={'step': str(step)}); time.sleep(0.002)\n"
+        for program, outcome in (
+            ("join()", LEFT),
+            ("join(); raise KeyboardInterrupt", LEFT),
+            (f"member = join()\n{updates}1 / 0", "ZeroDivisionError"),
+            (f"member = join()\n{updates}with member: 1 / 0", "ZeroDivisionError"),
+            ("join(); signal.raise_signal(signal.SIGTERM)", LISTED),
+        ):
+            with self.subTest(program), self.running(program) as process:
+                process.wait(TIMEOUT)
+                self.assertEqual(outcome, self.outcome())
+                listed = self.admin.watch().wait_for_view(bool, timeout=TIMEOUT).all_nodes.values()
+                self.assertEqual(
+                    [{"step": "99"}] * (updates in program),
+                    [dict(node.metadata) for node in listed if not node.is_live],
+                )
 
     def is_port_closed(self):
         with socket.socket() as probe:
@@ -163,22 +132,11 @@ for _ in range(200):
             process.terminate()
             self.assertEqual((-signal.SIGTERM, LEFT), (process.wait(TIMEOUT), self.outcome()))
 
-    def test_b4_a_node_leaves_only_after_all_exit_handlers_and_despite_further_signals(self):
-        signals = "rollcall.legacy._exit.stop_serving = lambda *_: not (os.kill(0, signal.SIGINT) or os.kill(0, 15))"
-        with self.running(f"register(); {signals}", before_import="atexit.register(pause)") as process:
-            self.await_pause(process)
-            self.assertEqual(LISTED, self.outcome())
-            process.communicate("\n", TIMEOUT)
-            self.assertEqual((0, LEFT), (process.returncode, self.outcome()))
-
-    def test_b4_after_sigterm_a_connection_that_the_server_has_opened_is_cut_too(self):
-        with socket.create_server(("127.0.0.1", 0)) as listener:
-            program = f"link = socket.create_connection({listener.getsockname()}); register()\n"
-            program += "rollcall.legacy._exit._deregister = lambda *_: link.send(b'vote'); pause()"
-            with self.running(program) as process, listener.accept()[0] as peer:
-                self.await_pause(process)
-                process.terminate()
-                self.assertEqual(b"", peer.recv(4))
+    def test_h2_further_signals_do_not_interrupt_the_report(self):
+        program = "register(); real = exit_report._send\n"
+        program += "exit_report._send = lambda *it: os.kill(0, signal.SIGINT) or os.kill(0, 15) or real(*it)"
+        with self.running(program) as process:
+            self.assertEqual((0, LEFT), (process.wait(TIMEOUT), self.outcome()))
 
     def test_h2_a_worker_of_multiprocessing_leaves_too(self):
         start = "import multiprocessing; multiprocessing.get_context('fork').Process(target=lambda: %s).start()"
@@ -190,23 +148,6 @@ for _ in range(200):
             with self.subTest(body), self.running(start % body) as process:
                 process.wait(TIMEOUT)
                 self.assertEqual(outcome, self.outcome())
-
-    def test_b4_no_server_thread_serves_after_the_deregistration(self):
-        self.use_when_empty()
-        for name, server in SERVERS.items():
-            with self.subTest(name), self.running(server + "register(); pause_after_leaving(); pause()") as process:
-                self.await_pause(process)
-                with socket.create_connection(("127.0.0.1", self.port), TIMEOUT) as peer:
-                    peer.send(b"a")
-                    self.assertEqual(b"a", peer.recv(1))
-                    print(file=process.stdin, flush=True)
-                    self.await_pause(process)
-
-                    self.assertEqual((LEFT, True), (self.outcome(), self.is_port_closed()))
-                    with contextlib.suppress(ConnectionError):
-                        peer.send(b"b")
-                        self.assertEqual(b"", peer.recv(1))
-                self.assertEqual(("", ""), process.communicate("\n", TIMEOUT))
 
     def test_sigterm_ends_the_process_and_deregisters_it_only_if_the_program_has_no_handler(self):
         killed = -signal.SIGTERM

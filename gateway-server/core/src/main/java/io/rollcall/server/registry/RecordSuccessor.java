@@ -1,0 +1,98 @@
+package io.rollcall.server.registry;
+
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Lets an ephemeral node that has become ready take the place of one that has failed (H4). A restarted program gets a
+ * new ID, so the failed node itself can never return. The predecessor stays listed, but is no longer expected, and the
+ * successor continues its {@link Lapses}, so that a restart loop is still recognized.
+ *
+ * <p>Kills and silences are inherited only within an epoch, because a launcher kills the tasks of every run that a user
+ * interrupts. The command returns whether it has found a predecessor.
+ *
+ * @param absent other ephemeral nodes that are suspected or have failed
+ * @param disconnected the sessions of ephemeral nodes whose heartbeat streams have broken. A killed program is often
+ *     restarted before it is suspected, so the command may suspect one of these early
+ * @param now the wall-clock time, for display
+ */
+public record RecordSuccessor(Session successor, List<NodeId> absent, List<Session> disconnected, Instant now)
+        implements Command<Boolean> {
+
+    /** Returns the node's session if it has just become ready for the first time, and has not itself returned. */
+    public static Optional<Session> newcomer(NamespaceState before, NamespaceState after, NodeId id) {
+        boolean wasKnown =
+                before.node(id).filter(node -> !node.role().isJoining()).isPresent();
+        return after.live(id)
+                .filter(node -> !wasKnown && !node.role().isJoining())
+                .filter(node -> after.endedSessions()
+                        .departureOf(id)
+                        .filter(last -> last.isFailureBefore(node))
+                        .isEmpty())
+                .map(Node::session);
+    }
+
+    @Override
+    public Map<String, Object> parameters() {
+        return Map.of("node", successor.node().value());
+    }
+
+    @Override
+    public Boolean decide(Draft draft) {
+        NamespaceState state = draft.state();
+        Node node = state.live(successor).filter(it -> it.succession() == null).orElse(null);
+        Node predecessor = node == null ? null : findPredecessor(state, node).orElse(null);
+        if (node == null || predecessor == null) {
+            return false;
+        }
+        if (predecessor.status() == NodeStatus.ACTIVE) {
+            predecessor = predecessor.with(NodeStatus.SUSPECTED, now);
+        }
+        draft.put(predecessor.as(Succession.PREDECESSOR));
+        draft.put(node.as(Succession.SUCCESSOR)
+                .continuing(inheritedLapses(state, predecessor, node).orElse(node.lapses())));
+        return true;
+    }
+
+    /** Prefers the same address, as of the same rank, and then an exception, because their counts belong together. */
+    private Optional<Node> findPredecessor(NamespaceState state, Node node) {
+        Equivalence wanted = Equivalence.of(node);
+        Stream<Node> failed =
+                absent.stream().flatMap(id -> state.node(id).stream()).filter(it -> it.status() != NodeStatus.ACTIVE);
+        return Stream.concat(failed, disconnected.stream().flatMap(session -> state.live(session).stream()))
+                .filter(it -> !it.hasSuccessor() && !it.id().equals(node.id()))
+                .filter(it ->
+                        Objects.equals(it.details().run(), node.details().run()) && wanted.equals(Equivalence.of(it)))
+                .max(Comparator.comparingLong(Node::epoch)
+                        .thenComparing(it ->
+                                it.details().address().equals(node.details().address()))
+                        .thenComparing(it -> hasReportedFailure(state, it))
+                        .thenComparing(it -> it.status() != NodeStatus.ACTIVE)
+                        .thenComparing(Node::statusSince));
+    }
+
+    private static Optional<Lapses> inheritedLapses(NamespaceState state, Node predecessor, Node node) {
+        boolean isRecent = predecessor.statusSince().plus(Lapses.MIN_STABLE_RUN).isAfter(node.joinedAt());
+        if (!isRecent || (predecessor.epoch() != node.epoch() && !hasReportedFailure(state, predecessor))) {
+            return Optional.empty();
+        }
+        return predecessor.isLive()
+                ? Optional.ofNullable(predecessor.lapses())
+                : state.endedSessions().departureOf(predecessor.id()).map(Departure::lapses);
+    }
+
+    private static boolean hasReportedFailure(NamespaceState state, Node node) {
+        return !node.isLive()
+                && state.endedSessions()
+                        .departureOf(node.id())
+                        .filter(last -> last.kind() == Departure.Kind.FAILED)
+                        .isPresent();
+    }
+}

@@ -1,0 +1,37 @@
+package io.rollcall.server.registry;
+
+import io.rollcall.server.base.identity.Incarnation;
+import io.rollcall.server.base.identity.NodeId;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Handles a node's report that its process is ending (H2). For the cluster's health, this counts like a deregistration
+ * or a failure report. Unlike those, it leaves a member for waiting nodes to probe (B4).
+ *
+ * @param failure the node's description of its failure, or empty if the process ends in order
+ * @param now the wall-clock time, for display
+ */
+public record ReportExit(NodeId id, long incarnationNumber, String failure, Instant now)
+        implements Command<NamespaceState> {
+
+    @Override
+    public Map<String, Object> parameters() {
+        return Map.of("node", id.value(), "incarnation", Incarnation.unsigned(incarnationNumber));
+    }
+
+    @Override
+    public NamespaceState decide(Draft draft) {
+        Optional<Node> live = draft.state().live(id, incarnationNumber);
+        if (live.isPresent()) {
+            draft.exit(live.get(), failure, now);
+        } else {
+            ExpiredMember.find(draft.state(), id)
+                    .filter(member -> !member.hasExited()
+                            && member.session().incarnation().matches(incarnationNumber))
+                    .ifPresent(member -> draft.replaceExpiredMember(id, member.afterExit()));
+        }
+        return draft.state();
+    }
+}

@@ -1,0 +1,97 @@
+package io.rollcall.server.registry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.advice.ClusterIssues;
+import io.rollcall.server.registry.advice.Issue;
+import io.rollcall.server.registry.health.ClusterHealth;
+import io.rollcall.server.registry.health.FlappingNode;
+import io.rollcall.server.registry.health.Health;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests when a new ephemeral node, or a new cluster, clears the failure of an earlier ephemeral node (H4). */
+class SuccessorsTest extends HealthHistory {
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            memory 1, exit 1                                                     | empty 0/0
+            memory 1, throw 1                                                    | down 0/1
+            ratis 3, exit 3                                                      | degraded 2/3
+            memory 3, throw 3, join 4                                            | degraded 2/4
+            memory 3, throw 3, join 4, ready 4                                   | healthy 3/3
+            memory 3, throw 3, join 4, ready 4, exit 1 2 4                       | empty 0/0
+            memory 3, throw 2 3, join 4, ready 4 4                               | degraded 2/3
+            memory 3, throw 2 3, join 4, ready 4, unready 4, ready 4             | degraded 2/3
+            memory 3, throw 2 3, join 2, ready 2                                 | degraded 2/3
+            memory 3, join 4, ready 4, throw 3                                   | degraded 3/4
+            memory 3, throw 3, service 4                                         | degraded 3/4
+            memory 3, throw 3, role 1, join 4, ready 4                           | degraded 3/4
+            service 1, suspect 1, service 2                                      | healthy 1/1
+            service 1, suspect 1, service 2, expire 1                            | healthy 1/1
+            service 1, disconnect 1, service 2                                   | healthy 1/1
+            service 1, suspect 1, service 2, recover 1                           | healthy 2/2
+            service 1, suspect 1, service 2, recover 1, suspect 1                | degraded 1/2
+            service 1 2, crash 1, expire 2, service 2                            | degraded 1/2
+            ratis 3, expire 3, join 4, ready 4                                   | degraded 3/4
+            memory 3, lead 1, expire 3, withdraw 1, join 4, ready 4              | degraded 3/4
+            memory 3, lead 1, throw 3, join 4, ready 4, exit 1 2 4               | empty 0/0
+            memory 3, throw 1 2 3, join 4, request 4, join 4                     | degraded 0/4
+            memory 3, throw 1 2 3, join 4, request 4, join 4, ready 4            | healthy 1/1
+            run 1, memory 2, throw 1 2, join 4, request 4, join 4, ready 4       | degraded 1/2
+            run 1, memory 1, throw 1, join 4, request 4, join 4, ready 4         | healthy 1/1
+            run 1, memory 1, throw 1, run 2, join 4, request 4, join 4, ready 4  | degraded 1/2
+            """)
+    void h4_aSuccessor_countsAsTheReturnOfOneFailedNode(String history, String expected) {
+        machine = new Machine(true, true, Optional.empty());
+        alpha.policy = BootstrapPolicy.WHEN_EMPTY;
+
+        ClusterHealth cluster = play(history);
+
+        assertThat(cluster.health().label() + " " + cluster.ready() + "/" + cluster.expected())
+                .isEqualTo(expected);
+    }
+
+    /** In each history, OLD is the node that has served last, and NEW is its successor. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            service 1 | crash OLD, service NEW                                 | true
+            service 1 | suspect OLD, service NEW                               | true
+            service 1 | disconnect OLD, service NEW                            | true
+            service 1 | expire OLD, service NEW                                | true
+            service 1 | crash OLD, wait 600, service NEW                       | false
+            memory 1  | throw OLD, join NEW, request NEW, join NEW, ready NEW  | true
+            memory 1  | expire OLD, join NEW, request NEW, join NEW, ready NEW | false
+            memory 1  | exit OLD, join NEW, request NEW, join NEW, ready NEW   | false
+            """)
+    void h4_aSuccessor_continuesARestartLoop(String start, String restart, boolean isLoop) {
+        machine = new Machine(true, true, Optional.empty());
+        alpha.policy = BootstrapPolicy.WHEN_EMPTY;
+        play(start);
+
+        for (int node = 1; node <= 5; node++) {
+            assertThat(health().health()).isEqualTo(Health.HEALTHY);
+            play(restart.replace("OLD", "" + node).replace("NEW", "" + (node + 1)));
+        }
+
+        assertThat(health().flapping().stream().filter(FlappingNode::isRestartLoop))
+                .hasSize(isLoop ? 1 : 0);
+    }
+
+    @Test
+    void theAdvice_doesNotAskToStartAnEphemeralNodeAgain() {
+        machine = new Machine(true, true, Optional.empty());
+        ClusterHealth cluster = play("memory 2, throw 2");
+
+        List<Issue> issues = new ClusterIssues(
+                        new NamespaceName("alpha"), cluster, alpha.policy, node -> alpha.now, alpha.now)
+                .find(Set.of());
+
+        assertThat(issues).singleElement().extracting(Issue::remedy).asString().contains("run its program again");
+    }
+}
