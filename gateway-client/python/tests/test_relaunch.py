@@ -123,7 +123,7 @@ class RelaunchTest(RelaunchCase):
         living = self.python(TASK, TARGET=relay.target)
         living.stdout.readline()
         relay.cut()
-        eventually(lambda: cluster_health(self.observer) == "down", "the suspicion")
+        eventually(lambda: not relay.is_used, "the connection is closed")
         member = self.new_client("next").join("127.0.0.1", self.port)
 
         self.assert_waits_for(member, f"which has PID {living.pid} on this machine")
