@@ -132,6 +132,18 @@ class RelaunchTest(RelaunchCase):
         start = member.wait_for_start(timeout=TIMEOUT)
         self.assertEqual((1, False), (start.epoch, start.is_bootstrap))
 
+    def test_b4_a_restart_with_the_same_credentials_waits_for_its_paused_predecessor(self):
+        credentials = self.directory / "node"
+        paused = self.python(TASK, ROLLCALL_CREDENTIALS=str(credentials))
+        paused.stdout.readline()
+        paused.send_signal(signal.SIGSTOP)
+        member = self.client_of(credentials, self.shared().target).join("127.0.0.1", self.port)
+
+        self.assert_waits_for(member, f"which has PID {paused.pid} on this machine")
+
+        self.kill_group(paused)
+        self.assertTrue(member.wait_for_start(timeout=TIMEOUT).is_bootstrap)
+
     def test_two_clients_of_one_process_are_told_that_they_are_one_node(self):
         first = self.new_client("shared").register("127.0.0.1", self.port)
         self.new_client("shared").register("127.0.0.1", self.port)

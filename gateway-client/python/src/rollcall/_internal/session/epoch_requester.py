@@ -119,11 +119,11 @@ class EpochRequester:
         if killed:
             response = self._send(wait, pb.RequestEpochRequest(killed=killed))
         if alive and response.waiting_for:
-            return pb.RequestEpochResponse(
-                waiting_for=f"the process that last served as node {alive.node_id}, which has PID {alive.pid} on this"
-                " machine, to reconnect to the gateway or to end",
-                remedy="if that process is paused, resume it or kill it",
+            response.remedy = (
+                f"if the process of node {alive.node_id}, which has PID {alive.pid} on this machine, is paused or no"
+                " longer needed, resume it or kill it"
             )
+            return response
         return self._probe(wait, response) if response.to_probe else response
 
     def _probe(self, wait: _Wait, response: pb.RequestEpochResponse) -> pb.RequestEpochResponse:

@@ -115,7 +115,13 @@ record StatusText(Output output) {
         if (cluster.run() == null) {
             return "";
         }
-        return (cluster.health().equals("empty") ? "; the last run was " : " in run ") + cluster.run();
+        // The nodes that are not ready may belong to earlier runs.
+        return switch (cluster.health()) {
+                    case "empty" -> "; the last run was ";
+                    case "degraded", "down" -> "; the latest run is ";
+                    default -> " in run ";
+                }
+                + cluster.run();
     }
 
     void printIncidents(IncidentList list, Instant from) {

@@ -68,7 +68,7 @@ public final class Draft {
     void register(Node node, Instant now) {
         Optional<Node> live = state.live(node.id());
         Optional<Node> replaced = live.filter(it -> !it.session().equals(node.session()));
-        Optional<SessionEnd> ended = replaced.flatMap(previous -> interrupt(previous, SessionEnd.Reason.REPLACED, now));
+        Optional<SessionEnd> ended = replaced.flatMap(previous -> replace(previous, node, now));
         Optional<Departure> last = replaced.isPresent()
                 ? ended.map(SessionEnd::departure)
                 : state.endedSessions().departureOf(node.id());
@@ -77,6 +77,16 @@ public final class Draft {
                 : last.filter(crash -> crash.isFailureBefore(node)).map(Departure::lapses);
         put(node.continuing(lapses.orElse(null)), ended);
         replaced.ifPresent(previous -> vacateLeaderOf(previous, now));
+    }
+
+    /**
+     * A replaced process may only be paused, or may have left a server behind. If the joining node can look that process
+     * up, it must do so before it starts a new cluster (B4).
+     */
+    private Optional<SessionEnd> replace(Node previous, Node node, Instant now) {
+        SessionEnd.Reason reason = SessionEnd.Reason.REPLACED;
+        boolean mustCheck = node.canCheck(previous.details().process());
+        return end(previous, reason, mustCheck, Departure.ofInterruption(state, previous, reason, now));
     }
 
     /** Removes a live node at its own or an operator's request. */
@@ -233,7 +243,8 @@ public final class Draft {
 
     /** Removes a live node in a way that makes its client register again. */
     void reset(Node node, Instant now) {
-        drop(node.id(), interrupt(node, SessionEnd.Reason.RESET, now));
+        SessionEnd.Reason reason = SessionEnd.Reason.RESET;
+        drop(node.id(), end(node, reason, false, Departure.ofInterruption(state, node, reason, now)));
         vacateLeaderOf(node, now);
     }
 
@@ -251,11 +262,6 @@ public final class Draft {
                 state.endedSessions().departureOf(node.id()).orElse(null),
                 state.hasEverBeenMember(node.id()));
         drop(node.id(), Optional.of(end));
-    }
-
-    /** Returns the record for the end of a session whose node has registered again, or is expected to do so. */
-    private Optional<SessionEnd> interrupt(Node node, SessionEnd.Reason reason, Instant now) {
-        return end(node, reason, false, Departure.ofInterruption(state, node, reason, now));
     }
 
     private Optional<SessionEnd> end(

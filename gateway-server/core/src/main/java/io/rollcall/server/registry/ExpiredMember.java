@@ -46,7 +46,7 @@ public record ExpiredMember(
      *
      * <p>Returns empty if a new session of the same ID has taken the member's place, either by becoming a member or by
      * registering at the same address. A new session that is still joining at another address does not count, because
-     * the old process may still be running.
+     * the old process may still be running. Nor does one that has yet to look up that process on its machine.
      */
     static Optional<ExpiredMember> find(NamespaceState state, NodeId id) {
         return state.endedSessions().of(id).stream()
@@ -67,7 +67,7 @@ public record ExpiredMember(
     }
 
     private boolean isReplacedBy(Node node) {
-        return node.role().isMember() || node.details().probeAddress().equals(address());
+        return node.role().isMember() || (node.details().probeAddress().equals(address()) && !node.canCheck(process));
     }
 
     public String address() {

@@ -76,6 +76,12 @@ public record Node(
         return session.incarnation().implicit();
     }
 
+    /** Returns whether this node requests epochs, and can then observe the end of {@code other} (B4). */
+    boolean canCheck(@Nullable NodeProcess other) {
+        NodeProcess own = details.process();
+        return role == NodeRole.JOINING && own != null && own.canCheck(other);
+    }
+
     Node with(NodeStatus newStatus, Instant now) {
         Lapses counted = newStatus == NodeStatus.SUSPECTED ? lapsesAfterOneAt(now) : lapses;
         // A node that resumes its heartbeats has not failed after all, so its next failure needs another successor.

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.base.config.TestSettings;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.advice.EpochWaitAdvice;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -114,6 +116,30 @@ class EndedProcessesTest {
         assertThat(opensAfterProbes(3, TIMEOUT))
                 .as("once nobody can look up the process")
                 .isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 5000", "false, 5001", "true, 5000", "true, 5001"})
+    void b4_aRestartWithTheSameId_looksUpItsPreviousProcess(boolean hasExpired, int port) {
+        if (hasExpired) {
+            alpha.expire(1);
+        }
+        exit(2, "");
+        NodeDetails restarted = new NodeDetails("10.0.0.1", port, List.of(), Map.of());
+        alpha.register(1, 11, 0, JOINING, restarted.inProcess(new NodeProcess(HERE, 11, 0)));
+        EpochWait wait = EpochWait.in(alpha.state(), alpha.policy).orElseThrow();
+        assertThat(wait.kind()).isEqualTo(EpochWait.Kind.PROCESS);
+        assertThat(EpochWaitAdvice.remedy(
+                        wait, new NamespaceName("alpha"), alpha.state().bootstrap()))
+                .startsWith("resume or stop that process");
+
+        alpha.decide(new ReportKilled(NodeId.of(1), 11, Map.of(NodeId.of(1), 1L), alpha.now));
+
+        assertThat(EpochWait.in(alpha.state(), alpha.policy)
+                        .map(left -> EpochWaitAdvice.remedy(
+                                left, new NamespaceName("alpha"), alpha.state().bootstrap()))
+                        .orElse("none"))
+                .endsWith(port == 5000 ? "none" : "still listen at the members' addresses, such as 10.0.0.1:5000");
     }
 
     @Test

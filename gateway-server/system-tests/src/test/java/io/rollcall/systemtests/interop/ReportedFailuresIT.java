@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.client.ClusterMember;
 import io.rollcall.client.ClusterStart;
+import io.rollcall.client.ClusterWatch;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
@@ -14,7 +15,9 @@ import io.rollcall.client.internal.session.HealthCalls;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.systemtests.harness.DiscoveryNode;
 import io.rollcall.systemtests.harness.GatewayExtension;
+import io.rollcall.systemtests.harness.JvmSetup;
 import java.io.IOException;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -51,6 +54,25 @@ class ReportedFailuresIT {
         first.fail(CAUSE);
 
         assertThat(describeCluster()).isEqualTo("down java.io.IOException");
+    }
+
+    @Test
+    void h2_anUpdateJustBeforeAFailure_isNotLost() throws Exception {
+        ClusterMember member = first.join(NODE);
+        member.start(start -> {});
+        for (int step = 1; step <= 100; step++) {
+            member.update(NODE.metadata(Map.of("step", Integer.toString(step))));
+        }
+
+        member.fail(CAUSE);
+
+        try (ClusterWatch watch = second.watch()) {
+            assertThat(watch.awaitView(view -> true, JvmSetup.TIMEOUT)
+                            .allNodes()
+                            .get(1)
+                            .metadata())
+                    .containsEntry("step", "100");
+        }
     }
 
     @Test

@@ -223,10 +223,8 @@ public final class EpochRequester {
 
     private static RequestEpochResponse waitingFor(RequestEpochResponse reply, MemberProcess alive) {
         return reply.toBuilder()
-                .setWaitingFor("the process that last served as node " + alive.getNodeId() + ", which has PID "
-                        + alive.getPid() + " on this machine, to reconnect to the gateway or to end")
-                .setRemedy("if that process is paused, resume it or kill it")
-                .clearTimeLeftMs()
+                .setRemedy("if the process of node " + alive.getNodeId() + ", which has PID " + alive.getPid()
+                        + " on this machine, is paused or no longer needed, resume it or kill it")
                 .build();
     }
 

@@ -288,7 +288,7 @@ public record ClusterIssues(
             return "readmit any refused nodes, or wait for the members to return";
         }
         if (policy != BootstrapPolicy.ONCE || isCreatorSilent) {
-            return check;
+            return EpochWaitAdvice.aboutProcesses(wait).orElse(check);
         }
         return wait.kind() == EpochWait.Kind.RETIRED ? allowNewCluster() : check + "; " + allowNewCluster();
     }

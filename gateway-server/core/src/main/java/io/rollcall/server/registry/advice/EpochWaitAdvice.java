@@ -5,6 +5,7 @@ import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.EpochWait;
 import io.rollcall.server.registry.Node;
 import io.rollcall.text.ActionWarnings;
+import java.util.Optional;
 
 /** What an operator can do when joining nodes find no ready member, and may not start a new cluster either. */
 public final class EpochWaitAdvice {
@@ -16,13 +17,23 @@ public final class EpochWaitAdvice {
      */
     public static String remedy(EpochWait wait, NamespaceName namespace, Bootstrap bootstrap) {
         String lastResort = lastResort(wait, namespace, bootstrap);
-        if (wait.kind() == EpochWait.Kind.PROCESS) {
-            return "resume or stop that process; the log of a waiting node on its machine has the PID";
+        if (wait.kind() == EpochWait.Kind.RETIRED && !bootstrap.hasDisks()) {
+            return lastResort + "; a cluster that keeps its state only in memory needs no reset after "
+                    + policyCommand(namespace);
         }
-        return wait.kind() == EpochWait.Kind.RETIRED && !bootstrap.hasDisks()
-                ? lastResort + "; a cluster that keeps its state only in memory needs no reset after "
-                        + policyCommand(namespace)
-                : lastResort;
+        return aboutProcesses(wait).orElse(lastResort);
+    }
+
+    /** Returns the next step if the wait is for processes on the nodes' machines, and otherwise empty. */
+    static Optional<String> aboutProcesses(EpochWait wait) {
+        return switch (wait.kind()) {
+            case PROCESS ->
+                Optional.of("resume or stop that process; the log of a waiting node on its machine has the PID");
+            case EXITED, EXITED_BATCH ->
+                Optional.of("stop the processes that still listen at the members' addresses, such as "
+                        + wait.toProbe().get(0).address());
+            case LEASE, PROBE, RESTORE, RESET, RETIRED -> Optional.empty();
+        };
     }
 
     /**
