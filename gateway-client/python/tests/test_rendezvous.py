@@ -95,9 +95,11 @@ class RendezvousTest(AgentCase):
         first.close(error=LookupError())
         eventually(lambda: 1 not in second._view.nodes, "the failure is noticed")
         self.assertEqual("failed", second._view.all_nodes[1].status)
-        self.assertEqual(1, second.restart_reasons())
+        self.assertEqual(([1], 0), (second.lost_members(), second.restart_reasons()), "too few agents remain")
         self.assertEqual("degraded", cluster_health(self.operator(self.gateway)))
-        self.assert_round(self.enter(second, self.agent(3)), 2, (2, 3))
+        joining = self.enter(self.agent(3))
+        eventually(lambda: second.restart_reasons() == 1, "the replacement is noticed")
+        self.assert_round(self.enter(second) + joining, 2, (2, 3))
 
     def test_a_replaced_agent_advises_separate_credentials(self):
         first = self.agent(1)

@@ -9,11 +9,12 @@ import signal
 import socket
 import subprocess
 import tempfile
+import time
 import unittest
 from contextlib import closing
 from pathlib import Path
 
-from harness import ROOT, TIMEOUT, GatewayCase, cluster_health, eventually, interruptible, long_form
+from harness import ROOT, TIMEOUT, GatewayCase, cluster_health, eventually, interruptible, long_form, reserve_ports
 from rollcall import GatewayClient, enroll
 from rollcall.torchrun._rendezvous import Job, Rendezvous
 
@@ -204,14 +205,63 @@ class TorchrunTest(GatewayCase):
                 spoil_round(late, rank=2)
         self.await_training("ab")
 
-    def join_token(self, **options):
+    @long_form
+    def test_round_is_abandoned_without_a_timeout_if_a_member_leaves_before_the_workers_start(self):
+        gateway = self.shared()
+        job = Job("none", min_agents=3, max_agents=3, last_call_timeout=0, join_timeout=TIMEOUT)
+
+        def leaving_agent(node_id):
+            return Rendezvous(self.client(node_id, gateway.target), ("127.0.0.1", reserve_ports()), job)
+
+        def leave_round(agent, rank):
+            with closing(agent):
+                current = agent.next_round()
+            self.assertEqual(agent.node_id, current.members[rank])
+            message = f"Round {current.number} is abandoned, because nodes [{agent.node_id}] have left"
+            eventually(lambda: all(message in self.output(name) for name in "ab"), message)
+            self.await_training("ab")
+
+        rank_0 = leaving_agent(2)
+        for node_id, name in enumerate("ab"):
+            self.torchrun(name, gateway.target, f"credentials={self.node(node_id)}")
+        leave_round(rank_0, rank=0)
+        leave_round(leaving_agent(3), rank=2)
+
+    def job_of(self, names, *options, **environment):
+        """Starts one agent for each name, with the default settings of the backend and of a managed namespace."""
+        token = self.join_token(self.start(*self.files.enrollment_options()), max_uses=len(names))
+        environment.update(ROLLCALL_JOIN_TOKEN=token, TMPDIR=str(self.directory))
+        command = (TORCHRUN, *options, "--rdzv-backend=rollcall", WORKER, self.directory)
+        return {name: self.launch(name, (*command, name), **environment) for name in names}
+
+    @long_form
+    def test_job_of_fixed_size_without_restarts_ends_on_all_hosts_when_one_rank_fails(self):
+        agents = self.job_of("ab", "--nnodes=2")
+        self.await_training("ab")
+        (self.directory / "b.fail").touch()
+        self.assertEqual([1, 1], [agent.wait(TIMEOUT) for agent in agents.values()])
+        self.assertIn("ChildFailedError", self.output("a"))
+
+    @long_form
+    def test_job_survives_a_burst_of_preemptions(self):
+        agents = self.job_of("abcdef", "--nnodes=2:6", "--max-restarts=10", TORCH_ELASTIC_WORKER_IDENTICAL="1")
+        steps = self.await_training("abcdef")
+        by_rank = sorted(agents, key=lambda name: steps[name]["rank"])
+        # Later agents are lost while the next round is forming, and while its workers are starting.
+        faults = (0, signal.SIGKILL, 2.1), (1, signal.SIGKILL, 0.5), (5, signal.SIGTERM, 2), (2, signal.SIGTERM, 0)
+        for rank, number, pause in faults:
+            agents.pop(by_rank[rank]).send_signal(number)
+            time.sleep(pause)
+        self.await_training("".join(agents))
+
+    def join_token(self, gateway, **options):
         self.managed = f"managed-{self.namespace}"
-        self.shared().administer("", name=self.managed)
-        return self.shared().administer(f"/{self.managed}/join-tokens", **options)["token"]
+        gateway.administer("", name=self.managed)
+        return gateway.administer(f"/{self.managed}/join-tokens", **options)["token"]
 
     @long_form
     def test_agents_with_one_token_enroll_separately_and_the_next_job_waits_for_its_turn(self):
-        environment = {"ROLLCALL_JOIN_TOKEN": self.join_token(max_uses=4), "TMPDIR": str(self.directory)}
+        environment = {"ROLLCALL_JOIN_TOKEN": self.join_token(self.shared(), max_uses=4), "TMPDIR": str(self.directory)}
 
         def agent(name, job):
             directory = {"ROLLCALL_CREDENTIALS": str(self.directory / "node")} if name == "b" else {}
@@ -237,7 +287,7 @@ class TorchrunTest(GatewayCase):
 
     @long_form
     def test_a_signal_before_the_first_round_deregisters_the_agent_and_deletes_its_credentials(self):
-        token = self.join_token(max_uses=4)
+        token = self.join_token(self.shared(), max_uses=4)
         observer = GatewayClient(credentials=enroll(token, self.directory / "observer"), timeout=TIMEOUT)
         self.addCleanup(observer.close)
         for number in signal.SIGTERM, signal.SIGHUP, signal.SIGINT:

@@ -1,7 +1,7 @@
 """The training script of test_torchrun.py: torchrun_worker.py DIRECTORY NAME
 
 Trains on its own data until DIRECTORY/stop exists, and appends one line per step to DIRECTORY/NAME.steps. Checkpoints
-are not shared, so each round continues from the checkpoint of its rank 0.
+are not shared, so each round continues from the checkpoint of its rank 0. Fails if DIRECTORY/NAME.fail exists.
 """
 
 import hashlib
@@ -36,6 +36,8 @@ def main(directory, name):
     parallel = torch.nn.parallel.DistributedDataParallel(model)
     optimizer = torch.optim.SGD(parallel.parameters(), lr=0.001)
     while os.getppid() == agent and step < MAX_STEPS and not from_rank_0((directory / "stop").exists()):
+        if (directory / f"{name}.fail").exists():
+            raise RuntimeError("the test has asked this worker to fail")
         optimizer.zero_grad()
         torch.nn.functional.mse_loss(parallel(inputs), inputs.sum(1, keepdim=True)).backward()
         optimizer.step()

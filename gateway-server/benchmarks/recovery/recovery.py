@@ -1,125 +1,26 @@
-"""Measures how long clusters wait after kill -9 with default settings: recovery.py DIR CHECKOUT [BASELINE]
+"""Measures how long clusters wait after a failure, with default settings: recovery.py DIR CHECKOUT [BASELINE]
 
 scripts/bench starts this program with a Python that has torch and the client's dependencies. Each checkout must have
-been built, and is measured with its own gateway, command-line client and Python client. The scenarios mostly wait, so
-four run at a time, in one namespace each. The output of all processes is kept in a new directory in DIR.
+been built, and is measured with its own gateway, command-line client and Python client. One scenario runs at a time,
+and the checkouts alternate. The output of all processes is kept in new directories in DIR.
 """
 
 import contextlib
 import functools
 import os
-import re
 import signal
-import socket
-import subprocess
+import statistics
 import sys
 import tempfile
-import threading
 import time
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-TIMEOUT = 600
-"""The longest wait for an event, in seconds. It is twice the gateway-wide node timeout."""
+from deployment import HERE, TIMEOUT, Deployment, NoEventError, free_port
 
-stopping = threading.Event()
+RUNS = 3
 
-
-class NoEventError(Exception):
-    """A process has exited or timed out before it printed an expected line."""
-
-
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return listener.getsockname()[1]
-
-
-class Process:
-    def __init__(self, command, environment, log):
-        self._log = log
-        with open(log, "wb") as output:
-            self._process = subprocess.Popen(list(map(str, command)), env=environment, stdout=output, stderr=output)
-
-    def await_line(self, pattern, accept=lambda match: True):
-        deadline = time.monotonic() + TIMEOUT
-        while time.monotonic() < deadline and not stopping.wait(0.2):
-            for match in re.finditer(pattern, self._log.read_text(errors="replace"), re.MULTILINE):
-                if accept(match):
-                    return match
-            if self._process.poll() is not None:
-                raise NoEventError(f"a process exited with {self._process.returncode}; see {self._log}")
-        raise NoEventError(f"no line matches {pattern}; see {self._log}")
-
-    def await_event(self, event, since=0.0):
-        """Returns the seconds from the monotonic time ``since`` until the next such event."""
-        return float(self.await_line(rf"^(\d+\.\d+) {event}", lambda match: float(match[1]) > since)[1]) - since
-
-    def kill(self):
-        """Kills the process, and returns the monotonic time at which the signal was sent."""
-        killed_at = time.monotonic()
-        self._process.kill()
-        self._process.wait()
-        return killed_at
-
-
-class Deployment(contextlib.ExitStack):
-    """Runs the programs of one checkout, and kills them at the end of a ``with`` block."""
-
-    def __init__(self, checkout, directory):
-        super().__init__()
-        self.directory = directory
-        self._scripts = checkout / "scripts"
-        self._admin = directory / "config" / "admin.json"
-        self._environment = {
-            **os.environ,
-            "ROLLCALL_SKIP_BUILD": "true",
-            "PYTHONPATH": f"{checkout}/gateway-client/python/src:{directory}",
-            "PYTHONDONTWRITEBYTECODE": "1",
-            "OMP_NUM_THREADS": "1",
-            "GLOO_SOCKET_IFNAME": "lo",
-        }
-        # The client is not installed, so declare the entry point through which torchrun finds the backend.
-        package = directory / "rollcall_client-0.dist-info"
-        package.mkdir()
-        (package / "entry_points.txt").write_text("[torchrun.handlers]\nrollcall = rollcall.torchrun:handler_creator\n")
-
-    def start_gateway(self):
-        """Starts a gateway with default settings. Only its addresses differ, so that it can run beside another one."""
-        program, config, console_port = self._scripts / "rollcall-gateway", self._admin.parent, free_port()
-        self._run(program, "init", "--dns-name", "localhost", "--dir", config, "--data-dir", self.directory / "data")
-        self._admin.write_text(self._admin.read_text().replace(":8443", f":{console_port}"))
-        ports = ("--port", free_port(), "--console-port", console_port, "--enroll-port", free_port())
-        gateway = self.start("gateway", program, "serve", f"--config={config}/gateway.yaml", "--host=localhost", *ports)
-        gateway.await_line("^Gateway ready")
-
-    def create_namespace(self, name, size, *options):
-        """Returns the credential directories of ``size`` enrolled nodes."""
-        program = self._scripts / "rollcall"
-        self._run(program, "namespace", "create", name, "--admin", self._admin, *options)
-        token = self._run(program, "join-token", "create", name, "--admin", self._admin, "--uses", size)
-        nodes = [self.directory / f"{name}-{number}" for number in range(1, size + 1)]
-        for node in nodes:
-            self._run(sys.executable, HERE / "node.py", "enroll", node, stdin=token)
-        return nodes
-
-    def start_node(self, role, credentials, *arguments):
-        return self.start(credentials.name, sys.executable, HERE / "node.py", role, credentials, *arguments)
-
-    def start(self, name, *command):
-        process = Process(command, self._environment, self.directory / f"{name}.{time.monotonic_ns()}.log")
-        self.callback(process.kill)
-        return process
-
-    def _run(self, *command, stdin=""):
-        arguments = list(map(str, command))
-        result = subprocess.run(arguments, env=self._environment, input=stdin, capture_output=True, text=True)
-        if result.returncode:
-            raise RuntimeError(f"{' '.join(arguments)} exited with {result.returncode}: {result.stderr}")
-        return result.stdout
-
-
-# Each scenario starts its processes, and returns a function that kills some and returns the seconds until recovery.
+# Each scenario starts its processes, and returns a function that causes the fault, and returns the seconds until
+# recovery.
 
 
 def lost_bootstrap_node(deployment):
@@ -160,28 +61,46 @@ def lost_new_node(last_event, deployment):
     return detect
 
 
-def lost_agent(backend, hosts_store, deployment):
-    name = f"{backend}-{'host' if hosts_store else 'other'}"
-    if backend == "c10d":
-        # All agents share this machine, so the endpoint alone does not determine which one hosts the store.
-        endpoint = f"--rdzv-endpoint=localhost:{free_port()}"
-        options = [(endpoint, f"--rdzv-conf=is_host={number == 0}") for number in range(3)]
-    else:
-        options = [(f"--rdzv-conf=credentials={node}",) for node in deployment.create_namespace(name, 3)]
-    torchrun = (
-        *(sys.executable, "-m", "torch.distributed.run", "--nnodes=2:3", "--max-restarts=10", "--local-addr=127.0.0.1"),
-        *(f"--rdzv-backend={backend}", f"--rdzv-id={name}", f"--log-dir={deployment.directory / name}"),
-    )
-    agents = [deployment.start(name, *torchrun, *own, HERE / "worker.py") for own in options]
-    ranks = {agent: agent.await_line(r"world of 3 as rank (\d)")[1] for agent in agents}
-    if backend == "rollcall":
-        agents.sort(key=ranks.get)
+def rollcall_agents(deployment):
+    """Returns the options of each of three agents."""
+    nodes = deployment.create_namespace("training", 3)
+    return [("--rdzv-backend=rollcall", f"--rdzv-conf=credentials={node}") for node in nodes]
+
+
+def c10d_agents(settings, _deployment):
+    # All agents share this machine, so the endpoint alone does not determine which one hosts the store.
+    shared = ("--rdzv-backend=c10d", f"--rdzv-endpoint=localhost:{free_port()}")
+    return [(*shared, f"--rdzv-conf=is_host={number == 0}{settings}") for number in range(3)]
+
+
+def failed_agent(agents_of, fault, hosts_store, deployment):
+    torchrun = (sys.executable, "-m", "torch.distributed.run", "--nnodes=2:3", "--max-restarts=10", "--rdzv-id=job")
+    torchrun += ("--local-addr=127.0.0.1", f"--log-dir={deployment.directory / 'agents'}")
+    agents = [deployment.start("agent", *torchrun, *own, HERE / "worker.py") for own in agents_of(deployment)]
+    workers = {agent: agent.await_line(r"world of 3 as rank (?P<rank>\d) with PID (?P<pid>\d+)") for agent in agents}
+    if agents_of is rollcall_agents:
+        agents.sort(key=lambda agent: workers[agent]["rank"])
+    victim = agents.pop(0 if hosts_store else -1)
+    worker = os.pidfd_open(int(workers[victim]["pid"]))  # Unlike the PID, this never refers to a later process.
+    deployment.callback(os.close, worker)
+    deployment.callback(kill_if_running, worker)  # A frozen worker does not notice that its agent is gone.
+    time.sleep(3)
 
     def recover():
-        killed_at = agents.pop(0 if hosts_store else -1).kill()
-        return max(agent.await_event("training in a world of 2", killed_at) for agent in agents)
+        to_agent, to_worker = fault
+        began = time.monotonic()
+        if to_agent:
+            os.kill(victim.pid, to_agent)
+        if to_worker:
+            signal.pidfd_send_signal(worker, to_worker)
+        return max(agent.await_event("training", began) for agent in agents)
 
     return recover
+
+
+def kill_if_running(pidfd):
+    with contextlib.suppress(ProcessLookupError):
+        signal.pidfd_send_signal(pidfd, signal.SIGKILL)
 
 
 CLIENT_SCENARIOS = {
@@ -190,63 +109,70 @@ CLIENT_SCENARIOS = {
     "A node that has just registered, until it is suspected": functools.partial(lost_new_node, "registered"),
     "A node that has just updated its metadata, until it is suspected": functools.partial(lost_new_node, "updated"),
 }
+# Each fault is a signal for the agent and a signal for its worker.
+KILL, STOP = (signal.SIGKILL, signal.SIGKILL), (signal.SIGTERM, None)
+FREEZE, EXCEPTION = (signal.SIGSTOP, signal.SIGSTOP), (None, signal.SIGUSR1)
 TORCH_SCENARIOS = {
-    "A torchrun agent": functools.partial(lost_agent, "rollcall", False),
-    "A torchrun agent, with c10d": functools.partial(lost_agent, "c10d", False),
-    "The torchrun agent that hosts the store": functools.partial(lost_agent, "rollcall", True),
-    "The torchrun agent that hosts the store, with c10d": functools.partial(lost_agent, "c10d", True),
+    "Killed": (KILL, False),
+    "Killed, and it hosts the store": (KILL, True),
+    "Stopped with SIGTERM": (STOP, False),
+    "Stopped with SIGTERM, and it hosts the store": (STOP, True),
+    "Frozen": (FREEZE, False),
+    "Frozen, and it hosts the store": (FREEZE, True),
+    "Alive, but its worker raises an exception": (EXCEPTION, False),
 }
+C10D_SETTINGS = {"c10d, s": "", "c10d with last_call_timeout=1, s": ",last_call_timeout=1"}
 
 
-def outcome(scenario, recover):
-    """Runs a scenario's failure, and returns the seconds until recovery, or None if the cluster did not recover."""
-    try:
-        return recover()
-    except NoEventError as e:
-        print(f"{scenario}: {e}", file=sys.stderr)
-        return None
+def measure(scenario, checkout, parent):
+    """Returns the seconds until recovery, or None if the cluster did not recover."""
+    with Deployment(checkout, Path(tempfile.mkdtemp(prefix="recovery-", dir=parent))) as deployment:
+        recover = scenario(deployment)
+        try:
+            return recover()
+        except NoEventError as e:
+            print(e, file=sys.stderr)
+            return None
 
 
-def measure(checkout, parent):
-    directory = Path(tempfile.mkdtemp(prefix="recovery-", dir=parent))
-    print(f"Measuring {checkout} (logs: {directory})", flush=True)
-    with Deployment(checkout, directory) as deployment:
-        deployment.start_gateway()
-        # Run the torchrun scenarios separately, because their restarting workers would delay the other scenarios.
-        return run_together(CLIENT_SCENARIOS, deployment) + run_together(TORCH_SCENARIOS, deployment)
+def compare(scenario, checkouts, parent):
+    """Returns the table's cells for the median of each checkout, and for the ratio of each pair."""
+    runs = [[measure(scenario, checkout, parent) for checkout in checkouts] for _ in range(RUNS)]
+    cells = [cell(None if None in times else statistics.median(times)) for times in zip(*runs)]
+    if len(checkouts) == 2:
+        cells.append(", ".join(f"{current / baseline:.2f}" for current, baseline in runs if current and baseline))
+    return cells
 
 
-def run_together(scenarios, deployment):
-    # Start all processes first, so that their startup does not compete with a measurement for the CPU.
-    recoveries = [prepare(deployment) for prepare in scenarios.values()]
-    load = os.getloadavg()[0]
-    with ThreadPoolExecutor(len(scenarios)) as pool:
-        seconds = list(pool.map(outcome, scenarios, recoveries))
-    print(f"Load average: {load:.1f} at the kill, {os.getloadavg()[0]:.1f} at the end", flush=True)
-    return seconds
+def cell(seconds):
+    return f"none in {TIMEOUT}" if seconds is None else f"{seconds:.1f}"
 
 
-def print_table(current, baseline=None):
-    def cell(seconds):
-        return "no recovery" if seconds is None else f"{seconds:.1f}"
-
-    print("\n| After kill -9 of | Wait, s |" + (" Baseline, s | Ratio |" if baseline else ""))
-    print("|---|--:|" + ("--:|--:|" if baseline else ""))
-    for row, scenario in enumerate([*CLIENT_SCENARIOS, *TORCH_SCENARIOS]):
-        cells = [scenario, cell(current[row])]
-        if baseline:
-            ratio = f"{current[row] / baseline[row]:.2f}" if current[row] and baseline[row] else ""
-            cells += [cell(baseline[row]), ratio]
-        print(f"| {' | '.join(cells)} |")
+def print_row(*cells):
+    print(f"| {' | '.join(cells)} |", flush=True)
 
 
-def stop(number, _):
-    stopping.set()
-    sys.exit(128 + number)
+def print_header(subject, *columns):
+    print()
+    print_row(subject, *columns)
+    print("|---|" + "--:|" * len(columns))
+
+
+def main(parent, *checkouts):
+    columns = ["Wait, s", *(["Baseline, s", "Ratios"] if len(checkouts) == 2 else [])]
+    print(f"Medians of {RUNS} runs, and one run for c10d (logs: {parent})")
+    print_header("One of three torchrun agents is", *columns, *C10D_SETTINGS)
+    for name, arguments in TORCH_SCENARIOS.items():
+        cells = compare(functools.partial(failed_agent, rollcall_agents, *arguments), checkouts, parent)
+        for settings in C10D_SETTINGS.values():
+            scenario = functools.partial(failed_agent, functools.partial(c10d_agents, settings), *arguments)
+            cells.append(cell(measure(scenario, checkouts[0], parent)))
+        print_row(name, *cells)
+    print_header("After kill -9 of", *columns)
+    for name, scenario in CLIENT_SCENARIOS.items():
+        print_row(name, *compare(scenario, checkouts, parent))
 
 
 if __name__ == "__main__":
-    signal.signal(signal.SIGINT, stop)
-    signal.signal(signal.SIGTERM, stop)
-    parent, *checkouts = (Path(argument).resolve() for argument in sys.argv[1:])
-    print_table(*(measure(checkout, parent) for checkout in checkouts))
+    signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
+    main(*(Path(argument).resolve() for argument in sys.argv[1:]))

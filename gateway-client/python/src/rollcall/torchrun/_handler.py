@@ -8,6 +8,7 @@ import os
 import signal
 import sys
 import threading
+import time
 from concurrent import futures
 from datetime import timedelta
 from pathlib import Path
@@ -36,6 +37,7 @@ _log = logging.getLogger("rollcall")
 _SETTINGS = ("credentials", "server_name", "join_timeout", "last_call_timeout")
 _STORE_TIMEOUT = timedelta(seconds=60)
 _MAX_STORE_ATTEMPTS = 3
+_POLL_INTERVAL = 0.1
 
 T = TypeVar("T")
 
@@ -69,8 +71,12 @@ class RollcallHandler(RendezvousHandler):
                 current = self._rendezvous.next_round()
             address, store = f"{current.host}:{current.port}", None
             try:
-                store = _call_store(functools.partial(TCPStore, current.host, current.port, timeout=_STORE_TIMEOUT))
-                return _call_store(functools.partial(self._meet_members, current, PrefixStore(current.key, store)))
+                store = self._call_store(
+                    functools.partial(TCPStore, timeout=_STORE_TIMEOUT), current.host, current.port
+                )
+                return self._meet_members(current, PrefixStore(current.key, store))
+            except _MemberLostError as e:
+                _log.warning("Round %s is abandoned, because %s", current.number, e)
             except DistError as e:
                 # This agent gives up after several failed rounds, but counts only those in which it could not connect
                 # itself. If it also counted the failures of other members, one misconfigured agent would make all
@@ -88,9 +94,44 @@ class RollcallHandler(RendezvousHandler):
         rank, size = current.members.index(self._rendezvous.node_id), len(current.members)
         # Check that all members can reach rank 0's store. A failure here only abandons the round, but after this method
         # has returned, a failure of the store makes torchrun exit.
-        store.set(f"arrived/{rank}", "")
-        store.wait([f"arrived/{other}" for other in range(size)])
-        return RendezvousInfo(store, rank, size, RendezvousStoreInfo.build(rank, store, self._host))
+        self._call_store(store.set, f"arrived/{rank}", "")
+        # Poll, because store.wait cannot be canceled. The interval grows with the job, since each check sends all keys.
+        keys = [f"arrived/{other}" for other in range(size)]
+        deadline = time.monotonic() + _STORE_TIMEOUT.total_seconds()
+        while not self._call_store(store.check, keys):
+            self._require_members()
+            if time.monotonic() >= deadline:
+                raise DistError(f"{_STORE_TIMEOUT.total_seconds():g} s have passed")
+            time.sleep(0.01 + size / 1000)
+        address = self._call_store(RendezvousStoreInfo.build, rank, store, self._host)
+        return RendezvousInfo(store, rank, size, address)
+
+    def _call_store(self, call: Callable[..., T], *arguments: object) -> T:
+        """Runs a TCPStore call on a daemon thread, so that this agent can stop waiting for the call.
+
+        TCPStore ignores its own timeout if the store's server stops responding. An agent that hung in such a call would
+        keep its lease, and so would prevent every later round.
+        """
+        result: "futures.Future[T]" = futures.Future()
+
+        def run() -> None:
+            try:
+                result.set_result(call(*arguments))
+            except Exception as e:
+                result.set_exception(e)
+
+        threading.Thread(target=run, name="rollcall-store", daemon=True).start()
+        timeout = 2 * _STORE_TIMEOUT.total_seconds()
+        deadline = time.monotonic() + timeout
+        while not futures.wait([result], _POLL_INTERVAL).done:
+            self._require_members()
+            if time.monotonic() >= deadline:
+                raise DistError(f"the store did not respond within {timeout:g} s")
+        return result.result()
+
+    def _require_members(self) -> None:
+        if lost := self._rendezvous.lost_members():
+            raise _MemberLostError(f"nodes {lost} have left")
 
     def num_nodes_waiting(self) -> int:
         with _torch_errors():
@@ -122,6 +163,10 @@ class RollcallHandler(RendezvousHandler):
         self._client.close()
 
 
+class _MemberLostError(Exception):
+    """A member has left before the round's workers could start."""
+
+
 class _Terminated(BaseException):
     """A signal has stopped the agent. Like KeyboardInterrupt, this is no Exception, so it counts as an orderly stop."""
 
@@ -143,28 +188,6 @@ def _handle_signals() -> None:
     for number in signal.Signals:
         if number.name in names - {"SIGKILL", "SIGSTOP"} and signal.getsignal(number) == signal.SIG_DFL:
             signal.signal(number, terminate)
-
-
-def _call_store(call: Callable[[], T]) -> T:
-    """Runs a TCPStore call on a daemon thread, so that this agent can stop waiting for the call.
-
-    TCPStore ignores its own timeout if the store's server stops responding. An agent that hung in such a call would
-    keep its lease, and so would prevent every later round.
-    """
-    result: "futures.Future[T]" = futures.Future()
-
-    def run() -> None:
-        try:
-            result.set_result(call())
-        except Exception as e:
-            result.set_exception(e)
-
-    threading.Thread(target=run, name="rollcall-store", daemon=True).start()
-    timeout = 2 * _STORE_TIMEOUT.total_seconds()
-    try:
-        return result.result(timeout)
-    except futures.TimeoutError:
-        raise DistError(f"the store did not respond within {timeout:g} s") from None
 
 
 def _job_of(parameters: RendezvousParameters) -> Job:

@@ -23,7 +23,7 @@ from rollcall._internal.watch.view import ClusterView
 from rollcall._session import EligibleSession
 from rollcall.v1 import gateway_pb2 as pb
 
-from ._presence import Peer, Prober, Responder, answer_of
+from ._presence import CrashDetector, Peer, Prober, Responder, answer_of
 from ._rounds import (
     FAILED,
     FINISHED,
@@ -34,6 +34,7 @@ from ._rounds import (
     Round,
     absent_members,
     announced_round,
+    awaits_newcomers,
     expired_holders,
     holders,
     incumbents,
@@ -131,7 +132,8 @@ class Rendezvous:
         self._peers: Dict[int, Peer] = {}  # The members of the round. The view drops them during a long outage.
         self._prober = Prober(self._reaches_gateway, lambda: self._session.registration.node_timeout)
         self._attendance: Optional[Attendance] = None
-        self._silent_members: List[int] = []
+        self._awaited_members: List[int] = []
+        self._previous_members: Tuple[int, ...] = ()
         self._last_leader: Optional[pb.GetLeaderResponse] = None
         self._since = 0.0
         self._last_round = 0
@@ -143,6 +145,7 @@ class Rendezvous:
         self._is_job_finished = False
         self._view: Optional[ClusterView] = None
         self._changed = threading.Event()
+        self._crashes = CrashDetector(on_crash=self._changed.set)
         self._watch = client._watch(on_node=self._inspect_node)
         self._watcher = threading.Thread(target=self._follow, name="rollcall-rendezvous-watch", daemon=True)
         self._watcher.start()
@@ -173,9 +176,9 @@ class Rendezvous:
 
         torchrun restarts the workers if the result is not 0.
 
-        When a member's lease has expired, this agent probes that member directly. If the member does not answer, it
-        counts as having left, but only if enough other agents remain to form a new round. If too few remain, a restart
-        would not help, and the member may still return with its workers.
+        The result is 0 while too few agents remain to form a new round. A restart would not help then, and a silent
+        member may still return with its workers. If this agent's workers fail instead, torchrun counts that failure
+        toward ``--max-restarts``, whereas it does not count a restart that this method requests.
 
         Raises ClosedError if this agent's session has ended, because the other agents may then start a new round
         without it.
@@ -188,26 +191,41 @@ class Rendezvous:
             return len(current.members)
         if self._is_job_finished:
             return 0  # The remaining workers are about to finish too.
-        if self._attendance is None or not self._attendance.describes(view, current):
-            self._attendance = Attendance(view, current, self._job.id)
-        absent, active, waiting = self._attendance.absent, self._attendance.active, self._attendance.waiting
-        unlisted = [peer for member in absent if member not in view.nodes and (peer := self._peers.get(member))]
-        cut_off = self._prober.remaining(unlisted)
-        if len(absent) == len(unlisted) and len(active) + len(waiting) < self._job.min_agents:
-            self._warn_of_silence([member for member in absent if member not in cut_off])
+        attendance, lost = self._attendance_in(view, current), self._lost_members(view, current)
+        if attendance.available < self._job.min_agents:
+            self._warn_of_waiting_for(lost)
             return 0
-        self._silent_members = []
-        if absent or len(active) < len(current.members):
+        self._awaited_members = []
+        if attendance.absent or len(attendance.active) < len(current.members):
             # Do not count the members whose leases have expired but that still answer probes. They have only lost their
             # connection to the gateway, and without it they could not enter a new round. Until they have reconnected,
             # do not count the agents that are waiting to join the job either.
-            return len(absent) - len(cut_off)
-        return min(self._job.max_agents - len(current.members), len(waiting))
+            return len({*lost, *(member for member in attendance.absent if member in view.nodes)})
+        return min(self._job.max_agents - len(current.members), len(attendance.waiting))
 
-    def _warn_of_silence(self, members: List[int]) -> None:
-        if members and members != self._silent_members:
+    def lost_members(self) -> List[int]:
+        """Returns the members of the current round whose agents are gone. Never blocks.
+
+        Such an agent has deregistered or crashed, or has stopped answering probes after its lease expired.
+        """
+        view, current = self._view, self._round
+        return [] if view is None or current is None else self._lost_members(view, current)
+
+    def _lost_members(self, view: ClusterView, current: Round) -> List[int]:
+        crashed = {member.node_id for member in self._crashes.crashed}.intersection(current.members)
+        unlisted = set(self._attendance_in(view, current).absent).difference(view.nodes, crashed)
+        cut_off = self._prober.remaining(peer for member in unlisted if (peer := self._peers.get(member)))
+        return sorted(crashed | unlisted.difference(cut_off))
+
+    def _attendance_in(self, view: ClusterView, current: Round) -> Attendance:
+        if self._attendance is None or not self._attendance.describes(view, current):
+            self._attendance = Attendance(view, current, self._job.id)
+        return self._attendance
+
+    def _warn_of_waiting_for(self, members: List[int]) -> None:
+        if members and members != self._awaited_members:
             _log.warning("Node %s keeps its workers until nodes %s return or are replaced", self.node_id, members)
-        self._silent_members = members
+        self._awaited_members = members
 
     def close(self, is_job_finished: bool = False, error: Optional[BaseException] = None) -> None:
         """Deregisters the agent, whose workers must have stopped.
@@ -227,6 +245,7 @@ class Rendezvous:
         self._responder.close()
         self._session._fail(error)
         self._prober.close()
+        self._crashes.close()
         self._watch.close()
         self._watcher.join()
 
@@ -241,11 +260,16 @@ class Rendezvous:
 
     def _inspect_changes(self) -> None:
         for view in self._watch:
-            self._view = view
-            self._changed.set()
-            while not self._restore_leader(self._view) and not self._session.state.is_terminal:
+            self._observe(view)
+            while not self._restore_leader(view) and not self._session.state.is_terminal:
                 time.sleep(_RETRY_DELAY)
-                self._view = self._watch.view or view
+                view = self._watch.view or view
+                self._observe(view)
+
+    def _observe(self, view: ClusterView) -> None:
+        self._crashes.observe(view)  # Do this first, so that a member that is active again never counts as crashed.
+        self._view = view
+        self._changed.set()
 
     def _inspect_node(self, before: Optional[Node], after: Optional[Node]) -> None:
         # An agent publishes that its job has finished, and then deregisters immediately. The latest view may never show
@@ -319,13 +343,15 @@ class Rendezvous:
         return _Pending(f"node {view.leader_id} to announce round {number}")
 
     def _claim_if_due(self, view: ClusterView) -> _Pending:
-        job, waiting, blocking = self._job, queue(view, self._job.id), holders(view)
+        job, waiting, crashed = self._job, queue(view, self._job.id), self._crashes.crashed
+        blocking = sorted(set(holders(view)).difference(member.node_id for member in crashed))
         has_minimum = len(waiting) >= job.min_agents
         last_call_ends = min(self._last_call_ends, self._clock() + job.last_call_timeout)
         self._last_call_ends = last_call_ends if has_minimum else math.inf
         # Start to probe the members whose leases have expired now, while the other members are still leaving the round,
         # because probing a dead host takes seconds.
-        cut_off = self._prober.remaining(expired_holders(view) + ([] if blocking else self._unlisted_rank_0(view)))
+        expired = expired_holders(view) + ([] if blocking else self._unlisted_rank_0(view))
+        cut_off = self._prober.remaining(peer for peer in expired if peer not in crashed)
         if blocking:
             self._extend_deadline()
             return _Pending(f"nodes {blocking} to leave round {view.term}")
@@ -337,7 +363,8 @@ class Rendezvous:
             return _Pending(f"the job of nodes {ahead}, which is between two rounds, to end")
         if not has_minimum:
             return _Pending(f"{job.min_agents} agents of job {job.id} (present: nodes {waiting})")
-        if len(waiting) < job.max_agents and self._clock() < self._last_call_ends:
+        has_last_call = awaits_newcomers(view, self._previous_members, waiting, job.min_agents)
+        if has_last_call and len(waiting) < job.max_agents and self._clock() < self._last_call_ends:
             present = f"{len(waiting)} of at most {job.max_agents} are present"
             return _Pending(f"more agents ({present}), until the last call of {job.last_call_timeout:g} s ends")
         if waiting[0] == self.node_id:
@@ -377,7 +404,9 @@ class Rendezvous:
         if absent:
             return _Pending(f"nodes {absent} to enter round {announced.number}")
         nodes = (view.nodes[member] for member in announced.members)
-        self._peers = {node.id: Peer(node.id, node.host, node.port, announced.number) for node in nodes}
+        peers = {node.id: Peer(node.id, node.host, node.port, announced.number) for node in nodes}
+        self._crashes.begin_round(peer for peer in peers.values() if peer.node_id != self.node_id)
+        self._peers, self._previous_members = peers, announced.members
         return announced
 
     def _publish(self, state: AgentState) -> None:

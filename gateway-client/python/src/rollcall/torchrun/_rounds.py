@@ -18,7 +18,7 @@ while the leader still was one, so a running round always has a holder.
 
 A member whose lease has expired may only have lost its connection to the gateway. It therefore remains a holder for as
 long as it answers the other agents' probes (see ``_presence``). Step 2 thus waits for every member of round T that has
-a lease or is reachable.
+a lease or is reachable, unless the probes show that its process has ended.
 
 Between two rounds, a job has no holder, so another job could take over the namespace. To prevent that, each agent also
 publishes the number of its job's latest round. In step 2, an agent does not report itself as the leader while agents of
@@ -26,7 +26,7 @@ a job with a higher number are waiting.
 """
 
 from dataclasses import dataclass
-from typing import Dict, List, Mapping, Optional, Tuple
+from typing import Dict, List, Mapping, Optional, Sequence, Tuple
 
 from rollcall._internal.base.model import Node
 from rollcall._internal.watch.view import ClusterView
@@ -183,6 +183,19 @@ def queue(view: ClusterView, job: str) -> List[int]:
     return [node_id for _, node_id in sorted(waiting)]
 
 
+def awaits_newcomers(view: ClusterView, previous: Sequence[int], waiting: Sequence[int], min_agents: int) -> bool:
+    """Returns whether the next round must wait for its last call, given the members of the ``previous`` round.
+
+    The last call gathers agents that start at about the same time, so that each does not cause a restart of its own. A
+    job whose round has ended for another reason continues as soon as enough of its members remain, and all of those are
+    waiting.
+    """
+    remaining = {member for member in previous if member in view.nodes and view.nodes[member].status == "active"}
+    if len(remaining) < min_agents or not remaining.issubset(waiting):
+        return True
+    return len(remaining) == len(previous) < len(waiting)
+
+
 def announced_round(view: ClusterView) -> Optional[Round]:
     """Returns the round of the current term, or None if its leader has not announced the round, or has left it."""
     leader, state = view.leader, AgentState.of(view.leader)
@@ -200,7 +213,7 @@ class Attendance:
     """Caches which agents of a running round are absent, active or waiting.
 
     The cache is useful because torchrun asks many times per second whether it must restart its workers, and the view
-    rarely changes between two such calls.
+    rarely changes between two such calls. ``available`` is the number of agents that a new round could have.
     """
 
     def __init__(self, view: ClusterView, current: Round, job: str) -> None:
@@ -211,6 +224,7 @@ class Attendance:
             member for member in current.members if member in view.nodes and view.nodes[member].status == "active"
         ]
         self.waiting = queue(view, job)
+        self.available = len(set(self.active).difference(self.absent)) + len(self.waiting)
 
     def describes(self, view: ClusterView, current: Round) -> bool:
         return view is self._view and current is self._round
