@@ -14,7 +14,7 @@ from harness import TIMEOUT, e2e, eventually, long_form
 from rollcall import enroll
 from rollcall.torchrun._presence import Peer, Responder
 from rollcall.torchrun._rendezvous import ClosedError
-from rollcall.torchrun._rounds import awaits_newcomers
+from rollcall.torchrun._rounds import WAITING, AgentState, awaits_newcomers
 from test_rendezvous import JOB, AgentCase
 
 ENDLESS_LAST_CALL = replace(JOB, last_call_timeout=math.inf)
@@ -81,6 +81,17 @@ class CrashTest(AgentCase):
 
     def test_survivors_continue_without_the_last_rank_in_this_round_and_the_next(self):
         self.check_crash(rank=2)
+
+    def test_survivors_continue_if_the_next_leader_crashes_before_it_announces_its_round(self):
+        first, *others = agents = [self.relayed_agent(node_id) for node_id in range(3)]
+        self.form_round(agents)
+        first._publish(AgentState(JOB.id, WAITING, 2))
+        joining = self.enter(*others)
+        self.await_message("Node 1 is waiting for node 0 to begin round 2")
+        first._session.report_leader(0, term=2)
+        self.await_message("Node 1 is waiting for node 0 to announce round 2")
+        self.crash(first)
+        self.assert_round(joining, 3, (1, 2))
 
     def test_agent_that_is_active_again_holds_its_round_again(self):
         first, second, third = agents = [self.relayed_agent(node_id) for node_id in range(3)]

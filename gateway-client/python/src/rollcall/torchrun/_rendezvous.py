@@ -11,7 +11,7 @@ import secrets
 import threading
 import time
 from dataclasses import dataclass, replace
-from typing import Callable, Dict, List, Optional, Tuple, TypeVar, Union
+from typing import Callable, Dict, List, Optional, Set, Tuple, TypeVar, Union
 
 from rollcall._client import GatewayClient
 from rollcall._internal.base.errors import CredentialsError, GatewayError
@@ -212,10 +212,13 @@ class Rendezvous:
         return [] if view is None or current is None else self._lost_members(view, current)
 
     def _lost_members(self, view: ClusterView, current: Round) -> List[int]:
-        crashed = {member.node_id for member in self._crashes.crashed}.intersection(current.members)
+        crashed = self._crashed_ids().intersection(current.members)
         unlisted = set(self._attendance_in(view, current).absent).difference(view.nodes, crashed)
         cut_off = self._prober.remaining(peer for member in unlisted if (peer := self._peers.get(member)))
         return sorted(crashed | unlisted.difference(cut_off))
+
+    def _crashed_ids(self) -> Set[int]:
+        return {member.node_id for member in self._crashes.crashed}
 
     def _attendance_in(self, view: ClusterView, current: Round) -> Attendance:
         if self._attendance is None or not self._attendance.describes(view, current):
@@ -331,7 +334,7 @@ class Rendezvous:
     def _find_round(self, view: ClusterView, number: int) -> Union[Round, None, _Pending]:
         if view.term == number - 1:
             return self._claim_if_due(view)
-        if view.term != number or view.leader_id is None:
+        if view.term != number or view.leader_id is None or view.leader_id in self._crashed_ids():
             return None
         if phase_in(view, view.leader_id, number) != WAITING:
             return announced_round(view)
@@ -343,15 +346,15 @@ class Rendezvous:
         return _Pending(f"node {view.leader_id} to announce round {number}")
 
     def _claim_if_due(self, view: ClusterView) -> _Pending:
-        job, waiting, crashed = self._job, queue(view, self._job.id), self._crashes.crashed
-        blocking = sorted(set(holders(view)).difference(member.node_id for member in crashed))
+        job, waiting = self._job, queue(view, self._job.id)
+        blocking = sorted(set(holders(view)) - self._crashed_ids())
         has_minimum = len(waiting) >= job.min_agents
         last_call_ends = min(self._last_call_ends, self._clock() + job.last_call_timeout)
         self._last_call_ends = last_call_ends if has_minimum else math.inf
         # Start to probe the members whose leases have expired now, while the other members are still leaving the round,
         # because probing a dead host takes seconds.
         expired = expired_holders(view) + ([] if blocking else self._unlisted_rank_0(view))
-        cut_off = self._prober.remaining(peer for peer in expired if peer not in crashed)
+        cut_off = self._prober.remaining(set(expired) - self._crashes.crashed)
         if blocking:
             self._extend_deadline()
             return _Pending(f"nodes {blocking} to leave round {view.term}")
