@@ -5,7 +5,6 @@ been built, and is measured with its own gateway, command-line client and Python
 and the checkouts alternate. The output of all processes is kept in new directories in DIR.
 """
 
-import contextlib
 import functools
 import os
 import signal
@@ -81,26 +80,19 @@ def failed_agent(agents_of, fault, hosts_store, deployment):
     if agents_of is rollcall_agents:
         agents.sort(key=lambda agent: workers[agent]["rank"])
     victim = agents.pop(0 if hosts_store else -1)
-    worker = os.pidfd_open(int(workers[victim]["pid"]))  # Unlike the PID, this never refers to a later process.
-    deployment.callback(os.close, worker)
-    deployment.callback(kill_if_running, worker)  # A frozen worker does not notice that its agent is gone.
+    worker = int(workers[victim]["pid"])
+    if fault == FREEZE:
+        deployment.callback(os.kill, worker, signal.SIGKILL)  # A frozen worker does not notice that its agent is gone.
     time.sleep(3)
 
     def recover():
-        to_agent, to_worker = fault
         began = time.monotonic()
-        if to_agent:
-            os.kill(victim.pid, to_agent)
-        if to_worker:
-            signal.pidfd_send_signal(worker, to_worker)
+        for pid, number in zip((victim.pid, worker), fault):
+            if number:
+                os.kill(pid, number)
         return max(agent.await_event("training", began) for agent in agents)
 
     return recover
-
-
-def kill_if_running(pidfd):
-    with contextlib.suppress(ProcessLookupError):
-        signal.pidfd_send_signal(pidfd, signal.SIGKILL)
 
 
 CLIENT_SCENARIOS = {
