@@ -144,7 +144,7 @@ class CredentialsRuleTest(GatewayCase):
                     task.register("10.0.0.2", 5000)
                     if first == second:
                         eventually(lambda: session.state.is_terminal, "the session is replaced")
-                        self.assertRaisesRegex(ValueError, "share one credentials directory", session.update)
+                        self.assertRaisesRegex(ValueError, "enroll each in its own directory", session.update)
                 with self.assert_starts(create, restart) as client:
                     self.reuse(client.node_id)
                 if client := self.assert_starts(create, reused):

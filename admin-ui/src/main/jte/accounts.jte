@@ -4,7 +4,7 @@
 <div class="page">
 <div>
     <h1 class="beside">Accounts</h1>
-    <details class="opener" id="new-user" open="${!model.refusal().isEmpty()}">
+    <details class="opener" id="new-user" open="${model.isFormOpen()}">
         <summary class="button">Add an account</summary>
         <form class="form" method="post" action="/accounts">
             @if(!model.refusal().isEmpty())<p class="refusal" role="alert">${model.refusal()}</p>@endif

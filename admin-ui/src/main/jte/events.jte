@@ -32,6 +32,7 @@
             <noscript><button class="button" type="submit">Filter</button></noscript>
         </form>
         @if(query.node().isPresent() || !query.reason().isEmpty())<a class="button copy" href="${path}">@if(query.node().isPresent())node ${query.node().getAsInt()}@else${query.reason()}@endif <span aria-hidden="true">×</span><span class="sr">: clear filter</span></a>@endif
+        <a class="button copy" id="export" href="${model.exportPath()}" download="events.json">Export</a>
     </div>
     @if(period.isReversed())
         <p class="refusal" role="alert">The period ends before it starts. Correct one of its times.</p>

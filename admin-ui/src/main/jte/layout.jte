@@ -21,9 +21,11 @@
         <script type="module" src="${layout.assets().path("select.js")}"></script>
     @else
         <script type="module" src="${layout.assets().path("scopes.js")}"></script>
+        <script type="module" src="${layout.assets().path("files.js")}"></script>
     @endif
     @if(layout.active().equals("overview") || layout.active().startsWith("ns:"))
         <script type="module" src="${layout.assets().path("fleet.js")}"></script>
+        <script type="module" src="${layout.assets().path("timeline.js")}"></script>
     @endif
 </head>
 <body data-reloads-on-back="${layout.isReloadable() && !layout.live() ? "true" : null}">

@@ -30,7 +30,12 @@
 @if(model.clusters().total() > 0)@template.namespaces.list(model = model.clusters())@endif
 @if(model.roles().isPresent())
 <section class="card" aria-labelledby="h-roles" data-testid="role-holders">
-    <h2 id="h-roles">Roles</h2>
+    <div class="card-head">
+        <h2 id="h-roles">Roles</h2>
+        @if(model.mayManage())
+        <a class="button copy" id="add-person" href="/accounts?team=${team.name()}">Add a person</a>
+        @endif
+    </div>
     <p class="muted">People get their roles from @if(model.mayManage())<a href="/accounts">their accounts</a>@else the gateway's administrator@endif or from their OIDC groups. Roles in all namespaces apply too, and are not listed.</p>
     @if(model.roles().get().isEmpty())
     <p>Nobody has a role in this team.</p>

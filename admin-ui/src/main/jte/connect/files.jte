@@ -6,7 +6,7 @@
 <div class="page">
 @if(model.namespaces().isEmpty())
 <section class="card" data-testid="no-namespace">
-    <p>There are no namespaces. <a href="/create-namespace">Create a namespace</a>, or add one to the configuration, with its trust bundle and signing keys.</p>
+    <p>There are no namespaces. <a href="/create-namespace">Create a namespace</a> first.</p>
 </section>
 @else
 <div class="split connect">
@@ -20,8 +20,9 @@
         </form>
         <h2>1. Certificate and token</h2>
         <p class="muted">The node needs <code>cert.pem</code>, <code>key.pem</code>, <code>token.jwt</code> and the gateway's <code>ca.pem</code> in one directory. The examples on this page call that directory <code>${model.credentialsDirectory()}</code>.</p>
-        <p class="muted">Issue the certificate from the namespace's CA, and sign the token with one of the namespace's keys. Both must carry this SPIFFE ID, with the gateway's <code>trust-domain</code>:</p>
-        <div class="program"><pre tabindex="0" data-testid="identity">spiffe://TRUST-DOMAIN/ns/${model.namespace()}/node/${model.node()}</pre></div>
+        <p class="muted">Issue the certificate from the namespace's CA, with this SPIFFE ID as its URI:</p>
+        <div class="program"><pre tabindex="0" data-testid="identity">${model.spiffeId()}</pre></div>
+        @if(model.trust().isPresent())@template.connect.claims(trust = model.trust().get())@endif
         <h2>2. Register the node</h2>
         <p class="languages">@for(var language : Language.values())<a class="button" id="in-${Parameters.enumValue(language)}" href="${model.urlFor(language)}" aria-current="${String.valueOf(language == model.language())}">${language.title()}</a> @endfor</p>
         <div class="program"><pre tabindex="0" data-testid="program">${model.sampleCode()}</pre><button class="button copy" type="button" data-copy="${model.sampleCode()}">Copy</button></div>

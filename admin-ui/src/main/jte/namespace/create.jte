@@ -1,5 +1,4 @@
 @import io.rollcall.server.admin.namespace.CreateNamespacePage
-@import io.rollcall.server.base.config.NamespaceKey
 @param CreateNamespacePage.Model model
 !{var form = model.form();}
 <div class="page">
@@ -13,13 +12,12 @@
     <form class="form" method="post">
         @template.part.form(csrf = model.csrf())
         @template.part.field(name = "name", label = "Name", value = model.name(), hint = model.nameHint(), isRequired = true)
-        @template.namespace.policy(form = form)
-        <details class="options" id="more-settings" open="${form.keys().stream().anyMatch(key -> !key.equals(NamespaceKey.BOOTSTRAP_POLICY) && form.isInUse(key))}">
-            <summary>More settings</summary>
-            @template.namespace.fields(form = form, isNew = true)
-        </details>
+        @template.namespace.initial(form = form)
         <button class="button primary" type="submit">Create namespace</button>
     </form>
+    @endif
+    @if(model.isCentral())
+    <p><a id="external" href="/create-namespace/external">Use your own CA and token issuer instead</a></p>
     @endif
     <p><a href="/namespaces">Cancel</a></p>
 </section>

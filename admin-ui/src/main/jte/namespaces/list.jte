@@ -1,7 +1,6 @@
 @import io.rollcall.server.admin.namespace.NamespaceOrder
 @import io.rollcall.server.admin.namespace.NamespacesModel
 @import io.rollcall.server.admin.web.Formats
-@import io.rollcall.server.registry.health.Health
 @param NamespacesModel model
 !{var query = model.query();}
 <section class="card" aria-label="Matching namespaces">
@@ -19,14 +18,7 @@
         </tr></thead>
         <tbody>
         @for(var namespace : model.rows())
-            <tr data-namespace="${namespace.name()}" data-revision="${namespace.revision()}" class="${namespace.areFaultsMuted() ? "is-muted" : null}">
-                <th scope="row"><a id="ns-${namespace.name()}" href="/namespaces/${namespace.name()}">${namespace.name()}</a>@if(!namespace.cluster().software().isEmpty()) <span class="tag">${namespace.cluster().software()}</span>@endif@if(model.managed().contains(namespace.name())) <span class="tag">managed</span>@endif@if(namespace.isThrowaway()) <span class="tag">throwaway</span>@endif</th>
-                <td data-label="Health">@template.part.health(cluster = namespace.cluster())</td>
-                <td data-label="Issues" class="${namespace.issues().isEmpty() && namespace.mute().isEmpty() ? "no-issues" : "wrap"}">@if(namespace.issues().isEmpty() && namespace.mute().isEmpty())<span class="muted">${namespace.health() == Health.UNKNOWN ? "unknown" : "none"}</span>@endif@for(var issue : namespace.issues())<p>@if(namespace.unmutedIssues().contains(issue))@template.part.severity(severity = issue.severity()) @endif${issue.summary()}</p>@endfor@if(namespace.mute().isPresent())<p>@template.part.mute(mute = namespace.mute().get())</p>@endif</td>
-                <td data-label="Leader" data-testid="leader">@if(namespace.leader().isPresent())!{var leader = namespace.leader().get();}<span class="leader"><span aria-hidden="true">★</span> ${"node " + leader.nodeId()}</span> <span class="muted mono address">${leader.address()}</span>@else<span class="muted">none</span>@endif</td>
-                <td data-label="Term" class="right num minor">@if(namespace.term() == 0)<span class="muted">none</span>@else${Formats.number(namespace.term())}@endif</td>
-                <td data-label="Nodes">@if(namespace.nodes() == 0)<span class="muted">none</span>@else@template.part.counts(counts = namespace.cluster()::count)@endif</td>
-            </tr>
+            @template.namespaces.row(namespace = namespace, leaderName = model.leaderNames().get(namespace.name()))
         @endfor
         </tbody>
     </table>

@@ -1,9 +1,28 @@
 @import io.rollcall.text.Durations
-@import io.rollcall.server.admin.overview.Footer
+@import io.rollcall.server.admin.overview.GatewayFigures
 @import io.rollcall.server.admin.web.Formats
-@param Footer model
-<p class="foot">Nodes connect to <span class="mono">${model.gateway().address()}</span>.@if(model.history().excludedNamespaces() > 0) ${Formats.count(model.history().excludedNamespaces(), "namespace has", "namespaces have")} no charts because the memory limit has been reached.@endif</p>
+@param GatewayFigures model
+!{int excluded = model.history().excludedNamespaces();}
+<p class="foot">
+    Nodes connect to <span class="mono">${model.gateway().address()}</span>.
+    @if(model.latency().isPresent() && !model.isSlow())
+    <span data-testid="latency">Latency, p99: ${model.latency().get()}.</span>
+    @endif
+    @if(model.backup().isPresent() && !model.backupNeedsAttention())
+    <span data-testid="backup">
+        Last backup${model.backup().get().isClustered() ? " at this gateway" : ""}: ${model.lastBackup()}.
+        <a id="show-backups" href="/security#backups">How to back up</a>
+    </span>
+    @endif
+    @if(excluded > 0)
+    ${Formats.count(excluded, "namespace has", "namespaces have")} no timeline, because the memory limit is reached.
+    @endif
+</p>
 <details class="foot" id="gateway-details">
     <summary id="gateway-details-summary">Details</summary>
-    <p>Uptime: ${Durations.describe(model.gateway().uptime())}. Charts cover the last hour and reset on restart, except for the leader history.@if(model.history().bytes() > 0) History memory: ${Formats.number(model.usedMemoryMib())} of ${Formats.number(model.maxMemoryMib())} MiB.@endif</p>
+    <p>
+        Uptime: ${Durations.describe(model.gateway().uptime())}.
+        Timelines cover the last hour, and their node counts reset on restart.
+        @if(model.history().bytes() > 0)History memory: ${model.historyMemory()}.@endif
+    </p>
 </details>

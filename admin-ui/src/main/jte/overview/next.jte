@@ -12,8 +12,8 @@
                 <p class="muted">A namespace holds the nodes of one cluster.</p>
                 <p><a class="button primary" href="/create-namespace">Create a namespace</a></p>
             @else
-                <p class="muted">This gateway has no master key, so each namespace needs your own CA. Describe the namespace in a file, and apply that file:</p>
-                @template.part.command(text = "rollcall namespace apply -f namespaces.yaml")
+                <p class="muted">This gateway has no master key, so each namespace needs your own CA.</p>
+                <p><a class="button primary" href="/create-namespace/external">Create a namespace</a></p>
             @endif
         `)
         @template.overview.step(name = "Connect your first node", isDone = false, content = @`

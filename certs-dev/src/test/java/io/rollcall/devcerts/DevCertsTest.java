@@ -10,6 +10,7 @@ import io.rollcall.issuer.Keys;
 import io.rollcall.issuer.PemText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -20,6 +21,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -57,46 +59,31 @@ class DevCertsTest {
     void issue_writesTheDocumentedLayout() throws IOException {
         certs.issue(ALPHA, BETA);
 
+        List<String> expected = new ArrayList<>(List.of(
+                "gateway.yaml",
+                "gateway/ca.pem",
+                "gateway/cert.pem",
+                "gateway/key.pem",
+                "gateway/peer/cert.pem",
+                "gateway/peer/key.pem"));
+        List<String> members = new ArrayList<>(List.of("alpha/node-2"));
+        for (String namespace : List.of("alpha/", "beta/")) {
+            Stream.of("ca.pem", "crl.pem", "jwks.json").forEach(file -> expected.add(namespace + file));
+            Stream.of(
+                            "node-1",
+                            "operator-admin",
+                            "reader-monitor",
+                            "expired-certificate",
+                            "revoked-certificate",
+                            "expired-token")
+                    .forEach(member -> members.add(namespace + member));
+        }
+        for (String member : members) {
+            Stream.of("bundle.pem", "ca.pem", "cert.pem", "key.pem", "keystore.p12", "token.jwt")
+                    .forEach(file -> expected.add(member + "/" + file));
+        }
         assertThat(files().keySet().stream().filter(name -> !name.startsWith(".issuer/")))
-                .containsExactlyInAnyOrder(
-                        "gateway.yaml",
-                        "gateway/ca.pem",
-                        "gateway/cert.pem",
-                        "gateway/key.pem",
-                        "gateway/peer/cert.pem",
-                        "gateway/peer/key.pem",
-                        "alpha/ca.pem",
-                        "alpha/jwks.json",
-                        "alpha/node-1/bundle.pem",
-                        "alpha/node-1/cert.pem",
-                        "alpha/node-1/key.pem",
-                        "alpha/node-1/token.jwt",
-                        "alpha/node-2/bundle.pem",
-                        "alpha/node-2/cert.pem",
-                        "alpha/node-2/key.pem",
-                        "alpha/node-2/token.jwt",
-                        "alpha/operator-admin/bundle.pem",
-                        "alpha/operator-admin/cert.pem",
-                        "alpha/operator-admin/key.pem",
-                        "alpha/operator-admin/token.jwt",
-                        "alpha/reader-monitor/bundle.pem",
-                        "alpha/reader-monitor/cert.pem",
-                        "alpha/reader-monitor/key.pem",
-                        "alpha/reader-monitor/token.jwt",
-                        "beta/ca.pem",
-                        "beta/jwks.json",
-                        "beta/node-1/bundle.pem",
-                        "beta/node-1/cert.pem",
-                        "beta/node-1/key.pem",
-                        "beta/node-1/token.jwt",
-                        "beta/operator-admin/bundle.pem",
-                        "beta/operator-admin/cert.pem",
-                        "beta/operator-admin/key.pem",
-                        "beta/operator-admin/token.jwt",
-                        "beta/reader-monitor/bundle.pem",
-                        "beta/reader-monitor/cert.pem",
-                        "beta/reader-monitor/key.pem",
-                        "beta/reader-monitor/token.jwt");
+                .containsExactlyInAnyOrderElementsOf(expected);
     }
 
     @Test
@@ -104,8 +91,8 @@ class DevCertsTest {
         certs.issue(ALPHA);
 
         assertThat(mode(".issuer")).isEqualTo("rwx------");
-        assertThat(files().keySet().stream().filter(name -> name.endsWith("key.pem") || name.endsWith(".jwt")))
-                .hasSize(4 + 6 + 3)
+        assertThat(files().keySet().stream().filter(name -> name.matches(".*(key.pem|\\.jwt|\\.p12)")))
+                .hasSize(5 + 7 * 3)
                 .allSatisfy(name -> assertThat(mode(name)).isEqualTo("rw-------"));
         assertThat(Files.readString(dir.resolve("alpha/node-1/key.pem"))).startsWith("-----BEGIN PRIVATE KEY-----\n");
         assertThat(Files.readString(dir.resolve("alpha/jwks.json"))).doesNotContain("\"d\"");
@@ -200,7 +187,9 @@ class DevCertsTest {
         assertThat(after.keySet()).isEqualTo(before.keySet());
         assertThat(after.keySet().stream().filter(name -> !after.get(name).equals(before.get(name))))
                 .containsExactlyInAnyOrderElementsOf(after.keySet().stream()
-                        .filter(name -> name.matches(".*(cert|ca|bundle)\\.pem|[^.].*/key\\.pem|.*\\.jwt"))
+                        .filter(name ->
+                                name.matches(".*(cert|ca|bundle)\\.pem|[^.].*/key\\.pem|.*\\.(jwt|p12)|.*crl\\.pem"))
+                        .filter(name -> !name.matches(".*/expired-certificate/(cert.pem|key.pem|keystore.p12)"))
                         .toList());
         Instant now = clock.instant();
         DevCredentials node = alpha().node(1);
@@ -245,7 +234,7 @@ class DevCertsTest {
                 dir.resolve("alpha/node-1/key.pem"), PemText.of(Keys.generate().getPrivate()));
         Files.delete(dir.resolve("alpha/node-2/cert.pem"));
 
-        assertThat(certs.issue(ALPHA)).hasSize(6);
+        assertThat(certs.issue(ALPHA)).hasSize(8);
 
         assertThat(CredentialFiles.matches(alpha().node(1).credential())).isTrue();
         assertBound(alpha(), alpha().node(1));
@@ -471,7 +460,7 @@ class DevCertsTest {
 
     private static String text(Path file) {
         try {
-            return Files.readString(file);
+            return Files.readString(file, StandardCharsets.ISO_8859_1); // A key store is binary.
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -47,6 +47,7 @@ import io.rollcall.server.tenant.TenantPart;
 import io.rollcall.server.tenant.deletion.DeletionService;
 import io.rollcall.server.tenant.incident.IncidentRecorder;
 import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
+import io.rollcall.server.tenant.run.RunRecorder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -76,13 +77,18 @@ public final class AdminPart implements Reloadable, AutoCloseable {
      * that is already open.
      */
     public record Listeners(
-            ConsoleChanges changes, LastHour lastHour, ReplicatedEvents events, IncidentRecorder incidents) {
+            ConsoleChanges changes,
+            LastHour lastHour,
+            ReplicatedEvents events,
+            IncidentRecorder incidents,
+            RunRecorder runs) {
         public Listeners(BasePart base, ConsoleChanges changes, Cluster cluster, TenantPart tenants) {
             this(
                     changes,
                     new LastHour(base.clock()),
                     new ReplicatedEvents(cluster.audit(), cluster::status, changes::reported, base.clock()),
-                    new IncidentRecorder(base, cluster, tenants.incidents(), tenants.observedTime(), tenants.mutes()));
+                    new IncidentRecorder(base, cluster, tenants.incidents(), tenants.observedTime(), tenants.mutes()),
+                    new RunRecorder(base, tenants.runs()));
         }
 
         /**
@@ -90,7 +96,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
          * last, when the history and the events already contain the change.
          */
         public List<RegistryListener> all() {
-            return List.of(lastHour, events, incidents, changes);
+            return List.of(lastHour, events, incidents, runs, changes);
         }
     }
 
@@ -137,6 +143,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
         NodeDiagnoser diagnoser = new NodeDiagnoser(views, audit.lastRefusals(), tenants.state(), tenants.blocklist());
         NamespaceIssues issues = new NamespaceIssues(registry.storeHealth(), base.alarms(), diagnoser);
         base.lifecycle().register(listeners.incidents()).start(registry, issues::causesOf);
+        base.lifecycle().register(listeners.runs()).start();
         actions = new RegistryActions(
                 registry,
                 gateways.forwarding(),
@@ -170,6 +177,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                         name -> tenants.namespaces().find(name).map(NamespaceRecord::id),
                         diagnoser.names()),
                 listeners.lastHour(),
+                listeners.runs(),
                 Caffeine.newBuilder().weakKeys().build(),
                 new Object(),
                 () -> console()

@@ -114,13 +114,17 @@ public final class ClusterTypes {
     /**
      * @param interval The time between two samples.
      * @param sampledAt The time of the last sample in each list.
+     * @param ready The number of ready nodes at each sample.
+     * @param failed The number of failed nodes at each sample.
      */
     public record History(
             @Schema(ref = "Duration") String interval,
             Instant sampledAt,
             List<LeaderSpan> leaders,
             List<Integer> joined,
-            List<Integer> left) {}
+            List<Integer> left,
+            List<Integer> ready,
+            List<Integer> failed) {}
 
     public record LeaderSpan(Instant since, @Nullable Integer nodeId, long term) {}
 }

@@ -1,10 +1,11 @@
 package io.rollcall.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What has happened: events and incidents. */
+/** What has happened: events, incidents and runs. */
 public final class EventTypes {
     private EventTypes() {}
 
@@ -22,6 +23,7 @@ public final class EventTypes {
      * @param line Null unless the token has a role in all namespaces.
      * @param actionId The ID that the records of one action share, or empty.
      * @param nodes All nodes that the event concerns.
+     * @param repeats Set only with fold, if the event stands for several.
      */
     public record Event(
             String id,
@@ -55,7 +57,16 @@ public final class EventTypes {
             List<Integer> nodes,
 
             @Schema(values = {"audit_log", "local", "replicated"})
-            String origin) {}
+            String origin,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Repeats repeats) {}
+
+    /**
+     * @param count The number of events, including the latest.
+     * @param since The time of the first.
+     */
+    public record Repeats(int count, Instant since) {}
 
     /**
      * @param recordedSince Before this time, the absence of an incident means nothing.
@@ -85,4 +96,32 @@ public final class EventTypes {
             @Nullable Integer nodeId,
             String message,
             @Nullable String muteReason) {}
+
+    /** @param runs The latest 50 runs, newest first. */
+    public record RunList(List<Run> runs) {}
+
+    /**
+     * The life of one epoch's cluster.
+     *
+     * @param name Null if the nodes have named no run.
+     * @param end Null while the run lasts, and if no gateway has recorded its end.
+     * @param nodes The highest number of nodes that were ready at the same time.
+     * @param outcome A run has failed if any node has, and is lost if its last members have vanished without a report.
+     * @param summary What went wrong first, or an empty string.
+     * @param nodeId The node that failed first.
+     * @param message That node's own text, or empty. Show it only as a quotation.
+     */
+    public record Run(
+            long epoch,
+            @Nullable String name,
+            Instant start,
+            @Nullable Instant end,
+            int nodes,
+
+            @Schema(values = {"running", "finished", "failed", "lost"})
+            String outcome,
+
+            String summary,
+            @Nullable Integer nodeId,
+            String message) {}
 }

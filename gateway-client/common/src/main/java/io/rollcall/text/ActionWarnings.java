@@ -24,7 +24,7 @@ public final class ActionWarnings {
 
     public static final List<String> OF_DELETING_A_NAMESPACE = List.of(
             "All nodes are disconnected. A managed namespace's CA, join tokens and enrolled identities are deleted, so its credentials stop working.",
-            "Its nodes, term, bootstrap state, incidents, certificate blocks and settings are deleted. This cannot be undone.",
+            "Its nodes, term, bootstrap state, incidents, runs, certificate blocks and settings are deleted. This cannot be undone.",
             "Accounts and API tokens lose their roles in the namespace, and those users are signed out. OIDC role mappings are part of"
                     + " the configuration: remove them there, or they apply to the next namespace of this name."
                     + " Roles in a team stay.",

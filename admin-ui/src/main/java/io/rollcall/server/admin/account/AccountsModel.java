@@ -26,4 +26,10 @@ public record AccountsModel(
         String name,
         AccessFields access,
         AccessFields.Choices choices,
-        String refusal) {}
+        String refusal) {
+
+    /** Returns whether the form for a new account is open, as after a refusal, or when a team's page has led to it. */
+    public boolean isFormOpen() {
+        return !refusal.isEmpty() || !access.equals(AccessFields.DEFAULTS);
+    }
+}

@@ -5,6 +5,7 @@ import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.rollcall.admin.AccountTypes.RemainingCredential;
 import io.rollcall.admin.AccountTypes.Secret;
+import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.ApiEquivalent;
@@ -45,7 +46,12 @@ public record AccountsPage(AccountOperations operations, OidcUsers oidcUsers, Pa
     public void register(RoutesConfig routes) {
         routes.before(PATH, operations.actions()::requireAccountManager);
         routes.before(PATH + "/*", operations.actions()::requireAccountManager);
-        routes.get(PATH, ctx -> showList(ctx, null, "", AccessFields.DEFAULTS, ""));
+        routes.get(PATH, ctx -> {
+            String team = new Parameters(ctx).text("team");
+            RoleBindings suggested =
+                    Viewer.of(ctx).facade().teamRole(team, Role.VIEWER).orElse(RoleBindings.NONE);
+            showList(ctx, null, "", AccessFields.of(suggested), "");
+        });
         routes.post(PATH, this::add);
         routes.get(ACCOUNT_PATH, ctx -> {
             Account account = requestedAccount(ctx);

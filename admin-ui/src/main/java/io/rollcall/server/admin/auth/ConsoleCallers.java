@@ -8,6 +8,7 @@ import io.rollcall.server.admin.account.ApiTokens;
 import io.rollcall.server.base.identity.Tenants;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
@@ -20,16 +21,22 @@ import org.jspecify.annotations.Nullable;
 public record ConsoleCallers(Sessions sessions, ApiTokens tokens, List<MonitoringEndpoint> monitoring, Tenants tenants)
         implements CallerIdentifier {
     /**
-     * The maximum size of a request from {@code rollcall namespace apply}. It fits the largest trust bundle, CRL and
+     * The maximum size of a request that defines a namespace with an external CA. It fits the largest trust bundle, CRL and
      * key set, encoded in base64.
      */
     private static final int MAX_DEFINITION_BYTES = 9 << 20;
 
+    /** The requests that may define such a namespace: {@code rollcall namespace apply}, and the console's two forms. */
+    private static final Pattern DEFINITIONS =
+            Pattern.compile("PUT /api/v1/namespaces/.*|POST /create-namespace/external|POST /namespaces/[^/]+/trust");
+
     @Override
     public int maxBodyBytes(Request request, Requester caller, int usual) {
-        boolean mayApply = request.getMethod().equals("PUT")
-                && String.valueOf(request.getHttpURI().getPath()).startsWith("/api/v1/namespaces/")
-                && caller.equals(Requester.administrator(caller.user()));
+        boolean mayApply = caller.equals(Requester.administrator(caller.user()))
+                && DEFINITIONS
+                        .matcher(
+                                request.getMethod() + " " + request.getHttpURI().getPath())
+                        .matches();
         return mayApply ? MAX_DEFINITION_BYTES : usual;
     }
 

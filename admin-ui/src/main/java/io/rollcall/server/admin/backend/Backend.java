@@ -18,6 +18,7 @@ import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.tenant.TenantPart;
 import io.rollcall.server.tenant.authority.ManagedNamespaces;
 import io.rollcall.server.tenant.deletion.NamespaceDeleter;
+import io.rollcall.server.tenant.run.RunRecorder;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
@@ -51,6 +52,7 @@ public record Backend(
         QuotaUsage quotaUsage,
         AuditEvents events,
         LastHour lastHour,
+        RunRecorder runs,
 
         Cache<NamespaceState, NodeCells> cells,
         Object blockLock,

@@ -4,19 +4,22 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.BadRequestResponse;
 import io.rollcall.admin.EventTypes.Event;
 import io.rollcall.admin.EventTypes.EventList;
+import io.rollcall.admin.EventTypes.Repeats;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventPage;
 import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.EventView;
+import io.rollcall.server.admin.view.FoldedEvents;
 import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.Parameters;
 import io.rollcall.server.admin.web.json.JsonLists;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code /api/v1/audit}, which accepts the same filters as the Events page, and {@code /api/v1/audit/{event}}.
- * Unlike the page, it lists every record by default and does not combine repeated events, so that a program misses no
+ * Unlike the page, it by default lists every record and does not combine repeated events, so that a program misses no
  * event.
  */
 public final class EventApi {
@@ -34,20 +37,37 @@ public final class EventApi {
                 throw new BadRequestResponse("to: " + query.period().to().orElseThrow()
                         + " (expected: a time that is not earlier than from)");
             }
-            EventPage page = log.find(query);
-            EventList envelope = new EventList(
-                    page.since().orElse(null), page.hasOlder(), log.auditHead().orElse(null), List.of());
-            JsonLists.respond(
-                    ctx,
-                    envelope,
-                    page.events(),
-                    EventApi::json,
-                    EVENT_BYTES * page.events().size());
+            String head = log.auditHead().orElse(null);
+            if (new Parameters(ctx).flag("fold")) {
+                FoldedEvents page = log.folded(query);
+                EventList envelope =
+                        new EventList(page.since().orElse(null), page.next().isPresent(), head, List.of());
+                long events = page.rows().stream()
+                        .mapToLong(row -> row.events().size())
+                        .sum();
+                JsonLists.respond(ctx, envelope, page.rows(), EventApi::json, EVENT_BYTES * events);
+            } else {
+                EventPage page = log.find(query);
+                EventList envelope = new EventList(page.since().orElse(null), page.hasOlder(), head, List.of());
+                JsonLists.respond(
+                        ctx,
+                        envelope,
+                        page.events(),
+                        event -> json(event, null),
+                        EVENT_BYTES * page.events().size());
+            }
         });
-        routes.get("/api/v1/audit/{event}", ctx -> ctx.json(json(EventRequests.event(ctx))));
+        routes.get("/api/v1/audit/{event}", ctx -> ctx.json(json(EventRequests.event(ctx), null)));
     }
 
-    private static Event json(GatewayEvent event) {
+    private static Event json(FoldedEvents.Row row) {
+        int count = row.events().size();
+        return json(
+                row.newest(),
+                count == 1 ? null : new Repeats(count, row.oldest().time()));
+    }
+
+    private static Event json(GatewayEvent event, @Nullable Repeats repeats) {
         return new Event(
                 event.id().toString(),
                 event.line().isEmpty() ? null : event.line().getAsLong(),
@@ -65,6 +85,7 @@ public final class EventApi {
                 event.remedy(),
                 event.actionId(),
                 event.nodes(),
-                Parameters.enumValue(event.origin()));
+                Parameters.enumValue(event.origin()),
+                repeats);
     }
 }

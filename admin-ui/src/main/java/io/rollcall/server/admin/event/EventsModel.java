@@ -79,8 +79,17 @@ public record EventsModel(
     }
 
     ApiEquivalent api() {
-        return new ApiEquivalent("/api/v1/audit" + queryString(kind(), query.period(), query.before()) + "&view="
-                + Parameters.enumValue(query.view()));
+        return new ApiEquivalent(apiPath(query.before()));
+    }
+
+    /** Returns the API path that lists the matching events of all pages. */
+    public String exportPath() {
+        return apiPath(Optional.empty());
+    }
+
+    private String apiPath(Optional<EventId> before) {
+        return "/api/v1/audit" + queryString(kind(), query.period(), before) + "&view="
+                + Parameters.enumValue(query.view());
     }
 
     public String newestQueryString() {

@@ -10,6 +10,7 @@ import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
+import io.rollcall.server.tenant.incident.Incident;
 import io.rollcall.server.tenant.incident.IncidentLog;
 import io.rollcall.server.tenant.incident.Mute;
 import io.rollcall.server.tenant.incident.Mutes;
@@ -50,6 +51,21 @@ public final class IncidentFacade {
         return report(
                 visibleLogs(), Instant.MIN, period -> period.end().isPresent() && period.lastsBeyond(from), limit);
     }
+
+    /** Counts the incidents of the user's namespaces that have not ended before {@code from}. */
+    public Counts count(Instant from) {
+        int ongoing = 0;
+        int ended = 0;
+        for (Incident incident :
+                visibleLogs().flatMap(log -> log.incidents().stream()).toList()) {
+            Instant end = incident.end();
+            ongoing += end == null ? 1 : 0;
+            ended += end != null && end.isAfter(from) ? 1 : 0;
+        }
+        return new Counts(ongoing, ended);
+    }
+
+    public record Counts(int ongoing, int ended) {}
 
     private Stream<IncidentLog> visibleLogs() {
         return backend.registry().all().stream()

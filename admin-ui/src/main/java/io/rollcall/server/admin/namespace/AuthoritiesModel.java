@@ -15,11 +15,9 @@ import java.util.List;
  *
  * @param nodes the namespace's node list
  * @param access the signed-in user's roles
- * @param mayDelete whether the user may delete the namespace
  * @param now the time of rendering
  */
-public record AuthoritiesModel(
-        ManagedNamespace namespace, List<NodeRow> nodes, RoleBindings access, boolean mayDelete, Instant now) {
+public record AuthoritiesModel(ManagedNamespace namespace, List<NodeRow> nodes, RoleBindings access, Instant now) {
     private static final int MAX_NAMED_HOLDERS = 5;
 
     public String name() {

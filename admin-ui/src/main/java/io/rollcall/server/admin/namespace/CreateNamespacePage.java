@@ -4,6 +4,7 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.ForbiddenResponse;
 import io.javalin.http.HttpStatus;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.AuditedActions;
@@ -11,12 +12,15 @@ import io.rollcall.server.admin.web.PageUser;
 import io.rollcall.server.admin.web.Pages;
 import io.rollcall.server.admin.web.Parameters;
 import io.rollcall.server.admin.web.QueryString;
+import io.rollcall.server.base.config.NamespaceDocument;
 import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceKey.Setter;
 import io.rollcall.server.base.config.NamespaceKind;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.tenant.namespace.NamespaceEditor.Mode;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Serves the form that creates a managed namespace. */
 public record CreateNamespacePage(Pages pages, AuditedActions actions) {
@@ -27,7 +31,8 @@ public record CreateNamespacePage(Pages pages, AuditedActions actions) {
      * @param teams the teams in which the user may create namespaces; empty for an administrator of all namespaces
      * @param obstacle the reason why the user cannot submit the form, or empty if there is none
      */
-    public record Model(String name, List<String> teams, NamespaceForm form, String csrf, String obstacle) {
+    public record Model(
+            String name, List<String> teams, NamespaceForm form, String csrf, String obstacle, boolean isCentral) {
         public String nameHint() {
             return "Lowercase letters, digits and hyphens, "
                     + (teams.isEmpty() ? "such as orders-raft" : "starting with " + String.join("- or ", teams) + "-");
@@ -41,28 +46,12 @@ public record CreateNamespacePage(Pages pages, AuditedActions actions) {
 
     private void submit(Context ctx) {
         String name = Parameters.formValue(ctx, "name");
-        NamespaceFacade namespaces = new NamespaceFacade(Viewer.of(ctx).facade());
-        // The API accepts a repeated creation with the same settings. Here, the user would take the namespace for a new
-        // one.
-        if (Viewer.of(ctx).access().canCreateNamespaces()
-                && Viewer.of(ctx).facade().record(name).isPresent()) {
-            show(
-                    ctx.status(HttpStatus.CONFLICT),
-                    name,
-                    "Nothing was changed: the namespace " + name + " already exists.");
-            return;
-        }
         try {
-            NamespaceForm.submit(
-                            ctx,
-                            actions,
-                            name,
-                            NamespaceSettings.NONE,
-                            document -> namespaces.change(document, Mode.CREATE))
-                    .ifPresentOrElse(
-                            refusal -> show(ctx, name, refusal),
-                            () -> ctx.redirect(
-                                    "/connect" + new QueryString().with("namespace", name), HttpStatus.SEE_OTHER));
+            create(
+                    ctx,
+                    actions,
+                    () -> NamespaceForm.document(ctx, name, NamespaceSettings.NONE),
+                    refusal -> show(ctx, name, refusal));
         } catch (ForbiddenResponse e) {
             if (!Viewer.of(ctx).access().canCreateNamespaces()) {
                 throw e;
@@ -72,6 +61,44 @@ public record CreateNamespacePage(Pages pages, AuditedActions actions) {
             // to the name.
             show(ctx.status(HttpStatus.FORBIDDEN), name, String.valueOf(e.getMessage()));
         }
+    }
+
+    /**
+     * Creates a namespace of either kind, and redirects to its first step.
+     *
+     * @param showRefusal renders the form again with an error message
+     */
+    static void create(
+            Context ctx, AuditedActions actions, Supplier<NamespaceDocument> document, Consumer<String> showRefusal) {
+        String name = Parameters.formValue(ctx, "name");
+        AdminFacade facade = Viewer.of(ctx).facade();
+        // The API accepts a repeated creation with the same settings. Here, the user would take the namespace for a new
+        // one.
+        if (facade.access().canCreateNamespaces() && facade.record(name).isPresent()) {
+            ctx.status(HttpStatus.CONFLICT);
+            showRefusal.accept("Nothing was changed: the namespace " + name + " already exists.");
+            return;
+        }
+        NamespaceForm.submit(ctx, actions, () -> new NamespaceFacade(facade).change(document.get(), Mode.CREATE))
+                .ifPresentOrElse(
+                        showRefusal,
+                        () -> ctx.redirect(
+                                "/connect" + new QueryString().with("namespace", name), HttpStatus.SEE_OTHER));
+    }
+
+    /** Returns the fields for the settings of a new namespace. */
+    static NamespaceForm form(Context ctx, NamespaceKind kind, String refusal) {
+        NamespaceFacade namespaces = new NamespaceFacade(Viewer.of(ctx).facade());
+        return new NamespaceForm(
+                NamespaceKey.settingsOf(kind).stream()
+                        .filter(key -> Viewer.isGlobalAdministrator(ctx) || key.isSettableBy(Setter.TEAM))
+                        .toList(),
+                key -> true,
+                NamespaceForm.submitted(ctx, NamespaceSettings.NONE),
+                namespaces.defaults(kind),
+                namespaces.derivedTimeouts(kind),
+                List.of(),
+                refusal);
     }
 
     private static String suggestedPrefix(Context ctx) {
@@ -86,19 +113,10 @@ public record CreateNamespacePage(Pages pages, AuditedActions actions) {
     private void show(Context ctx, String name, String refusal) {
         Viewer viewer = Viewer.of(ctx);
         boolean isCentral = Viewer.isGlobalAdministrator(ctx);
-        NamespaceForm form = new NamespaceForm(
-                NamespaceKey.settingsOf(NamespaceKind.MANAGED).stream()
-                        .filter(key -> isCentral || key.isSettableBy(Setter.TEAM))
-                        .toList(),
-                key -> true,
-                NamespaceForm.submitted(ctx, NamespaceSettings.NONE),
-                new NamespaceFacade(viewer.facade()).defaults(NamespaceKind.MANAGED),
-                new NamespaceFacade(viewer.facade()).derivedTimeouts(NamespaceKind.MANAGED),
-                List.of(),
-                refusal);
+        NamespaceForm form = form(ctx, NamespaceKind.MANAGED, refusal);
         List<String> teams = isCentral ? List.of() : viewer.access().teamsWith(Role.ADMINISTRATOR);
         Model model =
-                new Model(name, teams, form, PageUser.of(ctx).orElseThrow().csrf(), obstacle(viewer));
+                new Model(name, teams, form, PageUser.of(ctx).orElseThrow().csrf(), obstacle(viewer), isCentral);
         pages.renderStatic(ctx, "Create a namespace", "namespaces", "namespace/create.jte", model);
     }
 
@@ -109,6 +127,6 @@ public record CreateNamespacePage(Pages pages, AuditedActions actions) {
         return new NamespaceFacade(viewer.facade()).canIssueCredentials()
                 ? ""
                 : "This gateway has no master key, so it cannot issue credentials. Set master-key-file and restart the"
-                        + " gateway, or add a namespace with your own CA to the configuration file.";
+                        + " gateway, or create a namespace with your own CA.";
     }
 }

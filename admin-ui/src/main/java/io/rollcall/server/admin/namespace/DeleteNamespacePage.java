@@ -7,7 +7,7 @@ import io.rollcall.server.admin.web.ActionForm;
 import io.rollcall.server.admin.web.ActionPage;
 import io.rollcall.server.admin.web.Operation;
 import io.rollcall.server.admin.web.Parameters;
-import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
+import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import io.rollcall.text.ActionWarnings;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -38,7 +38,6 @@ public record DeleteNamespacePage(ActionPage page) {
     private static ActionForm form(Context ctx) {
         Viewer viewer = Viewer.of(ctx);
         String name = NamespaceOperations.servedOrStoredNamespace(viewer, ctx.pathParam("name"));
-        Optional<ManagedNamespace> managed = viewer.facade().managed(name);
         Optional<String> warning = new NamespaceFacade(viewer.facade()).deletionWarning(name);
         return new ActionForm(
                         "Delete the namespace " + name + "?",
@@ -48,6 +47,7 @@ public record DeleteNamespacePage(ActionPage page) {
                         "/namespaces")
                 .withFields(new ActionForm.Field("confirm", "Namespace name", "", "Type " + name + " to confirm."))
                 .withConfirmation(warning.isPresent() ? "Delete despite the members with disks" : "")
-                .withVersion(managed.map(ManagedNamespace::id).orElse(""));
+                .withVersion(
+                        viewer.facade().record(name).map(NamespaceRecord::id).orElse(""));
     }
 }

@@ -12,6 +12,7 @@ import io.rollcall.server.tenant.namespace.NamespaceEditor.Step;
 import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
 import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -94,12 +95,14 @@ public final class NamespaceChange {
     }
 
     /**
-     * An update must not overwrite settings that the user has not seen. Nor may it reach a later namespace of the same
+     * An update must not overwrite settings or a trust that the user has not seen. Nor may it reach a later namespace of the same
      * name, in which the user may have no role.
      */
     private boolean covers(NamespaceRecord latest) {
-        boolean isAsSeen =
-                seen != null && seen.id().equals(latest.id()) && seen.settings().equals(latest.settings());
+        boolean isAsSeen = seen != null
+                && seen.id().equals(latest.id())
+                && seen.settings().equals(latest.settings())
+                && (document.trust() == null || Objects.equals(seen.external(), latest.external()));
         return (mode != Mode.UPDATE || isAsSeen) && permission.covers(latest);
     }
 }

@@ -35,26 +35,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Serves the routes that create, update and delete namespaces, rotate their CAs and reset their clusters. POST, PUT and
  * PATCH take the same {@link NamespaceDocument}, and differ only in their {@link Mode}.
  */
 public record NamespaceChangeApi(AuditedActions actions, Clock clock) {
-    private static final int LARGE_BODY_BYTES = 256 << 10;
-
-    /**
-     * Ensures that only one request with a large body is processed at a time. A document can come with a large
-     * certificate revocation list. Applying it briefly needs many times the request's size in memory, and the console's
-     * memory budget does not account for that.
-     */
-    private static final Lock LARGE_BODIES = new ReentrantLock(true);
-
     public void register(RoutesConfig routes) {
         routes.post("/api/v1/namespaces", this::create);
-        routes.put("/api/v1/namespaces/{name}", this::applyInTurn);
+        routes.put("/api/v1/namespaces/{name}", LargeBodies.ifLarge(this::apply));
         routes.patch("/api/v1/namespaces/{name}", this::update);
         routes.delete("/api/v1/namespaces/{name}", this::delete);
         routes.post("/api/v1/namespaces/{name}/rotate-ca", this::rotateCa);
@@ -84,23 +73,10 @@ public record NamespaceChangeApi(AuditedActions actions, Clock clock) {
         perform(ctx, seen.name(), body, namespaces(ctx).update(seen, document(seen.name(), body)));
     }
 
-    private void applyInTurn(Context ctx) throws ChangeRefusedException {
+    private void apply(Context ctx) throws ChangeRefusedException {
         if (!Viewer.of(ctx).access().canCreateNamespaces()) {
             actions.requireGatewayAdministrator(ctx, "apply namespaces");
         }
-        if (ctx.bodyAsBytes().length < LARGE_BODY_BYTES) {
-            apply(ctx);
-            return;
-        }
-        LARGE_BODIES.lock();
-        try {
-            apply(ctx);
-        } finally {
-            LARGE_BODIES.unlock();
-        }
-    }
-
-    private void apply(Context ctx) throws ChangeRefusedException {
         requireOnlyFlags(ctx, "dry_run", "trust_only");
         String name = ctx.pathParam("name");
         NamespaceTypes.NamespaceChange body = JsonBody.of(ctx, NamespaceTypes.NamespaceChange.class);

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The fields with which the console creates or configures a namespace. Each field has the name of its
@@ -68,6 +68,11 @@ public record NamespaceForm(
         return defaults.find(key).isPresent() ? defaults.text(key) : "not set";
     }
 
+    /** Returns whether the user has to see any of the fields that follow the bootstrap policy. */
+    public boolean hasMoreInUse() {
+        return keys.stream().anyMatch(key -> !key.equals(NamespaceKey.BOOTSTRAP_POLICY) && isInUse(key));
+    }
+
     /** Returns whether the user has to see a key's field, because it has a value or is named in the refusal. */
     public boolean isInUse(NamespaceKey<?> key) {
         return values.has(key.name()) || refusal.contains(key.name());
@@ -99,20 +104,15 @@ public record NamespaceForm(
         return document;
     }
 
-    /**
-     * Applies the submitted fields. If they are refused, sets the response's status and returns the error message.
-     *
-     * @param current the settings that the form showed
-     */
-    static Optional<String> submit(
-            Context ctx,
-            AuditedActions actions,
-            String name,
-            NamespaceSettings current,
-            Function<NamespaceDocument, NamespaceChange> change) {
+    /** Returns the submitted fields, parsed. See {@link #submitted}. */
+    static NamespaceDocument document(Context ctx, String name, NamespaceSettings current) {
+        return NamespaceDocument.parse(name, submitted(ctx, current), Map.of());
+    }
+
+    /** Parses and applies a change. If it is refused, sets the response's status and returns the error message. */
+    static Optional<String> submit(Context ctx, AuditedActions actions, Supplier<NamespaceChange> change) {
         try {
-            NamespaceDocument document = NamespaceDocument.parse(name, submitted(ctx, current), Map.of());
-            NamespaceOperations.perform(ctx, actions, change.apply(document), "", false);
+            NamespaceOperations.perform(ctx, actions, change.get(), "", false);
             return Optional.empty();
         } catch (ConfigException e) {
             ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);

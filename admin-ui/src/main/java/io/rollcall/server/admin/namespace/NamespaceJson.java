@@ -165,7 +165,9 @@ final class NamespaceJson {
                 history.sampledAt(),
                 history.leaders().stream().map(NamespaceJson::leader).toList(),
                 history.joined().values().asList(),
-                history.left().values().asList());
+                history.left().values().asList(),
+                history.ready().values().asList(),
+                history.failed().values().asList());
     }
 
     private static ClusterTypes.LeaderSpan leader(LeaderSpan span) {

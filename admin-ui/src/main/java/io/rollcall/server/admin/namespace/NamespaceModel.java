@@ -1,7 +1,9 @@
 package io.rollcall.server.admin.namespace;
 
+import io.rollcall.server.admin.node.NodeFilter;
 import io.rollcall.server.admin.node.NodeOrder;
 import io.rollcall.server.admin.node.NodeSelection;
+import io.rollcall.server.admin.run.RunTable;
 import io.rollcall.server.admin.view.FoldedEvents;
 import io.rollcall.server.admin.view.GatewayView;
 import io.rollcall.server.admin.view.IncidentReport;
@@ -17,15 +19,15 @@ import io.rollcall.server.registry.NodeStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The model of a namespace's page.
  *
- * @param nodes the nodes that match the request's query
+ * @param table the nodes that match the request's query
  * @param changes the namespace's latest events that record a change, such as a registration or a user's action
  * @param map the data for the fleet map, a grid with one cell per node. The map has no cells if the namespace is small,
  *     because the page then draws the nodes in a circle instead (see {@link #ring}).
- * @param hour the charts of the last hour, or empty if the namespace has no history
  * @param isManaged whether the gateway issues the namespace's credentials
  * @param idleStatus for a namespace that is deleted when idle, a text that says why it still exists; otherwise empty
  * @param access the signed-in user's roles
@@ -33,12 +35,12 @@ import java.util.Optional;
  */
 public record NamespaceModel(
         NamespaceDetail detail,
-        NodeSelection nodes,
+        NodeTable table,
         List<QuotaReport> quotas,
         FoldedEvents changes,
         FleetMap map,
         IncidentReport incidents,
-        Optional<HourCharts> hour,
+        RunTable runs,
         boolean isManaged,
         Optional<String> idleStatus,
         RoleBindings access,
@@ -49,8 +51,15 @@ public record NamespaceModel(
         return detail.summary();
     }
 
-    public List<NodeColumn> columns() {
-        return NodeColumn.shown(nodes, gateway.startedAt(), now);
+    public NodeSelection nodes() {
+        return table.selection();
+    }
+
+    /** Returns the states by which the table can be filtered. */
+    public List<NodeFilter.State> states() {
+        return Stream.of(NodeFilter.State.values())
+                .filter(state -> isManaged || !state.needsEnrollment())
+                .toList();
     }
 
     public boolean mayRevoke() {
@@ -77,7 +86,7 @@ public record NamespaceModel(
 
     /** Returns a diagram that draws the nodes in a circle, or empty if there are too many nodes to fit. */
     public Optional<RingDiagram> ring() {
-        return RingDiagram.fits(summary().cluster()) ? Optional.of(RingDiagram.of(nodes.all())) : Optional.empty();
+        return RingDiagram.fits(summary().cluster()) ? Optional.of(RingDiagram.of(nodes().all())) : Optional.empty();
     }
 
     /** Returns the nodes whose latest report disagrees with the leader or term that the gateway has recorded. */
@@ -97,7 +106,7 @@ public record NamespaceModel(
 
     /** Returns the leader as a text such as "node 3 (db-3)". */
     public String leaderLabel() {
-        return nodes.all().stream()
+        return nodes().all().stream()
                 .filter(row -> row.registration().filter(NodeView::leader).isPresent())
                 .map(row -> row.label().replaceFirst("/", " "))
                 .findFirst()
@@ -120,12 +129,12 @@ public record NamespaceModel(
     /** Returns the API path that lists all nodes matching the current filter, without pagination. */
     public String jsonPath() {
         return "/api/v1/namespaces/" + summary().name() + "/nodes"
-                + nodes.query().onPage(1).queryString(NodeOrder.NODE);
+                + nodes().query().onPage(1).queryString(NodeOrder.NODE);
     }
 
     public String csvPath() {
         return "/api/v1/namespaces/" + summary().name() + "/nodes.csv"
-                + nodes.query().onPage(1).queryString(NodeOrder.NODE);
+                + nodes().query().onPage(1).queryString(NodeOrder.NODE);
     }
 
     ApiEquivalent api() {

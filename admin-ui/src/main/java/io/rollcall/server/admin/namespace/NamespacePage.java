@@ -7,6 +7,8 @@ import io.rollcall.server.admin.node.NodeFacade;
 import io.rollcall.server.admin.node.NodeOrder;
 import io.rollcall.server.admin.node.NodeSelection;
 import io.rollcall.server.admin.node.NodeTableQuery;
+import io.rollcall.server.admin.run.RunFacade;
+import io.rollcall.server.admin.run.RunTable;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.EventView;
@@ -21,19 +23,20 @@ import io.rollcall.server.admin.web.Part;
 import io.rollcall.server.admin.web.View;
 import io.rollcall.server.admin.web.chart.ChartFacade;
 import io.rollcall.server.admin.web.chart.FleetMap;
+import io.rollcall.server.tenant.run.Run;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 
 /**
  * Serves {@code /namespaces/{name}}, which shows a namespace's leader, node counts, issues, cluster diagram, latest
- * changes, quotas, incidents, charts and filtered node list.
+ * changes, quotas, timeline, runs, incidents and filtered node list.
  */
 public record NamespacePage(Pages pages, Clock clock) {
     private static final int MAX_CHANGES = 5;
 
     /**
-     * The maximum number of periods that the page requests for its timeline of incidents. A period is either an
+     * The maximum number of periods that the page requests for its incidents. A period is either an
      * incident or a time in which nothing was recorded. The maximum is high enough to include all periods that are
      * stored for one namespace.
      */
@@ -43,19 +46,25 @@ public record NamespacePage(Pages pages, Clock clock) {
         routes.get("/namespaces/{name}", ctx -> {
             String name = ctx.pathParam("name");
             NodeTableQuery query = NodeTableQuery.of(new Parameters(ctx), NodeOrder.STATE);
-            pages.renderLive(ctx, () -> view(Viewer.of(ctx), name, query));
+            List<String> columns = MetadataColumns.requested(ctx);
+            pages.renderLive(ctx, () -> view(Viewer.of(ctx), name, query, columns));
         });
     }
 
-    private View view(Viewer viewer, String name, NodeTableQuery query) {
+    private View view(Viewer viewer, String name, NodeTableQuery query, List<String> columns) {
         AdminFacade facade = viewer.facade();
         NamespaceDetail detail = viewer.namespace(name);
         ChartFacade charts = new ChartFacade(facade);
         GatewayView gateway = facade.gateway();
         Instant now = clock.instant();
+        List<Run> runs = new RunFacade(facade).of(name);
         NamespaceModel model = new NamespaceModel(
                 detail,
-                NodeSelection.of(new NodeFacade(facade).rows(detail), query),
+                NodeTable.of(
+                        NodeSelection.of(new NodeFacade(facade).rows(detail), query),
+                        columns,
+                        gateway.startedAt(),
+                        now),
                 new NamespaceFacade(facade).quotas(name),
                 new EventFacade(facade)
                         .folded(EventQuery.newest(MAX_CHANGES)
@@ -65,8 +74,7 @@ public record NamespacePage(Pages pages, Clock clock) {
                 FleetMap.of(
                         RingDiagram.fits(detail.summary().cluster()) ? List.of() : List.of(detail.summary()), charts),
                 new IncidentFacade(facade).of(name, Instant.MIN, MAX_PERIODS).orElseThrow(() -> viewer.notServed(name)),
-                charts.history(name)
-                        .map(hour -> HourCharts.of(hour, charts.gatewayHistory().interval(), gateway, now)),
+                RunTable.of(detail.summary(), runs, now),
                 facade.managed(name).isPresent(),
                 new NamespaceFacade(facade).idleStatus(name, detail.summary().cluster(), now),
                 viewer.access(),
@@ -79,6 +87,10 @@ public record NamespacePage(Pages pages, Clock clock) {
                 model.api(),
                 new Part("namespace-state", "namespace/state.jte", model),
                 new Part("namespace-nodes", "namespace/nodes.jte", model),
+                new Part(
+                        "namespace-timeline",
+                        "namespace/timeline.jte",
+                        Timeline.of(detail.summary(), charts, runs, model.incidents(), now)),
                 new Part("namespace-picture", "namespace/picture.jte", model),
                 // The node grid's data is a separate part of the page, so that a refresh can update the data
                 // without replacing the canvas element on which the grid is drawn.

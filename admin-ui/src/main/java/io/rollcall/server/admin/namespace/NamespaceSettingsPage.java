@@ -6,6 +6,7 @@ import io.javalin.http.HttpStatus;
 import io.rollcall.server.admin.node.NodeFacade;
 import io.rollcall.server.admin.view.NamespaceDetail;
 import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.view.TrustReport;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
@@ -19,11 +20,13 @@ import io.rollcall.server.admin.web.Pages;
 import io.rollcall.server.admin.web.Part;
 import io.rollcall.server.admin.web.View;
 import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import io.rollcall.text.Durations;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 
@@ -37,8 +40,25 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
      */
     public record Model(NamespaceForm form, String version, String csrf, String obstacle, String delay) {}
 
-    /** The model of the cards beside the form. Unlike the form, they are refreshed while the page is open. */
-    public record Cards(NamespaceSummary summary, Optional<AuthoritiesModel> enrollment, boolean mayReset) {}
+    /**
+     * The model of the cards beside the form. Unlike the form, they are refreshed while the page is open.
+     *
+     * @param enrollment present for a managed namespace
+     * @param trust present for a namespace with an external CA
+     */
+    public record Cards(
+            NamespaceSummary summary,
+            Optional<AuthoritiesModel> enrollment,
+            Optional<TrustReport> trust,
+            boolean mayChangeTrust,
+            boolean mayReset,
+            boolean mayDelete,
+            Instant now) {
+
+        public boolean mayClearLeader() {
+            return mayReset && (summary.term() > 0 || summary.leader().isPresent());
+        }
+    }
 
     public void register(RoutesConfig routes) {
         routes.get(PATH, ctx -> show(ctx, ""));
@@ -64,9 +84,8 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
         NamespaceForm.submit(
                         ctx,
                         actions,
-                        namespace.name(),
-                        namespace.settings(),
-                        document -> namespaces.update(namespace, document))
+                        () -> namespaces.update(
+                                namespace, NamespaceForm.document(ctx, namespace.name(), namespace.settings())))
                 .ifPresentOrElse(
                         refusal -> show(ctx, refusal),
                         () -> ctx.redirect(
@@ -120,12 +139,18 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
         AdminFacade facade = viewer.facade();
         Optional<AuthoritiesModel> enrollment = facade.managed(name)
                 .map(managed -> new AuthoritiesModel(
-                        managed,
-                        new NodeFacade(facade).rows(detail),
-                        viewer.access(),
-                        new NamespaceFacade(facade).permissionToDelete(name).isGranted(),
-                        clock.instant()));
-        Cards cards = new Cards(detail.summary(), enrollment, viewer.access().allows(Role.OPERATOR, name));
+                        managed, new NodeFacade(facade).rows(detail), viewer.access(), clock.instant()));
+
+        NamespaceFacade namespaces = new NamespaceFacade(facade);
+        boolean isEditable = viewer.record(name).source() != NamespaceRecord.Source.FILE;
+        Cards cards = new Cards(
+                detail.summary(),
+                enrollment,
+                namespaces.trust(name),
+                isEditable && viewer.access().allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY),
+                viewer.access().allows(Role.OPERATOR, name),
+                isEditable && namespaces.permissionToDelete(name).isGranted(),
+                clock.instant());
         ApiEquivalent api = new ApiEquivalent("/api/v1/namespaces/" + name, "rollcall namespace show " + name);
         return NamespaceTabs.view(
                 viewer, detail.summary(), "Settings", api, new Part("settings-cards", "namespace/cards.jte", cards));

@@ -2,9 +2,10 @@ package io.rollcall.server.admin.namespace;
 
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.AdminFacade;
+import io.rollcall.server.admin.web.chart.ChartFacade;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.Map;
 
 /**
  * The model of the namespace list.
@@ -14,10 +15,15 @@ import java.util.stream.Collectors;
  * @param total the total number of namespaces
  * @param found the number of matching namespaces
  * @param rows the namespaces on the current page
- * @param managed the names of the managed namespaces among the rows
+ * @param leaderNames for each row that has a leader, the name of its machine, or else its address
  */
 public record NamespacesModel(
-        String path, NamespaceQuery query, int total, int found, List<NamespaceSummary> rows, Set<String> managed) {
+        String path,
+        NamespaceQuery query,
+        int total,
+        int found,
+        List<NamespaceSummary> rows,
+        Map<String, String> leaderNames) {
     static final int PAGE_SIZE = 50;
 
     public static NamespacesModel of(
@@ -26,11 +32,16 @@ public record NamespacesModel(
         int page = Math.min(query.page(), pages(selected.size()));
         List<NamespaceSummary> rows =
                 selected.stream().skip((page - 1L) * PAGE_SIZE).limit(PAGE_SIZE).toList();
-        Set<String> managed = rows.stream()
-                .map(NamespaceSummary::name)
-                .filter(name -> facade.managed(name).isPresent())
-                .collect(Collectors.toSet());
-        return new NamespacesModel(path, query.onPage(page), namespaces.size(), selected.size(), rows, managed);
+        Map<String, String> names = new HashMap<>();
+        for (NamespaceSummary row : rows) {
+            row.leader()
+                    .ifPresent(leader -> names.put(
+                            row.name(),
+                            new ChartFacade(facade)
+                                    .machineName(row.name(), leader.nodeId(), leader.since())
+                                    .orElse(leader.address())));
+        }
+        return new NamespacesModel(path, query.onPage(page), namespaces.size(), selected.size(), rows, names);
     }
 
     private static int pages(int rows) {

@@ -15,14 +15,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The columns of the node table that follow the ID, the name and the state. If all rows have the same value in one of
+ * The columns of the node table that follow the ID, the name, the state and the metadata. If all rows have the same value in one of
  * these columns, the page hides the column, and shows the value once below the table.
  */
 public enum NodeColumn {
     ADDRESS("Address", NodeOrder.ADDRESS),
     HEARTBEAT("Heartbeat", NodeOrder.HEARTBEAT),
     CREDENTIALS("Credentials", null),
-    DETAILS("Details", null),
     JOINED("Joined", NodeOrder.JOINED);
 
     private final String label;
@@ -64,7 +63,6 @@ public enum NodeColumn {
         return switch (this) {
             case ADDRESS -> address(row).isPresent();
             case HEARTBEAT, CREDENTIALS -> true;
-            case DETAILS -> !details(row).isEmpty();
             case JOINED -> row.registration().isPresent();
         };
     }
@@ -79,7 +77,6 @@ public enum NodeColumn {
                         row.enrollment()
                                 .map(it -> List.of(it.state(), it.identity().ephemeral(), it.isOutdated())),
                         row.certificateExpiry().map(expiry -> Durations.describe(Duration.between(now, expiry))));
-            case DETAILS -> details(row);
             case JOINED ->
                 List.of(row.registration()
                         .map(node -> Durations.ago(node.entry().joinedAt(), now)));
@@ -106,20 +103,5 @@ public enum NodeColumn {
         // The ages of running nodes' heartbeats are sometimes equal by chance. Comparing them would make the column
         // come and go with each refresh, so such a node's cell counts as unique.
         return row.holdsLease() ? row.label() : Formats.age(node.heartbeatAge());
-    }
-
-    private static List<Object> details(NodeRow row) {
-        Stream.Builder<Object> parts = Stream.builder();
-        row.notReady().map(NodeHealth::message).filter(text -> !text.isEmpty()).ifPresent(parts);
-        row.registration().ifPresent(node -> {
-            NodeExcerpt excerpt = NodeExcerpt.of(node);
-            NodeExcerpt.roles(node).forEach(parts);
-            node.details().capabilities().forEach(parts);
-            excerpt.metadata().forEach(parts);
-            if (excerpt.omittedMetadata() > 0) {
-                parts.add(excerpt.omittedMetadata());
-            }
-        });
-        return parts.build().toList();
     }
 }

@@ -23,7 +23,9 @@ public enum NodeOrder {
     /** The most recent heartbeat first. */
     HEARTBEAT,
     /** The oldest registration first. */
-    JOINED;
+    JOINED,
+    /** By the value of the query's metadata key. See {@link MetadataValue#sort}. */
+    METADATA;
 
     /**
      * Orders nodes from failed to ready. An offline member that its cluster still expects follows the failed nodes. An
@@ -45,7 +47,7 @@ public enum NodeOrder {
      */
     private Comparator<NodeRow> ascending() {
         return switch (this) {
-            case NODE -> Comparator.comparing(NodeRow::identity);
+            case NODE, METADATA -> Comparator.comparing(NodeRow::identity);
             case NAME -> Comparator.comparing(NodeRow::name, Comparators.<String>emptiesLast(NaturalOrder::compare));
             case STATE -> Comparator.comparing(NodeRow::health, WORST_FIRST);
             case ADDRESS ->

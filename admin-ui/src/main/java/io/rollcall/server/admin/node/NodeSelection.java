@@ -19,11 +19,15 @@ public record NodeSelection(NodeTableQuery query, List<NodeRow> found, List<Node
         List<NodeRow> found = query.filter().isAll()
                 ? nodes
                 : nodes.stream().filter(query.filter()::matches).toList();
-        List<NodeRow> ordered = isAlreadySorted
-                ? found
-                : found.stream().sorted(comparator(query)).toList();
+        List<NodeRow> ordered = isAlreadySorted ? found : sort(found, query);
         int pages = pages(ordered.size(), query.size());
         return new NodeSelection(query.page() > pages ? query.onPage(pages) : query, ordered, nodes);
+    }
+
+    private static List<NodeRow> sort(List<NodeRow> rows, NodeTableQuery query) {
+        return query.order() == NodeOrder.METADATA
+                ? MetadataValue.sort(rows, query.key(), query.descending())
+                : rows.stream().sorted(comparator(query)).toList();
     }
 
     /** In the page's default order, exact matches of the search text come first. */

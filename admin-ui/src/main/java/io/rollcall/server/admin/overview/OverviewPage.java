@@ -51,8 +51,9 @@ public record OverviewPage(Pages pages, Clock clock) {
         Map<String, NamespaceHistory> histories = histories(namespaces, charts);
         boolean isEmpty = namespaces.stream().allMatch(namespace -> namespace.nodes() == 0);
         Optional<BackupView> backup = new GatewayFacade(facade).backup();
-        Totals totals =
-                new Totals(namespaces, charts.gatewayHistory(), viewer.access().canViewAll(), backup);
+        GatewayFigures figures = new GatewayFigures(gateway, charts.gatewayHistory(), backup);
+        RecentIncidents incidents = RecentIncidents.of(new IncidentFacade(facade), now);
+        Totals totals = new Totals(namespaces, incidents.counts(), figures);
         ApiEquivalent api = new ApiEquivalent("/api/v1/namespaces");
         return View.ofAll(
                 namespaces,
@@ -65,17 +66,14 @@ public record OverviewPage(Pages pages, Clock clock) {
                         "overview-next",
                         "overview/next.jte",
                         GettingStarted.of(viewer, namespaces, gateway.address(), backup)),
-                new Part(
-                        "overview-incidents",
-                        "overview/incidents.jte",
-                        RecentIncidents.of(new IncidentFacade(facade), now)),
+                new Part("overview-incidents", "overview/incidents.jte", incidents),
                 // The node grid is split into two parts. "overview-map" is the container, which a refresh never
                 // replaces. "overview-cells" holds the data, which a refresh does replace, and which fleet.js then
                 // draws into the container.
                 new Part("overview-map", "overview/map.jte", !isEmpty),
                 new Part("overview-cells", "fleet/cells.jte", FleetMap.of(inMapOrder(namespaces), charts)),
                 new Part("overview-leaders", "overview/leaders.jte", LeaderTimeline.of(histories, charts, now)),
-                new Part("overview-foot", "overview/foot.jte", new Footer(gateway, charts.gatewayHistory())));
+                new Part("overview-foot", "overview/foot.jte", figures));
     }
 
     private static List<NamespaceSummary> inMapOrder(List<NamespaceSummary> namespaces) {

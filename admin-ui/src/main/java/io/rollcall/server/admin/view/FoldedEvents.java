@@ -70,7 +70,8 @@ public record FoldedEvents(List<Row> rows, Optional<EventId> next, Optional<Inst
      */
     public static FoldedEvents of(
             EventQuery query, Function<EventQuery, EventPage> source, List<GatewayEvent> epochChanges) {
-        EventPage page = source.apply(query.limitedTo(Math.min(query.limit() * EVENTS_PER_ROW, MAX_EVENTS)));
+        int toRead = Math.max(query.limit(), Math.min(query.limit() * EVENTS_PER_ROW, MAX_EVENTS));
+        EventPage page = source.apply(query.limitedTo(toRead));
         Map<EventId, Epoch> epochs = Epoch.ofEach(Stream.concat(page.events().stream(), epochChanges.stream()));
         List<List<GatewayEvent>> rows = new ArrayList<>();
         Map<List<?>, List<GatewayEvent>> oldestRows = new HashMap<>();

@@ -15,6 +15,16 @@ import java.util.Optional;
  * @param recordedSince the time at which recording began; earlier incidents are unknown
  */
 public record IncidentReport(List<Period> periods, boolean hasOlder, Instant recordedSince) {
+    private static final int LATEST = 10;
+
+    public List<Period> latest() {
+        return periods.subList(0, Math.min(periods.size(), LATEST));
+    }
+
+    /** Returns the periods that follow the {@link #latest} ones. */
+    public List<Period> earlier() {
+        return periods.subList(latest().size(), periods.size());
+    }
 
     /**
      * An incident, or a gap in which no gateway could record incidents.

@@ -12,8 +12,11 @@ import java.util.OptionalInt;
  * @param joined the number of nodes that joined in each interval
  * @param left the number of nodes that left in each interval; a node that registers again counts as both leaving and
  *     joining
+ * @param ready the number of ready nodes at the end of each interval
+ * @param failed the number of failed nodes at the end of each interval
  */
-public record NamespaceHistory(Instant sampledAt, List<LeaderSpan> leaders, Samples joined, Samples left) {
+public record NamespaceHistory(
+        Instant sampledAt, List<LeaderSpan> leaders, Samples joined, Samples left, Samples ready, Samples failed) {
 
     /**
      * A period during which the leader did not change.

@@ -51,6 +51,10 @@ public record NodeRow(
         return health.filter(node -> node.state() != NodeState.READY);
     }
 
+    public Optional<String> metadata(String key) {
+        return registration.map(node -> node.details().metadata().get(key));
+    }
+
     public boolean holdsLease() {
         return registration.filter(node -> node.entry().isLive()).isPresent();
     }

@@ -28,6 +28,7 @@ public final class Assets {
             "overview.css",
             "namespaces.css",
             "namespace.css",
+            "timeline.css",
             "node.css",
             "events.css",
             "security.css",
@@ -35,7 +36,17 @@ public final class Assets {
             "enrollment.css");
 
     private static final List<String> SCRIPTS = List.of(
-            "theme.js", "forms.js", "keys.js", "live.js", "fleet.js", "copy.js", "filter.js", "select.js", "scopes.js");
+            "theme.js",
+            "forms.js",
+            "keys.js",
+            "live.js",
+            "fleet.js",
+            "copy.js",
+            "filter.js",
+            "select.js",
+            "scopes.js",
+            "timeline.js",
+            "files.js");
 
     private static final String PATH = "/assets/{version}/{name}";
 

@@ -79,6 +79,16 @@ function swap(html) {
   if (!focused.isConnected && document.activeElement === document.body) alike()[position]?.focus({ preventScroll: true });
 }
 
+// A page may add parameters that keep a choice which the server has made for it, such as the columns of a table.
+function refreshUrl() {
+  const url = new URL(location.href);
+  const kept = new URLSearchParams(content.querySelector('[data-refresh-with]')?.dataset.refreshWith);
+  for (const [name, value] of kept) {
+    if (!url.searchParams.getAll(name).includes(value)) url.searchParams.append(name, value);
+  }
+  return url;
+}
+
 async function refresh() {
   refreshPending = true;
   showState();
@@ -89,7 +99,7 @@ async function refresh() {
   const request = new AbortController();
   const timeout = setTimeout(() => request.abort(), RESPONSE_TIMEOUT_MS);
   try {
-    const response = await fetch(location.pathname + location.search, {
+    const response = await fetch(refreshUrl(), {
       headers: { 'HX-Request': 'true', 'Shown-Parts': shownParts() },
       redirect: 'manual',
       signal: request.signal,

@@ -19,6 +19,7 @@ import io.rollcall.server.registry.health.NodeHealth;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 class NodeSelectionTest {
     private static final NodeTableQuery DEFAULT_QUERY =
-            new NodeTableQuery(NodeFilter.ALL, NodeOrder.STATE, false, 1, NodeTableQuery.DEFAULT_PAGE_SIZE);
+            new NodeTableQuery(NodeFilter.ALL, NodeOrder.STATE, "", false, 1, NodeTableQuery.DEFAULT_PAGE_SIZE);
     private static final Instant NOW = Instant.parse("2026-01-31T12:00:00Z");
     private static final List<NodeRow> NODES = List.of(
             node(3, "10.0.0.9", NodeStatus.ACTIVE, 4, List.of("voter"), Map.of("zone", "North")),
@@ -72,13 +73,13 @@ class NodeSelectionTest {
 
     @Test
     void queryString_containsOnlyNonDefaultValues() {
-        assertThat(DEFAULT_QUERY.queryString()).isEmpty();
-        assertThat(filter(NodeFilter.State.FAILED, "a b", "zone=x").onPage(2).queryString())
+        assertThat(DEFAULT_QUERY.queryString(NodeOrder.STATE)).isEmpty();
+        assertThat(filter(NodeFilter.State.FAILED, "a b", "zone=x").onPage(2).queryString(NodeOrder.STATE))
                 .isEqualTo("?state=failed&capability=a+b&text=zone%3Dx&page=2");
         assertThat(DEFAULT_QUERY
                         .sortedBy(NodeOrder.HEARTBEAT)
                         .sortedBy(NodeOrder.HEARTBEAT)
-                        .queryString())
+                        .queryString(NodeOrder.STATE))
                 .isEqualTo("?order=heartbeat&descending=true");
     }
 
@@ -117,14 +118,32 @@ class NodeSelectionTest {
                 .toList();
     }
 
+    @Test
+    void metadata_sortsAsNumbers_beforeOtherValues_andNodesWithoutTheKeyComeLast() {
+        List<String> values = List.of("9.5", "10", "None", "1e-3", "nan", "-2", "10d");
+        List<NodeRow> rows = new ArrayList<>(List.of(node(0, "h", NodeStatus.ACTIVE, 0, List.of(), Map.of())));
+        values.forEach(
+                value -> rows.add(node(rows.size(), "h", NodeStatus.ACTIVE, 0, List.of(), Map.of("loss", value))));
+        NodeTableQuery highestFirst = DEFAULT_QUERY.sortedByKey("loss", true);
+
+        assertThat(NodeSelection.of(rows, highestFirst).found())
+                .map(row -> row.metadata("loss").orElse(""))
+                .containsExactly("nan", "10", "9.5", "1e-3", "-2", "None", "10d", "");
+        assertThat(NodeSelection.of(rows, highestFirst.sortedByKey("loss", true))
+                        .found())
+                .map(row -> row.metadata("loss").orElse(""))
+                .containsExactly("-2", "1e-3", "9.5", "10", "nan", "10d", "None", "");
+    }
+
     private static NodeTableQuery by(NodeOrder order, boolean descending) {
-        return new NodeTableQuery(NodeFilter.ALL, order, descending, 1, NodeTableQuery.DEFAULT_PAGE_SIZE);
+        return new NodeTableQuery(NodeFilter.ALL, order, "", descending, 1, NodeTableQuery.DEFAULT_PAGE_SIZE);
     }
 
     private static NodeTableQuery filter(NodeFilter.@Nullable State state, String capability, String text) {
         return new NodeTableQuery(
                 new NodeFilter(Optional.ofNullable(state), capability, text),
                 NodeOrder.STATE,
+                "",
                 false,
                 1,
                 NodeTableQuery.DEFAULT_PAGE_SIZE);

@@ -65,6 +65,11 @@ final class NodeListCommand extends EitherPortCommand.OnCluster {
     private List<String> capabilities = new ArrayList<>();
 
     @Option(
+            names = "--metadata",
+            description = "Adds a column with each node's metadata, except for Rollcall's own keys.")
+    private boolean showsMetadata;
+
+    @Option(
             names = "--format",
             paramLabel = "TEMPLATE",
             description =
@@ -135,7 +140,10 @@ final class NodeListCommand extends EitherPortCommand.OnCluster {
                     .forEach(line -> line.ifPresent(output::formatted));
         } else {
             NodeTable.print(
-                    output, nodes.map(Reply::value).toList(), namespace().isPresent(), false);
+                    output,
+                    nodes.map(Reply::value).toList(),
+                    namespace().isPresent(),
+                    showsMetadata ? NodeTable.Form.WITH_METADATA : NodeTable.Form.FULL);
             ClusterText.conflict(cluster.conflict()).ifPresent(conflict -> output.note("conflict: " + conflict));
             if (cluster.since() != null) {
                 output.note("The cluster is " + cluster.health()

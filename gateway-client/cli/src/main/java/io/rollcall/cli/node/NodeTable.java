@@ -4,11 +4,14 @@ import io.rollcall.admin.NodeTypes.Node;
 import io.rollcall.admin.NodeTypes.Registration;
 import io.rollcall.cli.output.Formats;
 import io.rollcall.cli.output.Output;
+import io.rollcall.protocol.Adapters;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the table of {@code rollcall node list}, and its short form for {@code rollcall status}. */
@@ -17,9 +20,15 @@ public final class NodeTable {
     private static final List<String> ADMINISTRATORS_ONLY = List.of("NAME", "CREDENTIALS", "RENEWED");
     private static final List<String> DETAILS = List.of("SEEN", "CAPABILITIES", "CREDENTIALS", "RENEWED");
 
+    public enum Form {
+        SHORT,
+        FULL,
+        WITH_METADATA
+    }
+
     private NodeTable() {}
 
-    public static void print(Output output, List<Node> nodes, boolean isAdministrator, boolean isShort) {
+    public static void print(Output output, List<Node> nodes, boolean isAdministrator, Form form) {
         Map<String, Function<Node, @Nullable Object>> columns = new LinkedHashMap<>();
         columns.put("NODE", node -> node.nodeId() == null ? node.identity() : node.nodeId());
         columns.put("NAME", Node::name);
@@ -41,7 +50,10 @@ public final class NodeTable {
             columns.put("SINCE", node -> Formats.ago(node.since()));
             columns.put("REASON", NodeText::reason);
         }
-        if (isShort) {
+        if (form == Form.WITH_METADATA) {
+            columns.put("METADATA", NodeTable::metadata);
+        }
+        if (form == Form.SHORT) {
             columns.keySet().removeAll(DETAILS);
         }
         if (!isAdministrator) {
@@ -57,6 +69,14 @@ public final class NodeTable {
                 .map(column -> Formats.text(column.apply(node)))
                 .map(cell -> cell.isEmpty() ? "-" : cell)
                 .toList();
+    }
+
+    private static String metadata(Node node) {
+        return new TreeMap<>(NodeText.metadata(node))
+                .entrySet().stream()
+                        .filter(entry -> !Adapters.isInternalKey(entry.getKey(), NodeText.capabilities(node)))
+                        .map(entry -> entry.getKey() + "=" + entry.getValue())
+                        .collect(Collectors.joining(","));
     }
 
     private static @Nullable String run(Node node) {

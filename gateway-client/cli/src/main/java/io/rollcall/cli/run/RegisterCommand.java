@@ -160,7 +160,7 @@ public final class RegisterCommand extends GatewayCommand implements SessionList
     @Override
     public void outage(GatewayException cause) {
         if (cause.hasReason(Failures.MUST_RESTART)) {
-            terminate("removed", cause.getMessage()); // A service manager then starts a new node.
+            terminate("removed", String.valueOf(cause.getMessage())); // A service manager then starts a new node.
         } else {
             output.event("outage", Formats.outage(cause));
         }

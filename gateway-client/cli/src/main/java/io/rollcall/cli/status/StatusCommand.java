@@ -6,6 +6,8 @@ import io.rollcall.admin.EventTypes.Event;
 import io.rollcall.admin.EventTypes.EventList;
 import io.rollcall.admin.EventTypes.Incident;
 import io.rollcall.admin.EventTypes.IncidentList;
+import io.rollcall.admin.EventTypes.Run;
+import io.rollcall.admin.EventTypes.RunList;
 import io.rollcall.admin.NamespaceTypes.NamespaceList;
 import io.rollcall.admin.NamespaceTypes.NamespaceSummary;
 import io.rollcall.admin.NamespaceTypes.UnservedNamespace;
@@ -53,7 +55,7 @@ import picocli.CommandLine.Parameters;
         name = "status",
         description = {
             "Shows the health of all clusters, or the details of one cluster or node.",
-            "Prints one line per cluster, worst first, and counts the empty ones. With NAMESPACE or --credentials, prints the reasons, the next step and the members. Text in quotes comes from a node."
+            "Prints one line per cluster, worst first, and counts the empty ones, and the healthy ones if there are more than ten. With NAMESPACE or --credentials, prints the reasons, the next step and the members, and with NAMESPACE also the latest runs. Text in quotes comes from a node."
         },
         footer = {
             "  rollcall status",
@@ -209,7 +211,7 @@ public final class StatusCommand extends EitherPortCommand.OnCluster {
     private String eventsPath(int size) {
         return "/audit?kind=activity&namespace="
                 + NamespacedCommand.segment(namespace().orElseThrow()) + (node == null ? "" : "&node=" + node)
-                + "&size=" + size + (output.isJson() ? "" : "&view=history");
+                + "&size=" + size + (output.isJson() ? "" : "&view=history&fold=true");
     }
 
     private int listIncidents(Duration period) {
@@ -263,6 +265,20 @@ public final class StatusCommand extends EitherPortCommand.OnCluster {
                         reply.value().cluster().health(),
                         reply.value().cluster().nodes()));
         print(status, () -> api.get(path("nodes"), NodeList.class).value().nodes(), api.age());
+        if (!output.isJson() && status.value().cluster().epoch() > 1) {
+            new StatusText(output).printRuns(runs(api));
+        }
+    }
+
+    private List<Run> runs(AdminClient api) {
+        try {
+            return api.get(path("runs"), RunList.class).value().runs();
+        } catch (AdminException e) {
+            if (!e.reason().equals("not_found")) {
+                throw e;
+            }
+            return List.of(); // An older gateway records no runs.
+        }
     }
 
     @Override

@@ -7,6 +7,8 @@ import io.rollcall.admin.EventTypes.Event;
 import io.rollcall.admin.EventTypes.EventList;
 import io.rollcall.admin.EventTypes.Incident;
 import io.rollcall.admin.EventTypes.IncidentList;
+import io.rollcall.admin.EventTypes.Repeats;
+import io.rollcall.admin.EventTypes.Run;
 import io.rollcall.admin.NamespaceTypes.NamespaceList;
 import io.rollcall.admin.NamespaceTypes.NamespaceSummary;
 import io.rollcall.admin.NodeTypes.Node;
@@ -14,6 +16,8 @@ import io.rollcall.cli.cluster.ClusterText;
 import io.rollcall.cli.node.NodeTable;
 import io.rollcall.cli.output.Formats;
 import io.rollcall.cli.output.Output;
+import io.rollcall.text.Durations;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -30,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 record StatusText(Output output) {
 
     private static final int MAX_NODES = 50;
+    private static final int MAX_HEALTHY_ROWS = 10;
+    private static final int LATEST_RUNS = 5;
     private static final DateTimeFormatter CLOCK_TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -41,23 +47,41 @@ record StatusText(Output output) {
         }
         List<List<String>> listed = new ArrayList<>();
         damaged.forEach(name -> listed.add(List.of(name, "unknown", "-", "-", "-", "-", "-")));
-        all.namespaces().stream().filter(it -> needsRow(it.cluster())).forEach(it -> listed.add(row(it)));
-        int emptyCount = damaged.size() + all.namespaces().size() - listed.size();
-        if (!listed.isEmpty() || emptyCount == 0) {
+        long empty = countQuiet(all, "empty");
+        long healthy = countQuiet(all, "healthy");
+        List<String> counted = healthy > MAX_HEALTHY_ROWS ? List.of("healthy", "empty") : List.of("empty");
+        all.namespaces().stream()
+                .filter(it ->
+                        !isQuiet(it.cluster()) || !counted.contains(it.cluster().health()))
+                .forEach(it -> listed.add(row(it)));
+        List<String> counts = new ArrayList<>();
+        if (healthy > MAX_HEALTHY_ROWS) {
+            counts.add(healthy + (listed.isEmpty() ? "" : " more") + " clusters are healthy");
+        }
+        if (empty > 0) {
+            boolean isFirst = listed.isEmpty() && counts.isEmpty();
+            counts.add(empty + (isFirst ? "" : " more") + (empty == 1 ? " cluster is" : " clusters are") + " empty");
+        }
+        if (!listed.isEmpty() || counts.isEmpty()) {
             output.table(List.of("NAMESPACE", "HEALTH", "READY", "SOFTWARE", "LEADER", "SINCE", "ISSUE"), listed);
         }
-        if (emptyCount > 0) {
-            output.line(
-                    emptyCount + (listed.isEmpty() ? "" : " more") + (emptyCount == 1 ? " cluster is" : " clusters are")
-                            + " empty; 'rollcall namespace list' shows all names.");
+        if (!counts.isEmpty()) {
+            output.line(String.join(", and ", counts) + "; 'rollcall namespace list' shows all names.");
         }
         output.note(
                 "For the reasons and the next step, run 'rollcall status NAMESPACE'. For faults that are over, run 'rollcall status --since 24h'.");
     }
 
-    /** An empty cluster is only counted, unless its row would show an issue or a mute. */
-    private static boolean needsRow(Cluster cluster) {
-        return !cluster.health().equals("empty") || !cluster.issues().isEmpty() || cluster.mute() != null;
+    private static long countQuiet(NamespaceList all, String health) {
+        return all.namespaces().stream()
+                .map(NamespaceSummary::cluster)
+                .filter(cluster -> isQuiet(cluster) && cluster.health().equals(health))
+                .count();
+    }
+
+    /** A cluster may be counted instead of listed, unless its row would show an issue or a mute. */
+    private static boolean isQuiet(Cluster cluster) {
+        return cluster.issues().isEmpty() && cluster.mute() == null;
     }
 
     private static List<String> row(NamespaceSummary namespace) {
@@ -104,7 +128,7 @@ record StatusText(Output output) {
                 .toList();
         if (!nodes.isEmpty()) {
             output.line("");
-            NodeTable.print(output, nodes.stream().limit(MAX_NODES).toList(), isAdministrator, true);
+            NodeTable.print(output, nodes.stream().limit(MAX_NODES).toList(), isAdministrator, NodeTable.Form.SHORT);
         }
         if (nodes.size() > MAX_NODES) {
             output.line("and " + (nodes.size() - MAX_NODES) + " more, which 'rollcall node list' shows");
@@ -122,6 +146,38 @@ record StatusText(Output output) {
                     default -> " in run ";
                 }
                 + cluster.run();
+    }
+
+    /** Prints the latest runs, oldest first, and before them the latest one that went wrong, if none of them did. */
+    void printRuns(List<Run> newestFirst) {
+        List<Run> shown = new ArrayList<>(newestFirst.subList(0, Math.min(newestFirst.size(), LATEST_RUNS)));
+        newestFirst.stream()
+                .filter(run -> !run.summary().isEmpty())
+                .findFirst()
+                .filter(run -> !shown.contains(run))
+                .ifPresent(shown::add);
+        Collections.reverse(shown);
+        if (!shown.isEmpty()) {
+            output.line("");
+            output.table(
+                    List.of("EPOCH", "RUN", "START (UTC)", "DURATION", "NODES", "OUTCOME"),
+                    shown.stream().map(StatusText::runRow).toList());
+        }
+    }
+
+    private static List<String> runRow(Run run) {
+        Instant end = run.outcome().equals("running") ? Instant.now() : run.end();
+        return List.of(
+                Long.toString(run.epoch()),
+                Formats.text(run.name()),
+                CLOCK_TIME.format(run.start()),
+                end == null
+                        ? "-"
+                        : Durations.describe(Duration.between(run.start(), end).abs()),
+                Integer.toString(run.nodes()),
+                run.outcome()
+                        + (run.summary().isEmpty() ? "" : ": " + run.summary())
+                        + Formats.quotation(", ", run.message()));
     }
 
     void printIncidents(IncidentList list, Instant from) {
@@ -164,7 +220,12 @@ record StatusText(Output output) {
     private static String describe(Event event) {
         boolean isFailedAction =
                 event.reason().equals("FAILED") && !event.message().isEmpty();
-        return String.join("; ", event.descriptions()) + (isFailedAction ? " (" + event.message() + ")" : "");
+        Repeats repeats = event.repeats();
+        return String.join("; ", event.descriptions())
+                + (isFailedAction ? " (" + event.message() + ")" : "")
+                + (repeats == null
+                        ? ""
+                        : " (" + repeats.count() + " times since " + CLOCK_TIME.format(repeats.since()) + ")");
     }
 
     /** Prints the oldest event first, so that each run's events follow its start. */

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -163,41 +164,46 @@ class NodePagesTest extends GatewayConsoleTest {
     }
 
     @Test
-    void charts_appearWithTheFirstNode_beforeItIsSampled() throws IOException {
-        assertThat(browser.get("/namespaces/alpha").body()).doesNotContain("Joins and leaves");
+    void theTimeline_appearsWithTheFirstNode_beforeItIsSampled() throws IOException {
+        assertThat(browser.get("/namespaces/alpha").body()).doesNotContain("h-timeline");
+
         fixture.register("alpha", 7, nodes(1));
         fixture.awaitAnnounced();
-        assertThat(fragment("/namespaces/alpha")).contains("Joins and leaves").doesNotContain("NaN");
+
+        assertThat(fragment("/namespaces/alpha"))
+                .contains("<title>1 ready, 0 failed")
+                .doesNotContain("NaN");
     }
 
     @Test
-    void lastHour_isCharted_andTheTimeBeforeStartupIsGray() {
-        fixture.register("alpha", 92, nodes(9));
-        fixture.register("alpha", 92, List.of(TestNode.leader(10)));
-        fixture.gateway.sample(1);
-        assertThat(browser.get("/namespaces/alpha").body())
-                .containsPattern("class=\"unrecorded\" width=\"[0-9.]+%\"")
-                .contains("10 <span class=\"unit\">joined, 0 left", "Gray areas have no data. The gateway started at");
-        assertThat(browser.get("/namespaces/beta").body()).doesNotContain("Joins and leaves");
-    }
-
-    @Test
-    void theGrayArea_shrinksUntilAFullHourIsRecorded() throws IOException {
-        fixture.register("alpha", 90, nodes(9));
+    void theTimeline_coversOnlyTheTimeWithNodes_andAtMostAnHour() throws IOException {
+        recordMinutes(10);
+        fixture.register("alpha", 90, nodes(8));
         fixture.register("alpha", 90, List.of(TestNode.leader(10)));
         recordMinutes(40);
-        assertThat(browser.get("/namespaces/alpha").body())
-                .contains("Last hour", "Gray areas have no data.")
-                .containsPattern("class=\"unrecorded\" width=\"[23]\\d\\.\\d%\"");
+        assertThat(timelineMinutes()).isEqualTo(40);
 
-        for (int id = 1; id <= 3; id++) {
-            fixture.submit("/namespaces/alpha/evict-nodes?node=" + id, Map.of("reason", "retired"));
-        }
-        fixture.register("alpha", 92, List.of(TestNode.leader(11)));
+        fixture.register("alpha", 92, List.of(TestNode.leader(11), TestNode.failed(12)));
         recordMinutes(25);
+
+        assertThat(timelineMinutes()).isEqualTo(60);
         assertThat(browser.get("/namespaces/alpha").body())
-                .contains("Last hour", ">1 <span class=\"unit\">joined, 3 left", "1 change; dashed")
-                .doesNotContain("class=\"unrecorded\"", "Gray areas");
+                .containsSubsequence(
+                        "ready nodes",
+                        "failed nodes",
+                        "</svg>leader",
+                        "9 ready, 0 failed",
+                        "10 ready, 1 failed",
+                        "node 10, term 90",
+                        "node 11, term 92");
+    }
+
+    private long timelineMinutes() {
+        Matcher axis = Pattern.compile("data-start=\"(\\d+)\" data-end=\"(\\d+)")
+                .matcher(browser.get("/namespaces/alpha").body());
+        assertThat(axis.find()).isTrue();
+        return Duration.ofMillis(Long.parseLong(axis.group(2)) - Long.parseLong(axis.group(1)))
+                .toMinutes();
     }
 
     private void recordMinutes(int minutes) throws IOException {
@@ -261,8 +267,7 @@ class NodePagesTest extends GatewayConsoleTest {
         assertThat(page)
                 .as("the ring draws the leader once and has one legend")
                 .containsOnlyOnce("<title>node 1, ready, leader")
-                .containsOnlyOnce("class=\"legend")
-                .contains("leader report differs")
+                .containsOnlyOnce("leader report differs")
                 .doesNotContain("spoke");
         assertThat(page)
                 .as("refused claims are listed first")
@@ -345,20 +350,20 @@ class NodePagesTest extends GatewayConsoleTest {
                 7,
                 List.of(TestNode.node(1, Map.of("zone", "south")), TestNode.node(2, north), TestNode.node(3, north)));
 
-        assertThat(columns("")).contains("State", "Address", "Details").doesNotContain("Credentials");
+        assertThat(columns("")).contains("State", "zone", "Address").doesNotContain("Credentials", "Details");
         assertThat(columns("?text=north")).contains("State", "Address").doesNotContain("Credentials", "Details");
         assertThat(browser.get("/namespaces/alpha?text=north").body())
-                .containsSubsequence("Same in all rows", "Credentials:", "external", "Details:", "</span> north");
+                .containsSubsequence("Same in all rows", "Credentials:", "external", ">voter<", ">storage<");
         assertThat(columns("?order=joined")).contains("Joined");
         assertThat(columns("?text=south"))
-                .containsExactly("State", "Address", "Heartbeat", "Credentials", "Details", "Joined");
+                .containsExactly("State", "zone", "Address", "Heartbeat", "Credentials", "Joined", "Details");
         fixture.advanceTime(Duration.ofDays(3).plusHours(1));
         browser = fixture.signedIn();
         assertThat(columns("")).doesNotContain("Joined");
     }
 
     private List<String> columns(String query) {
-        return Pattern.compile("<td data-label=\"(\\w+)\"")
+        return Pattern.compile("<td data-(?:label|metadata)=\"(\\w+)\"")
                 .matcher(browser.get("/namespaces/alpha" + query).body())
                 .results()
                 .map(cell -> cell.group(1))

@@ -20,9 +20,11 @@ import io.rollcall.server.tenant.change.Creator;
 import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -324,8 +326,8 @@ class RoleMatrixTest {
         Map<String, Object> state = new HashMap<>();
         // Ignore the records that change anyway. Any request may update sessions and token uses, and timers write the
         // rest.
-        EnumSet.complementOf(
-                        EnumSet.of(Kind.SESSION, Kind.API_TOKEN_USE, Kind.UPTIME, Kind.OBSERVED_TIME, Kind.INCIDENTS))
+        EnumSet.complementOf(EnumSet.of(
+                        Kind.SESSION, Kind.API_TOKEN_USE, Kind.UPTIME, Kind.OBSERVED_TIME, Kind.INCIDENTS, Kind.RUNS))
                 .forEach(kind -> state.put(kind.name(), fixture.records(kind)));
         if (targets.containsKey("name")) {
             state.put("the revision", fixture.state(targets.get("name")).revision());
@@ -377,6 +379,7 @@ class RoleMatrixTest {
             case "name" -> createNamespace(TEAM + "-" + ++namespaces);
             case "external" -> createExternalNamespace(TEAM + "-" + ++namespaces);
             case "trust" -> TRUST.formatted(base64("alpha/ca.pem"), base64("alpha/jwks.json"));
+            case "pasted" -> "issuer=a&trust-bundle=" + encoded("alpha/ca.pem") + "&jwks=" + encoded("alpha/jwks.json");
             case "event" -> fixture.eventId("namespace=" + value("name"));
             case "empty" -> {
                 setup.createTeam(unused);
@@ -429,6 +432,10 @@ class RoleMatrixTest {
         setup.call(
                 "POST", "/certificates/block", "{'member': '" + name + "/node/9', 'serial': '1f', 'reason': 'lost'}");
         return name;
+    }
+
+    private String encoded(String file) throws IOException {
+        return URLEncoder.encode(Files.readString(fixture.certs.dir().resolve(file)), StandardCharsets.UTF_8);
     }
 
     private String base64(String file) throws IOException {

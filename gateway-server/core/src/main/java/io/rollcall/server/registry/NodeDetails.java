@@ -155,16 +155,6 @@ public record NodeDetails(
     }
 
     /**
-     * Returns whether a metadata key belongs to Rollcall's own software rather than to the application. The supervisor
-     * and the adapters use such keys to coordinate the nodes.
-     */
-    public boolean isInternal(String key) {
-        String prefix = key.substring(0, Math.max(0, key.indexOf('.')));
-        return key.startsWith(SupervisorStatus.PREFIX)
-                || (Software.ADAPTERS.containsKey(prefix) && capabilities.contains(prefix));
-    }
-
-    /**
      * Returns the TCP port at which other nodes check whether this node is still running (B4). That is the registered
      * port, unless the node declares another one, for example because its own protocol uses UDP.
      */

@@ -1,5 +1,6 @@
 package io.rollcall.server.registry;
 
+import io.rollcall.protocol.Adapters;
 import io.rollcall.protocol.SupervisorStatus;
 import java.util.Map;
 import java.util.Optional;
@@ -14,15 +15,6 @@ import java.util.regex.Pattern;
 public record Software(String name, ClusterKind kind) {
     public static final Software UNKNOWN = new Software("", ClusterKind.IN_MEMORY);
 
-    private static final String TORCHRUN = "torchrun";
-
-    /**
-     * The display name of the product that each Rollcall adapter runs. The key is the capability with which the
-     * adapter's nodes register.
-     */
-    static final Map<String, String> ADAPTERS = Map.of(
-            "ratis", "Ratis", "jgroups", "JGroups", "pekko", "Pekko", "hazelcast", "Hazelcast", TORCHRUN, TORCHRUN);
-
     private static final Map<String, String> RECIPES = Map.of("galera", "Galera", "mongodb", "MongoDB");
     private static final Pattern PROGRAM = Pattern.compile("[\\w.+-]{1,24}");
 
@@ -36,9 +28,9 @@ public record Software(String name, ClusterKind kind) {
                 .filter(PROGRAM.asMatchPredicate())
                 .map(program -> RECIPES.getOrDefault(program, program))
                 .or(() -> node.capabilities().stream()
-                        .filter(ADAPTERS::containsKey)
+                        .filter(Adapters.NAMES::containsKey)
                         .findFirst()
-                        .map(ADAPTERS::get))
+                        .map(Adapters.NAMES::get))
                 .orElse("");
     }
 
@@ -49,6 +41,6 @@ public record Software(String name, ClusterKind kind) {
         } else if (bootstrap.hasDisks()) {
             return ClusterKind.EMBEDDED_RAFT;
         }
-        return node.capabilities().contains(TORCHRUN) ? ClusterKind.TORCHRUN : ClusterKind.IN_MEMORY;
+        return node.capabilities().contains(Adapters.TORCHRUN) ? ClusterKind.TORCHRUN : ClusterKind.IN_MEMORY;
     }
 }

@@ -23,8 +23,9 @@ import io.rollcall.server.tenant.authority.MasterKey;
 import io.rollcall.server.tenant.blocklist.CertificateBlocklist;
 import io.rollcall.server.tenant.deletion.DeletionService;
 import io.rollcall.server.tenant.enroll.Enrollment;
+import io.rollcall.server.tenant.history.HistoryLogs;
 import io.rollcall.server.tenant.identity.EnrollmentState;
-import io.rollcall.server.tenant.incident.Incidents;
+import io.rollcall.server.tenant.incident.IncidentLog;
 import io.rollcall.server.tenant.incident.Mutes;
 import io.rollcall.server.tenant.incident.ObservedTime;
 import io.rollcall.server.tenant.kubernetes.KubernetesKeys;
@@ -35,6 +36,7 @@ import io.rollcall.server.tenant.namespace.NamespaceUpdater;
 import io.rollcall.server.tenant.namespace.ServedNamespaces;
 import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import io.rollcall.server.tenant.namespace.record.Namespaces;
+import io.rollcall.server.tenant.run.RunLog;
 import io.rollcall.server.tenant.team.Teams;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -62,7 +64,8 @@ public record TenantPart(
         NamespaceEditor editor,
         Enrollment enrollment,
         Mutes mutes,
-        Incidents incidents,
+        HistoryLogs<IncidentLog> incidents,
+        HistoryLogs<RunLog> runs,
         ObservedTime observedTime,
         NamespaceImport imports) {
     /** @throws IOException if the store or the master key cannot be read */
@@ -119,7 +122,6 @@ public record TenantPart(
         updater.served().update();
 
         Mutes mutes = new Mutes(records, namespaces, base::changed, base.clock());
-        Incidents incidents = new Incidents(records, namespaces, budget);
         return new TenantPart(
                 records,
                 quotas,
@@ -131,7 +133,8 @@ public record TenantPart(
                 editor,
                 enrollment,
                 mutes,
-                incidents,
+                IncidentLog.loadAll(records, namespaces, budget),
+                RunLog.loadAll(records, namespaces, budget),
                 new ObservedTime(records),
                 imports);
     }
@@ -185,6 +188,6 @@ public record TenantPart(
                 registry,
                 cluster,
                 blocklist,
-                List.of(mutes::remove, incidents::remove));
+                List.of(mutes::remove, incidents::remove, runs::remove));
     }
 }

@@ -77,7 +77,6 @@ class IncidentsIT {
                     .containsPattern(gapItem)
                     .doesNotContain("<li data-health=\"down\">")
                     .contains("&lt;b&gt;disk full", "Nothing was recorded before");
-            assertThat(console.page("/namespaces/" + name)).containsPattern("<rect class=\"unknown\" x=\"9\\d");
         }
     }
 

@@ -88,7 +88,7 @@ class NodePagesIT extends ChromiumIT {
         for (int count : List.of(20, 2_000)) {
             fixture.register("vision-train", 68, SampleNodes.mixed(1, count));
             page.navigate(url("/namespaces/vision-train"));
-            assertThat(page.getByTestId("hour")).isVisible();
+            assertThat(page.getByTestId("timeline")).isInViewport();
             for (String selector :
                     List.of("[data-testid=leader]", "[data-testid=members]", "tr[data-node-id] >> nth=14")) {
                 assertThat(page.locator(selector)).isInViewport(new IsInViewportOptions().setRatio(0.99));

@@ -15,15 +15,18 @@ import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.NodeIdRange;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.ResetBootstrap;
 import io.rollcall.server.tenant.change.Creator;
 import io.rollcall.server.tenant.change.Revocation;
 import io.rollcall.server.tenant.identity.EnrolledIdentity;
 import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import io.rollcall.systemtests.console.PageChecks.Display;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -66,6 +69,10 @@ class PageWalkIT extends ChromiumIT {
             "/gateways",
             "/connect?namespace=vision-train&node=17",
             "/create-namespace",
+            "/create-namespace/external",
+            "/namespaces/shop/trust",
+            "/namespaces/shop/settings",
+            "/namespaces/seeds",
             "/namespaces/managed/join-tokens",
             "/namespaces/managed/settings",
             "/namespaces/managed/delete",
@@ -108,7 +115,7 @@ class PageWalkIT extends ChromiumIT {
         Map<String, String> options = GatewayFixture.clusterOptions();
         options.putAll(TestEnrollment.options(directory));
         List<String> names = new ArrayList<>(NAMESPACES);
-        names.addAll(List.of("nobody", "troubled", "large", "render-farm", "sandbox-ana", "telemetry"));
+        names.addAll(List.of("nobody", "troubled", "large", "render-farm", "sandbox-ana", "telemetry", "seeds"));
         return GatewayFixture.survivor(directory, names, options);
     }
 
@@ -125,6 +132,8 @@ class PageWalkIT extends ChromiumIT {
         addManaged();
         fixture.submit("/teams", Map.of("name", "ml", "max_namespaces", "5"));
         new TestEnrollment(fixture).create("ml-train");
+        addExternal();
+        addSeeds();
         fixture.register("ml-train", 1, nodes(1, 3, 1));
         fixture.join("alpha", TestNode.node(1));
         fixture.gateway.registry.unserve(new NamespaceName("alpha"));
@@ -225,6 +234,31 @@ class PageWalkIT extends ChromiumIT {
                 "managed", "ofoidcuser00", 5, Duration.ZERO, Creator.ofUser("oidc/4711", "Anna", Stream.empty()));
         enrollment.enroll(token, "node/40", Duration.ZERO);
         return "deploy";
+    }
+
+    private void addExternal() throws IOException {
+        Map<String, String> form = new HashMap<>(Map.of("name", "shop", "issuer", "https://issuer.example"));
+        for (var file : Map.of("trust-bundle", "ca.pem", "crl", "crl.pem", "jwks", "jwks.json")
+                .entrySet()) {
+            form.put(
+                    file.getKey(),
+                    Files.readString(fixture.certs.dir().resolve("alpha").resolve(file.getValue())));
+        }
+        fixture.submit("/create-namespace/external", form);
+    }
+
+    /** Adds the namespace "seeds", in which a reset has ended each of eleven runs. */
+    private void addSeeds() throws IOException {
+        for (int run = 1; run <= 12; run++) {
+            fixture.register("seeds", 1, nodes(1, 3, run % 2));
+            if (run < 12) {
+                fixture.gateway
+                        .registry
+                        .of(new NamespaceName("seeds"))
+                        .submit(new ResetBootstrap(true, run, "next", Instant.now()))
+                        .join();
+            }
+        }
     }
 
     private void assertNoProblems() {

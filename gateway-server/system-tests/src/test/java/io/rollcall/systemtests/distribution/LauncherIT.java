@@ -74,7 +74,8 @@ class LauncherIT {
     @ParameterizedTest
     @ValueSource(strings = {"serve", "check-config"})
     void commandsThatDependOnTheHeapSize_useTheGatewaysOptions(String command) throws Exception {
-        assertThat(jvmArguments("\"$1/rollcall-gateway\" " + command + " --config 'a b' ''  '*'"))
+        assertThat(jvmArguments(
+                        "XDG_CACHE_HOME=$PWD/none \"$1/rollcall-gateway\" " + command + " --config 'a b' ''  '*'"))
                 .containsExactly(SERVER_OPTIONS, BIN_OPTION, "-jar", GATEWAY_JAR, command, "--config", "a b", "", "*");
     }
 

@@ -173,9 +173,7 @@ final class Programs {
                 namespace -> ChildProcess.java(
                         Stream.concat(launcher.stream(), wrapper(namespace).stream())
                                 .toList(),
-                        List.of(
-                                "-Drollcall.targets=localhost:" + namespace.gatewayPort,
-                                "-Dratis.port=" + TestPorts.reserve()),
+                        properties(namespace),
                         classes + ":" + CLASS_PATH,
                         main,
                         List.of(),
@@ -268,5 +266,15 @@ final class Programs {
     private static String replace(String source, String regex, String replacement) {
         assertThat(source).containsPattern(regex);
         return source.replaceFirst(regex, replacement);
+    }
+
+    /** Returns the system properties with which the guide starts its examples. A join token is in the environment. */
+    private static List<String> properties(ManagedNamespace namespace) throws IOException {
+        List<String> properties = new ArrayList<>(List.of(
+                "-Drollcall.targets=localhost:" + namespace.gatewayPort, "-Dratis.port=" + TestPorts.reserve()));
+        if (namespace.joinToken == null) {
+            properties.add("-Drollcall.credentials=" + namespace.credentials(1));
+        }
+        return properties;
     }
 }

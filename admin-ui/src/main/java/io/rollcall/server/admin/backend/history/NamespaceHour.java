@@ -1,10 +1,12 @@
 package io.rollcall.server.admin.backend.history;
 
+import io.rollcall.protocol.NodeState;
 import io.rollcall.server.admin.view.NamespaceHistory;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.health.ClusterHealth;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * microseconds at most.
  */
 final class NamespaceHour {
-    private static final int RINGS = 2;
+    private static final int RINGS = 4;
 
     /**
      * The approximate memory usage of one instance, in bytes. Each ring buffer of samples is counted twice, because the
@@ -26,6 +28,12 @@ final class NamespaceHour {
     private final LeaderSpans leaders = new LeaderSpans();
     private final SampleRing joined = new SampleRing();
     private final SampleRing left = new SampleRing();
+    private final SampleRing ready = new SampleRing();
+    private final SampleRing failed = new SampleRing();
+
+    /** Only the timer thread uses this field. */
+    private Counts counts = new Counts(-1, 0, 0);
+
     private NamespaceState state;
     /** The number of nodes that joined since the last sample. */
     private int joinedSinceSample;
@@ -33,6 +41,8 @@ final class NamespaceHour {
     private int leftSinceSample;
     private Instant sampledAt;
     private @Nullable NamespaceHistory snapshot;
+
+    private record Counts(long revision, int ready, int failed) {}
 
     /**
      * @param entries the recent changes that the registry has retained. They are used to rebuild the leader history
@@ -79,7 +89,23 @@ final class NamespaceHour {
         }
     }
 
-    synchronized void sample(Instant now) {
+    /** Counts the nodes without holding the lock, because the scan of a large namespace must not delay the registry. */
+    void sample(Instant now) {
+        NamespaceState latest = latestState();
+        if (latest.revision() != counts.revision()) {
+            ClusterHealth cluster = new ClusterHealth(latest, true, now);
+            counts = new Counts(latest.revision(), cluster.ready(), cluster.count(NodeState.FAILED));
+        }
+        add(counts, now);
+    }
+
+    private synchronized NamespaceState latestState() {
+        return state;
+    }
+
+    private synchronized void add(Counts sampled, Instant now) {
+        ready.add(sampled.ready());
+        failed.add(sampled.failed());
         joined.add(joinedSinceSample);
         left.add(leftSinceSample);
         joinedSinceSample = 0;
@@ -92,7 +118,8 @@ final class NamespaceHour {
     synchronized NamespaceHistory history() {
         NamespaceHistory history = snapshot;
         if (history == null) {
-            history = new NamespaceHistory(sampledAt, leaders.all(), joined.samples(), left.samples());
+            history = new NamespaceHistory(
+                    sampledAt, leaders.all(), joined.samples(), left.samples(), ready.samples(), failed.samples());
             snapshot = history;
         }
         return history;

@@ -2,22 +2,26 @@ package io.rollcall.server.admin.jointoken.connect;
 
 import io.rollcall.server.admin.view.Diagnosis;
 import io.rollcall.server.admin.view.GatewayView;
+import io.rollcall.server.admin.view.TrustReport;
 import io.rollcall.server.admin.web.ApiEquivalent;
 import io.rollcall.server.admin.web.Parameters;
 import io.rollcall.server.admin.web.QueryString;
 import io.rollcall.server.admin.web.ShellCommand;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The model of the "Connect a node" page.
  *
  * @param namespaces the names of the available namespaces
  * @param namespace the selected namespace, or an empty string if the user cannot access any
+ * @param trust what the namespace trusts, or empty if this gateway cannot use its files
  */
 public record ConnectModel(
         List<String> namespaces,
         String namespace,
+        Optional<TrustReport> trust,
         int node,
         Diagnosis diagnosis,
         Language language,
@@ -26,6 +30,11 @@ public record ConnectModel(
 
     public String credentialsDirectory() {
         return namespace() + "/node-" + node();
+    }
+
+    public String spiffeId() {
+        return "spiffe://" + trust.map(TrustReport::trustDomain).orElse("TRUST-DOMAIN") + "/ns/" + namespace + "/node/"
+                + node;
     }
 
     public String sampleCode() {

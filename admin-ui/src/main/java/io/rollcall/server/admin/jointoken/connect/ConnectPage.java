@@ -5,6 +5,7 @@ import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.rollcall.server.admin.jointoken.JoinTokenFacade.CreatedToken;
 import io.rollcall.server.admin.jointoken.JoinTokenOperations;
+import io.rollcall.server.admin.namespace.NamespaceFacade;
 import io.rollcall.server.admin.node.NodeFacade;
 import io.rollcall.server.admin.view.Diagnosis;
 import io.rollcall.server.admin.view.NamespaceSummary;
@@ -125,7 +126,14 @@ public record ConnectPage(Pages pages, AuditedActions actions, Clock clock) {
         }
         Diagnosis diagnosis = new NodeFacade(facade).diagnosis(namespace, node);
         ConnectModel model = new ConnectModel(
-                names(viewer), namespace, node, diagnosis, language, facade.gateway(), clock.instant());
+                names(viewer),
+                namespace,
+                new NamespaceFacade(facade).trust(namespace),
+                node,
+                diagnosis,
+                language,
+                facade.gateway(),
+                clock.instant());
         return view(viewer, TITLE, model.api(), "connect/files.jte", model);
     }
 

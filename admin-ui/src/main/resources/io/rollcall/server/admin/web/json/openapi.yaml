@@ -189,6 +189,16 @@ paths:
         "200": {$ref: "#/components/responses/IncidentList"}
         default: {$ref: "#/components/responses/Error"}
 
+  /namespaces/{name}/runs:
+    parameters: [{$ref: "#/components/parameters/namespace"}]
+    get:
+      operationId: listRuns
+      tags: [namespaces]
+      summary: List the latest runs of a namespace, newest first
+      responses:
+        "200": {$ref: "#/components/responses/RunList"}
+        default: {$ref: "#/components/responses/Error"}
+
   /namespaces/{name}/history:
     parameters: [{$ref: "#/components/parameters/namespace"}]
     get:
@@ -286,7 +296,8 @@ paths:
         - $ref: "#/components/parameters/nodeState"
         - {name: capability, in: query, schema: {type: string}}
         - {name: text, in: query, schema: {type: string}, description: Text to search for.}
-        - {name: order, in: query, schema: {type: string, enum: [node, name, state, address, heartbeat, joined]}, description: "The default is node. The order state puts the worst nodes first."}
+        - {name: order, in: query, schema: {type: string, enum: [node, name, state, address, heartbeat, joined, metadata]}, description: "The default is node. The order state puts the worst nodes first."}
+        - {name: key, in: query, schema: {type: string}, description: "The metadata key for the order metadata. Numbers sort as numbers."}
         - {name: descending, in: query, schema: {type: boolean}}
         - {name: page, in: query, schema: {type: integer, minimum: 1}, description: Omit this to get all nodes.}
         - {name: size, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
@@ -304,7 +315,8 @@ paths:
         - $ref: "#/components/parameters/nodeState"
         - {name: capability, in: query, schema: {type: string}}
         - {name: text, in: query, schema: {type: string}, description: Text to search for.}
-        - {name: order, in: query, schema: {type: string, enum: [node, name, state, address, heartbeat, joined]}, description: "The default is node. The order state puts the worst nodes first."}
+        - {name: order, in: query, schema: {type: string, enum: [node, name, state, address, heartbeat, joined, metadata]}, description: "The default is node. The order state puts the worst nodes first."}
+        - {name: key, in: query, schema: {type: string}, description: "The metadata key for the order metadata. Numbers sort as numbers."}
         - {name: descending, in: query, schema: {type: boolean}}
         - {name: page, in: query, schema: {type: integer, minimum: 1}, description: Omit this to get all nodes.}
         - {name: size, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
@@ -514,6 +526,7 @@ paths:
           description: >-
             With outcomes, each action is one event, and the kind refusal includes refused sign-ins, tokens and actions.
             The value history also omits the events of deleted namespaces.
+        - {name: fold, in: query, schema: {type: boolean}, description: "Whether an event stands for its earlier repeats too, as in the console."}
         - {name: node, in: query, schema: {type: integer}, description: A node that the event concerns.}
         - {name: reason, in: query, schema: {type: string}}
         - {name: text, in: query, schema: {type: string}, description: Text to search for.}

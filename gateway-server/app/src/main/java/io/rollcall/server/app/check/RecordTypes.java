@@ -19,6 +19,7 @@ import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import io.rollcall.server.tenant.namespace.record.Namespaces;
 import io.rollcall.server.tenant.namespace.record.RevisionFloor;
+import io.rollcall.server.tenant.run.RunLog;
 import io.rollcall.server.tenant.team.PrefixIndex;
 import io.rollcall.server.tenant.team.Team;
 import java.io.IOException;
@@ -50,6 +51,7 @@ public final class RecordTypes {
             case REVISION_FLOOR -> Optional.of(RevisionFloor.Stored.class);
             case MUTE -> Optional.of(Mute.class);
             case INCIDENTS -> Optional.of(IncidentLog.class);
+            case RUNS -> Optional.of(RunLog.class);
             case OBSERVED_TIME -> Optional.of(ObservedTime.Span.class);
             case UPTIME -> Optional.of(Uptime.Running.class);
             case RESTORE -> Optional.of(RestoreRecord.class);

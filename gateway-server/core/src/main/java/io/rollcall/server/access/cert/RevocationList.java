@@ -273,4 +273,9 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
         }
         return Optional.empty();
     }
+
+    /** Returns the number of certificates that the CRLs list. */
+    public int size() {
+        return crls.stream().mapToInt(crl -> crl.serials().size()).sum();
+    }
 }

@@ -62,6 +62,10 @@ public final class TokenVerifier {
     }
 
     /** Returns the source of the signing keys. */
+    public TokenRules rules() {
+        return rules;
+    }
+
     public KeySource keys() {
         return keys;
     }

@@ -137,13 +137,12 @@ final class NodeFields {
         return isUnready ? role.asUnready() : role;
     }
 
-    static NodeProcess process(io.rollcall.v1.NodeProcess process) {
-        RULES.checkText("process.scope", process.getScope(), 1, MAX_SCOPE_LENGTH);
-        atLeast("process.pid", process.getPid(), 1);
-        long scope = Hashing.sha256()
-                .hashString(process.getScope(), StandardCharsets.UTF_8)
-                .asLong();
-        return new NodeProcess(scope, process.getPid(), process.getStartTime());
+    static NodeProcess process(String scope, int pid, long startTime) {
+        RULES.checkText("process.scope", scope, 1, MAX_SCOPE_LENGTH);
+        atLeast("process.pid", pid, 1);
+        long scopeHash =
+                Hashing.sha256().hashString(scope, StandardCharsets.UTF_8).asLong();
+        return new NodeProcess(scopeHash, pid, startTime);
     }
 
     /** Validates a node's description of its failure, and returns the part that the gateway keeps. */

@@ -42,6 +42,7 @@ import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.GetNodesResponse;
 import io.rollcall.v1.GetStatsRequest;
 import io.rollcall.v1.GetStatsResponse;
+import io.rollcall.v1.NodeProcess;
 import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.RegisterNodeResponse;
 import io.rollcall.v1.ReportReadyRequest;
@@ -99,6 +100,7 @@ public record RegistryService(
         NamespaceName namespace = caller.namespace();
         boolean usesReadyStep = request.getJoining() || request.getMemberOfEpoch() != 0;
         String run = NodeFields.run(request.getRun(), request.getHasDisk(), usesReadyStep);
+        NodeProcess process = request.getProcess();
         NodeDetails details = NodeFields.details(
                         request.getIpAddress(),
                         request.getPort(),
@@ -106,7 +108,10 @@ public record RegistryService(
                         request.getMetadataMap(),
                         request.getClientVersion())
                 .inRun(run)
-                .inProcess(request.hasProcess() ? NodeFields.process(request.getProcess()) : null);
+                .inProcess(
+                        request.hasProcess()
+                                ? NodeFields.process(process.getScope(), process.getPid(), process.getStartTime())
+                                : null);
         long memberOfEpoch = NodeFields.atLeast("member_of_epoch", request.getMemberOfEpoch(), 0);
         NodeRole role = NodeFields.role(
                 request.getJoining(),

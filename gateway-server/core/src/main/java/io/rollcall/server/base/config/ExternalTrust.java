@@ -25,11 +25,11 @@ public record ExternalTrust(NamespaceName name, Map<String, String> options, Map
 
     public static final String BUNDLE = "trust-bundle";
     public static final String CRL = "crl";
-    static final String JWKS_CA = "jwks-ca";
+    public static final String JWKS_CA = "jwks-ca";
     static final String RSA_ALGORITHM = "jwks-rsa-algorithm";
     static final String ISSUER = "issuer";
     static final String BINDING = "require-token-binding";
-    static final String CLAIMS = "token-claims";
+    public static final String CLAIMS = "token-claims";
     static final String AUDIENCE = "audience";
     static final String MAX_LIFETIME = "max-token-lifetime";
     public static final String FORCE = "force-replace";

@@ -7,6 +7,7 @@ import static io.rollcall.server.base.config.NamespaceKind.MANAGED;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.base.Strings;
 import com.google.common.collect.Maps;
 import io.rollcall.text.Durations;
 import io.rollcall.text.InputText;
@@ -316,6 +317,13 @@ public final class NamespaceKey<T> {
         return settings().stream().filter(key -> key.existsIn(kind)).toList();
     }
 
+    /** Returns the keys that form the {@link ExternalTrust}. */
+    public static List<NamespaceKey<?>> trustKeys() {
+        return DECLARED.stream()
+                .filter(key -> !key.isSetting && key.onlyKind == EXTERNAL)
+                .toList();
+    }
+
     /** Returns the gateway-wide settings for which a namespace can have its own value. */
     static List<Setting<?>> overriddenSettings() {
         return DECLARED.stream()
@@ -363,8 +371,9 @@ public final class NamespaceKey<T> {
         return overridden != null && overridden.isQuota();
     }
 
-    boolean isTrust() {
-        return !isSetting && onlyKind == EXTERNAL;
+    /** Returns the key's own default as it is written in a document, or an empty string if it has none. */
+    public String defaultText() {
+        return Strings.nullToEmpty(defaultText);
     }
 
     Optional<Setting<T>> overridden() {

@@ -64,7 +64,8 @@ final class NamespaceReader {
         if (value(IS_MANAGED).orElse(false)) {
             return NamespaceKind.MANAGED;
         }
-        boolean isExternal = has(IS_MANAGED) || NamespaceKey.all().stream().anyMatch(key -> key.isTrust() && has(key));
+        boolean isExternal =
+                has(IS_MANAGED) || NamespaceKey.trustKeys().stream().anyMatch(this::has);
         return isExternal ? NamespaceKind.EXTERNAL : null;
     }
 

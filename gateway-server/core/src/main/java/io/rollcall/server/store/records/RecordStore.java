@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  *   UPTIME              latest               ─▶ {"at": the time at which a gateway was last running}
  *   RESTORE             latest               ─▶ {"time": …, "user": "rollcall", …}
  *   INCIDENTS           alpha                ─▶ {"incidents": [{"down": true, "start": …}, …], …}
+ *   RUNS                alpha                ─▶ {"runs": [{"epoch": 3, "name": "seed-3", …}, …], …}
  *   OBSERVED_TIME       MILLISECONDS         ─▶ {"from": …, "until": when a gateway last recorded incidents}
  * </pre>
  *
@@ -78,6 +79,7 @@ public interface RecordStore {
         GATEWAY_CA(Scope.GATEWAY),
         RESTORE(Scope.GATEWAY),
         INCIDENTS(Scope.NAMESPACE),
+        RUNS(Scope.NAMESPACE),
         OBSERVED_TIME(Scope.GATEWAY);
 
         private enum Scope {
@@ -101,7 +103,7 @@ public interface RecordStore {
          * that has not yet received one may keep serving (R2).
          */
         public boolean isHistory() {
-            return this == INCIDENTS || this == OBSERVED_TIME;
+            return this == INCIDENTS || this == RUNS || this == OBSERVED_TIME;
         }
     }
 

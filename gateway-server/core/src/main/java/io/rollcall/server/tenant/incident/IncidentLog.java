@@ -1,8 +1,13 @@
 package io.rollcall.server.tenant.incident;
 
 import com.google.common.collect.Iterables;
-import io.rollcall.server.store.records.StoredRecords;
+import io.rollcall.server.access.limits.GatewayBudget;
+import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.tenant.history.HistoryLog;
+import io.rollcall.server.tenant.history.HistoryLogs;
 import io.rollcall.server.tenant.namespace.record.ManagedNamespace.Ref;
+import io.rollcall.server.tenant.namespace.record.Namespaces;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,18 +34,18 @@ import org.jspecify.annotations.Nullable;
  * @param droppedUntil the end of the latest incident that was dropped from the log to make room, or null if none was
  */
 public record IncidentLog(
-        Ref namespace, List<Incident> incidents, @Nullable Instant droppedUntil) {
-    static final int MAX_INCIDENTS = 50;
+        Ref namespace, List<Incident> incidents, @Nullable Instant droppedUntil) implements HistoryLog<IncidentLog> {
     private static final Duration FLAP = Duration.ofMinutes(1);
-
-    /**
-     * The estimated memory, in bytes, for each character of a log's JSON form. The cache holds each log twice, as JSON
-     * and as objects, and each copy needs up to two bytes per character.
-     */
-    private static final long BYTES_PER_CHARACTER = 4;
 
     public IncidentLog {
         incidents = List.copyOf(incidents);
+    }
+
+    /** @throws IOException if the store cannot be read */
+    public static HistoryLogs<IncidentLog> loadAll(RecordStore store, Namespaces namespaces, GatewayBudget budget)
+            throws IOException {
+        return new HistoryLogs<>(
+                store, RecordStore.Kind.INCIDENTS, IncidentLog.class, IncidentLog::empty, namespaces, budget);
     }
 
     static IncidentLog empty(Ref namespace) {
@@ -114,21 +119,23 @@ public record IncidentLog(
         List<Incident> all = new ArrayList<>(incidents);
         all.add(newest);
         IncidentLog log = new IncidentLog(namespace, all, droppedUntil);
-        return all.size() > MAX_INCIDENTS ? log.withoutOldest() : log;
+        return all.size() > MAX_ENTRIES ? log.withoutOldest() : log;
     }
 
     private IncidentLog withoutLast() {
         return new IncidentLog(namespace, incidents.subList(0, incidents.size() - 1), droppedUntil);
     }
 
-    IncidentLog withoutOldest() {
+    @Override
+    public IncidentLog withoutOldest() {
         return new IncidentLog(
                 namespace,
                 incidents.subList(1, incidents.size()),
                 incidents.get(0).end());
     }
 
-    long estimatedBytes() {
-        return BYTES_PER_CHARACTER * StoredRecords.toJson(this).length();
+    @Override
+    public int size() {
+        return incidents.size();
     }
 }

@@ -16,12 +16,12 @@ import io.rollcall.server.registry.RegistryListener;
 import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.Health;
+import io.rollcall.server.tenant.history.HistoryLogs;
+import io.rollcall.server.tenant.history.WriteQueue;
 import java.io.IOException;
 import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -38,21 +38,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Records the incidents of the namespaces that this gateway owns (H5). The registry's writer thread only notes which
  * namespaces have changed. Once a second, the recorder's own thread computes the health of those namespaces and updates
- * their {@link IncidentLog}. Each changed log is stored at most every ten seconds. A healthy namespace without changes
+ * their {@link IncidentLog}. The {@link WriteQueue} limits how often a log is stored. A healthy namespace without changes
  * costs nothing.
  */
 public final class IncidentRecorder implements RegistryListener, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(IncidentRecorder.class);
-    private static final Duration TICK = Duration.ofSeconds(1);
-    private static final Duration WRITE_INTERVAL = Duration.ofSeconds(10);
 
-    /**
-     * The maximum number of incident logs to store per second. A network fault can start incidents in all namespaces at
-     * once, and those writes must not delay the registry, which uses the same store.
-     */
-    private static final int MAX_WRITES_PER_TICK = 20;
-
-    private final Incidents incidents;
+    private final HistoryLogs<IncidentLog> incidents;
     private final ObservedTime observedTime;
     private final Mutes mutes;
     private final Cluster cluster;
@@ -63,6 +55,7 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
 
     // After start(), only the recorder's thread uses the remaining fields.
     private final Map<NamespaceName, Pending> pending = new HashMap<>();
+    private final WriteQueue writes;
     private long extensionDueAt;
 
     /**
@@ -75,31 +68,34 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
 
     /**
      * The stored and the latest version of a namespace's incident log. The recorder keeps this object only while the
-     * namespace has a fault or has changed recently.
+     * namespace has a fault, or its latest log is not stored.
      */
     private static final class Pending {
         IncidentLog stored;
         IncidentLog latest;
-        long writableAt;
 
         @Nullable
         ClusterHealth lastSeen;
 
-        Pending(IncidentLog stored, long writableAt) {
+        Pending(IncidentLog stored) {
             this.stored = stored;
             this.latest = stored;
-            this.writableAt = writableAt;
         }
     }
 
     public IncidentRecorder(
-            BasePart base, Cluster cluster, Incidents incidents, ObservedTime observedTime, Mutes mutes) {
+            BasePart base,
+            Cluster cluster,
+            HistoryLogs<IncidentLog> incidents,
+            ObservedTime observedTime,
+            Mutes mutes) {
         this.incidents = incidents;
         this.observedTime = observedTime;
         this.mutes = mutes;
         this.cluster = cluster;
         this.clock = base.clock();
         this.ticker = base.ticker();
+        this.writes = new WriteQueue("incidents", ticker, this::store);
         this.extensionDueAt = ticker.read();
         incidents.onChange(namespace -> {
             // The stored log has changed, so check the cluster's health again. The namespace's former owner may just
@@ -123,7 +119,7 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
     public void start(Registry registry, BiFunction<NamespaceName, ClusterHealth, List<Issue>> causes) {
         // The other gateway may stop before the first tick, as in a fast rolling restart. That is no outage.
         isContinuous = hasPeer(cluster.status());
-        thread.repeat(() -> tick(registry, causes), TICK);
+        thread.repeat(() -> tick(registry, causes), WriteQueue.TICK);
     }
 
     private void tick(Registry registry, BiFunction<NamespaceName, ClusterHealth, List<Issue>> causes) {
@@ -147,7 +143,12 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
                 observe(name, pendingOf(name, stored), health, () -> causes.apply(name, health));
             }
         }
-        storeDueLogs();
+        pending.forEach((name, entry) -> {
+            if (!entry.latest.equals(entry.stored)) {
+                writes.add(name);
+            }
+        });
+        writes.writeDue();
         extendObservedTime();
     }
 
@@ -158,10 +159,7 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
      */
     private Pending pendingOf(NamespaceName name, IncidentLog stored) {
         return pending.compute(
-                name,
-                (same, entry) -> entry != null && entry.stored.equals(stored)
-                        ? entry
-                        : new Pending(stored, entry == null ? ticker.read() : entry.writableAt));
+                name, (same, entry) -> entry != null && entry.stored.equals(stored) ? entry : new Pending(stored));
     }
 
     @SuppressWarnings("ReferenceEquality") // ClusterHealth.of returns the same object until it is outdated.
@@ -182,34 +180,16 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
         }
         // Keep observing a cluster that has an ongoing incident. Its health can change without a commit, for example
         // when a silent ephemeral node is no longer expected (H4).
-        if (entry.latest.ongoing().isEmpty() && entry.latest.equals(entry.stored) && isDue(entry.writableAt)) {
+        if (entry.latest.ongoing().isEmpty() && entry.latest.equals(entry.stored)) {
             pending.remove(name);
         }
     }
 
-    /**
-     * Stores the incident logs that have changed, beginning with those that have waited longest. A failed write is
-     * retried after {@link #WRITE_INTERVAL}.
-     */
-    private void storeDueLogs() {
-        long now = ticker.read();
-        List<Pending> due = pending.values().stream()
-                .filter(entry -> !entry.latest.equals(entry.stored) && isDue(entry.writableAt))
-                .sorted(Comparator.comparingLong(entry -> entry.writableAt - now))
-                .limit(MAX_WRITES_PER_TICK)
-                .toList();
-        for (Pending entry : due) {
-            entry.writableAt = ticker.read() + WRITE_INTERVAL.toNanos();
-            try {
-                entry.stored = incidents.replace(entry.stored, entry.latest);
-                entry.latest = entry.stored;
-            } catch (IOException e) {
-                String namespace = entry.latest.namespace().name();
-                log.atInfo()
-                        .addKeyValue("namespace", namespace)
-                        .log("cannot store the incidents of {}; will retry: {}", namespace, e.getMessage());
-                return; // The other writes would probably wait for the same store.
-            }
+    private void store(NamespaceName name) throws IOException {
+        Pending entry = pending.get(name);
+        if (entry != null && !entry.latest.equals(entry.stored)) {
+            entry.stored = incidents.replace(entry.stored, entry.latest);
+            entry.latest = entry.stored;
         }
     }
 
@@ -246,7 +226,7 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
     @Override
     public void close() {
         thread.shutdown();
-        if (!Uninterruptibles.awaitTerminationUninterruptibly(thread, TICK)) {
+        if (!Uninterruptibles.awaitTerminationUninterruptibly(thread, WriteQueue.TICK)) {
             log.debug("Closing the store while the recorder of incidents is still waiting for it");
         }
     }

@@ -9,6 +9,7 @@ import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.records.WriteConflictException;
+import io.rollcall.server.tenant.history.HistoryLogs;
 import io.rollcall.server.tenant.namespace.TestNamespaces;
 import io.rollcall.server.tenant.namespace.record.Namespaces;
 import io.rollcall.server.testing.StoredFixtures;
@@ -24,7 +25,7 @@ class IncidentsTest {
 
     private final TestNamespaces.Store store = new TestNamespaces.Store();
     private GatewayBudget budget;
-    private Incidents incidents;
+    private HistoryLogs<IncidentLog> incidents;
 
     @BeforeEach
     void createNamespace() throws IOException {
@@ -34,7 +35,7 @@ class IncidentsTest {
 
     @Test
     void h5_aGateway_cannotOverwriteALogThatItHasNotSeen() throws IOException {
-        Incidents formerOwner = open();
+        HistoryLogs<IncidentLog> formerOwner = open();
         IncidentLog empty = log();
         IncidentLog stored = incidents.replace(empty, withIncidents(empty, 2));
 
@@ -92,9 +93,9 @@ class IncidentsTest {
         store.commit(List.of(new Change(Kind.NAMESPACE, "alpha", store.get(Kind.NAMESPACE, "alpha"), json)));
     }
 
-    private Incidents open() throws IOException {
+    private HistoryLogs<IncidentLog> open() throws IOException {
         budget = new GatewayBudget(64 << 20, 1_000);
-        return new Incidents(
+        return IncidentLog.loadAll(
                 store, new Namespaces(store, (record, before, after) -> {}, budget, Clock.systemUTC()), budget);
     }
 

@@ -1,0 +1,50 @@
+package io.rollcall.server.admin.web.chart;
+
+import io.rollcall.server.admin.view.NamespaceHistory.LeaderSpan;
+import io.rollcall.server.admin.web.Formats;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Draws the leaders of one namespace as bands. The kind of a band is {@code none} for a time without a leader,
+ * {@code before} for the time before the first leader, or {@code many} for older changes that share one band. A
+ * leader's band has one of the kinds {@code l0} to {@code l3}, chosen so that adjacent bands differ.
+ */
+public record LeaderBands(ChartFacade charts, String namespace, TimeAxis axis) {
+
+    /** @param spans at least one span, oldest first */
+    public List<Band> of(List<LeaderSpan> spans, int maxBands) {
+        List<Band> bands = new ArrayList<>();
+        Instant start = spans.get(0).since();
+        bands.add(new Band("before", axis, axis.start(), start, "", "", "no data before " + Formats.timestamp(start)));
+        int first = Math.max(0, spans.size() - maxBands + 1);
+        if (first > 0) {
+            String label = first + " earlier changes";
+            bands.add(new Band("many", axis, start, spans.get(first).since(), label, "…", label));
+        }
+        for (int i = first; i < spans.size(); i++) {
+            bands.add(band(
+                    spans.get(i), i, i + 1 < spans.size() ? spans.get(i + 1).since() : axis.end()));
+        }
+        return bands.stream().filter(Band::isVisible).toList();
+    }
+
+    private Band band(LeaderSpan span, int index, Instant until) {
+        Instant from = span.since();
+        String since = " since " + Formats.timestamp(from);
+        if (span.node().isEmpty()) {
+            return span.term() == 0 && index == 0
+                    ? new Band("before", axis, from, until, "none yet", "", "no leader yet")
+                    : new Band("none", axis, from, until, "no leader", "none", "no leader" + since);
+        }
+        int node = span.node().getAsInt();
+        String label = "node " + node
+                + charts.machineName(namespace, node, from)
+                        .map(name -> " (" + name + ")")
+                        .orElse("")
+                + (span.term() == 0 ? "" : ", term " + Formats.number(span.term()));
+        String kind = "l" + (node % 2 * 2 + index % 2);
+        return new Band(kind, axis, from, until, label, Integer.toString(node), label + "," + since);
+    }
+}

@@ -1,0 +1,7 @@
+@import io.rollcall.server.admin.namespace.NamespaceForm
+@param NamespaceForm form
+@template.namespace.policy(form = form)
+<details class="options" id="more-settings" open="${form.hasMoreInUse()}">
+    <summary>More settings</summary>
+    @template.namespace.fields(form = form, isNew = true)
+</details>

@@ -1,2 +1,0 @@
-@param int omitted
-@if(omitted > 0)<span class="small">${omitted} more</span>@endif

@@ -1,0 +1,115 @@
+package io.rollcall.server.tenant.run;
+
+import com.google.common.collect.Iterables;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.rollcall.server.base.BasePart;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.threads.SharedTimer;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Ownership;
+import io.rollcall.server.registry.RegistryListener;
+import io.rollcall.server.tenant.history.HistoryLogs;
+import io.rollcall.server.tenant.history.WriteQueue;
+import io.rollcall.server.tenant.namespace.record.ManagedNamespace.Ref;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records the runs of the namespaces that this gateway owns. The registry's writer thread derives the runs, and the
+ * recorder's own thread stores them within the limits of a {@link WriteQueue}. Thread-safe.
+ */
+public final class RunRecorder implements RegistryListener, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(RunRecorder.class);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+    private final HistoryLogs<RunLog> logs;
+    private final Clock clock;
+    private final WriteQueue writes;
+    private final SharedTimer thread = new SharedTimer("run-recorder");
+    private final Map<NamespaceName, RunTracker> trackers = new ConcurrentHashMap<>();
+
+    /** The runs that have changed since their namespace's log was last stored. */
+    private final Map<NamespaceName, RunLog> unsaved = new ConcurrentHashMap<>();
+
+    public RunRecorder(BasePart base, HistoryLogs<RunLog> logs) {
+        this.logs = logs;
+        this.clock = base.clock();
+        this.writes = new WriteQueue("runs", base.ticker(), this::store);
+        logs.onChange(base::changed);
+    }
+
+    /** Starts storing the runs. */
+    public void start() {
+        thread.repeat(() -> write(writes::writeDue), WriteQueue.TICK);
+    }
+
+    /** Returns a namespace's runs, oldest first, including those that this gateway has not stored yet. Never blocks. */
+    public List<Run> of(NamespaceName name) {
+        RunLog changed = unsaved.get(name); // Read this first, because a write adds to the log before it removes this.
+        return logs.of(name).map(stored -> merge(stored, changed).runs()).orElse(List.of());
+    }
+
+    /** Ignores changes that belong to a deleted namespace of the same name. */
+    private static RunLog merge(RunLog runs, @Nullable RunLog changed) {
+        return changed != null && changed.namespace().equals(runs.namespace()) ? runs.with(changed.runs()) : runs;
+    }
+
+    @Override
+    public void promoted(NamespaceName name, NamespaceState state, Ownership ownership) {
+        logs.of(name).map(RunLog::namespace).ifPresent(namespace -> {
+            Run latest = Iterables.getLast(of(name), null);
+            trackers.put(name, new RunTracker(state, latest, run -> record(name, namespace, run)));
+        });
+    }
+
+    private void record(NamespaceName name, Ref namespace, Run run) {
+        unsaved.compute(name, (same, earlier) -> merge(new RunLog(namespace, List.of()), earlier)
+                .with(List.of(run)));
+    }
+
+    @Override
+    public void demoted(NamespaceName name) {
+        trackers.remove(name);
+    }
+
+    @Override
+    public void committed(NamespaceName name, NamespaceState after, List<LogEntry> entries) {
+        RunTracker tracker = trackers.get(name);
+        if (tracker != null) {
+            tracker.committed(after, entries, clock.instant().truncatedTo(ChronoUnit.MILLIS));
+        }
+    }
+
+    private void write(Runnable step) {
+        unsaved.keySet().forEach(writes::add);
+        step.run();
+    }
+
+    private void store(NamespaceName name) throws IOException {
+        RunLog changed = unsaved.get(name);
+        RunLog stored = logs.of(name).orElse(null);
+        if (stored != null && !merge(stored, changed).equals(stored)) {
+            logs.replace(stored, merge(stored, changed));
+        }
+        unsaved.remove(name, changed);
+    }
+
+    /** Stores the remaining runs. Does not interrupt the thread, because that would make a running disk flush fail. */
+    @Override
+    public void close() {
+        thread.execute(() -> write(writes::flush));
+        thread.shutdown();
+        if (!Uninterruptibles.awaitTerminationUninterruptibly(thread, CLOSE_TIMEOUT)) {
+            log.info("Closing the store before the latest runs are stored");
+        }
+    }
+}

@@ -1,0 +1,206 @@
+package io.rollcall.server.tenant.run;
+
+import com.google.common.collect.Comparators;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.Bootstrap;
+import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.Departure;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.SessionEnd;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derives a namespace's runs from its committed changes. A run begins with its epoch's grant, and ends when its last
+ * member has gone, or with the epoch. It continues if a member returns in the same epoch. The work for one change does
+ * not depend on the number of nodes, unless it changes the bootstrap. Performs no I/O and reads no clock. Thread-safe.
+ */
+final class RunTracker {
+    private final Consumer<Run> onChange;
+    private NamespaceState state;
+
+    /** The run of the current epoch as it was last reported, or null. */
+    private @Nullable Run reported;
+
+    /** The live members of the current epoch, including the holder of its grant. */
+    private int members;
+
+    /** The live nodes that have become ready in the current run, including those that are not leader-eligible. */
+    private int ready;
+
+    private int mostReady;
+    private Run.@Nullable Failure firstFailure;
+    private Ending lastEnding = new Ending(Instant.MIN, false);
+
+    /** When a member's session ended, and whether the run is lost if that member was its last. */
+    private record Ending(Instant time, boolean losesRun) {}
+
+    /**
+     * @param stored the latest run that is known already, or null
+     * @param onChange receives a run whenever it has changed
+     */
+    RunTracker(NamespaceState state, @Nullable Run stored, Consumer<Run> onChange) {
+        this.state = state;
+        this.onChange = onChange;
+        recount();
+        if (stored != null) {
+            boolean isCurrent = stored.epoch() == state.bootstrap().epoch();
+            Run known = isCurrent && members > 0 ? stored : stored.asOver();
+            if (!known.equals(stored)) {
+                onChange.accept(known);
+            }
+            if (isCurrent) {
+                reported = known;
+                mostReady = Math.max(mostReady, known.nodes());
+                firstFailure = known.failure();
+            }
+        }
+        state.liveNodes()
+                .filter(this::isMember)
+                .map(Node::joinedAt)
+                .min(Comparator.naturalOrder())
+                .ifPresent(this::reportRunning);
+    }
+
+    synchronized void committed(NamespaceState after, List<LogEntry> entries, Instant now) {
+        for (LogEntry entry : entries) {
+            if (entry.change() instanceof Change.NodeChanged changed) {
+                applyToNode(changed.node().id(), changed, now);
+            } else if (entry.change() instanceof Change.NodeRemoved removed) {
+                applyToNode(removed.node(), removed, now);
+            } else if (entry.change() instanceof Change.BootstrapChanged changed) {
+                applyToBootstrap(changed, now);
+            }
+        }
+        state = after;
+    }
+
+    private void applyToBootstrap(Change.BootstrapChanged change, Instant now) {
+        if (change.bootstrap().epoch() != state.bootstrap().epoch()) {
+            if (members > 0) {
+                report(now, new Ending(now, true), change.revision());
+            }
+            reported = null;
+            mostReady = 0;
+            firstFailure = null;
+        }
+        state = change.applyTo(state);
+        recount();
+        reportRunning(now);
+    }
+
+    private void applyToNode(NodeId id, Change change, Instant now) {
+        Node before = state.live(id).orElse(null);
+        boolean wasRunning = members > 0;
+        if (before != null) {
+            change.ended()
+                    .filter(end -> wasRunning
+                            && end.incarnation().equals(before.session().incarnation()))
+                    .ifPresent(end -> noteEnd(before, end, now));
+            count(before, -1);
+        }
+        state = change.applyTo(state);
+        state.live(id).ifPresent(node -> count(node, 1));
+        if (wasRunning && members == 0) {
+            report(now, lastEnding, state.revision());
+        }
+        reportRunning(now);
+    }
+
+    private void noteEnd(Node node, SessionEnd end, Instant now) {
+        Run.Failure failure = failureOf(node, end);
+        if (firstFailure == null) {
+            firstFailure = failure;
+        }
+        if (isMember(node)) {
+            boolean hasVanished = isUnreported(failure) && isUnreported(firstFailure);
+            Instant time = node.status() == NodeStatus.SUSPECTED && failure != null ? node.statusSince() : now;
+            lastEnding = new Ending(time, hasVanished || end.reason() == SessionEnd.Reason.RESET);
+        }
+    }
+
+    private static boolean isUnreported(Run.@Nullable Failure failure) {
+        return failure != null && failure.cause() != Run.Cause.REPORTED;
+    }
+
+    private Run.@Nullable Failure failureOf(Node node, SessionEnd end) {
+        Departure departure = end.departure();
+        // The end of a session may only carry over the departure of an earlier one.
+        if (departure == null
+                || !isInRun(node)
+                || state.endedSessions().departureOf(node.id()).equals(Optional.of(departure))) {
+            return null;
+        }
+        int id = node.id().value();
+        if (departure.kind() == Departure.Kind.FAILED) {
+            return new Run.Failure(id, Run.Cause.REPORTED, departure.failure());
+        }
+        // A joining node without the name of a run may only have been waiting for the next epoch.
+        boolean isStranger =
+                node.role().isJoining() && !isMember(node) && node.details().run() == null;
+        if (departure.kind() != Departure.Kind.SILENT || isStranger) {
+            return null;
+        } else if (end.reason() == SessionEnd.Reason.REPLACED) {
+            return new Run.Failure(id, Run.Cause.RESTARTED, "");
+        }
+        boolean wasKilled = end.expiredMember() != null && end.expiredMember().hasExited();
+        return new Run.Failure(id, wasKilled ? Run.Cause.KILLED : Run.Cause.SILENT, "");
+    }
+
+    private void recount() {
+        members = 0;
+        ready = 0;
+        state.liveNodes().forEach(node -> count(node, 1));
+    }
+
+    private void count(Node node, int change) {
+        members += isMember(node) ? change : 0;
+        ready += isInRun(node) && !node.role().isJoining() ? change : 0;
+        mostReady = Math.max(mostReady, ready);
+    }
+
+    private boolean isMember(Node node) {
+        return (isInRun(node) && node.role().isMember())
+                || node.session().equals(state.bootstrap().bootstrapNode());
+    }
+
+    private boolean isInRun(Node node) {
+        Bootstrap bootstrap = state.bootstrap();
+        return bootstrap.isInitiated()
+                && node.epoch() == bootstrap.epoch()
+                && Objects.equals(node.details().run(), bootstrap.run());
+    }
+
+    private void reportRunning(Instant now) {
+        boolean isKnown = reported != null
+                && reported.outcome() == Run.Outcome.RUNNING
+                && reported.nodes() == mostReady
+                && Objects.equals(reported.failure(), firstFailure);
+        if (members > 0 && !isKnown) {
+            report(now, null, state.revision());
+        }
+    }
+
+    /** @param ending null while the run continues */
+    private void report(Instant now, @Nullable Ending ending, long revision) {
+        Instant start = reported == null ? now : reported.start();
+        reported = new Run(
+                state.bootstrap().epoch(),
+                state.bootstrap().run(),
+                start,
+                ending == null ? null : Comparators.max(start, ending.time()),
+                mostReady,
+                firstFailure,
+                ending != null && ending.losesRun(),
+                revision);
+        onChange.accept(reported);
+    }
+}
