@@ -5,13 +5,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 import io.rollcall.admin.NamespaceTypes.Xds;
 import io.rollcall.peer.BootstrapReset;
 import io.rollcall.peer.LeaderClearing;
-import io.rollcall.server.access.cert.CertificateInfo;
-import io.rollcall.server.access.cert.RevocationList;
-import io.rollcall.server.access.trust.TrustPolicies;
-import io.rollcall.server.access.trust.TrustPolicy;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.view.QuotaReport;
-import io.rollcall.server.admin.view.TrustReport;
 import io.rollcall.server.admin.view.XdsReport;
 import io.rollcall.server.admin.viewer.Actor;
 import io.rollcall.server.admin.viewer.AdminFacade;
@@ -39,12 +34,9 @@ import io.rollcall.server.tenant.namespace.NamespaceEditor;
 import io.rollcall.server.tenant.namespace.NamespaceEditor.Mode;
 import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
 import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
-import io.rollcall.server.tenant.namespace.record.StoredTrust;
 import io.rollcall.server.tenant.team.Teams;
 import java.io.IOException;
-import java.net.URI;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -139,28 +131,6 @@ public final class NamespaceFacade {
     public Xds xds(String namespace) {
         return XdsReport.of(
                 find(namespace).map(found -> backend.xds().status(found.name())).orElse(XdsStatus.EMPTY));
-    }
-
-    /** Returns what a namespace trusts, or empty if it does not exist or is managed. */
-    public Optional<TrustReport> trust(String namespace) {
-        StoredTrust stored = stored(namespace).map(NamespaceRecord::external).orElse(null);
-        TrustPolicies policies = backend.tenants().policies();
-        TrustPolicy policy = access.visible(namespace).map(policies::find).orElse(null);
-        if (stored == null || policy == null) {
-            return Optional.empty();
-        }
-        RevocationList crls = policy.material().revocations();
-        return Optional.of(new TrustReport(
-                policy.trustDomain(),
-                policies.authorities(policy.namespace()).stream()
-                        .sorted(Comparator.comparing(CertificateInfo::notAfter))
-                        .toList(),
-                Optional.of(new TrustReport.Crl(crls.size(), crls.nextUpdate()))
-                        .filter(crl -> stored.files().containsKey(ExternalTrust.CRL)),
-                policies.usableKeyCount(policy.namespace()),
-                Optional.ofNullable(stored.options().get(ExternalTrust.JWKS))
-                        .map(url -> URI.create(url).getHost()),
-                policy.tokens().rules()));
     }
 
     /** Returns the stored files and options of a namespace with an external CA. May block while it reads the store. */

@@ -4,6 +4,7 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.rollcall.server.admin.node.NodeFacade;
+import io.rollcall.server.admin.trust.TrustFacade;
 import io.rollcall.server.admin.view.NamespaceDetail;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.view.TrustReport;
@@ -146,7 +147,7 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
         Cards cards = new Cards(
                 detail.summary(),
                 enrollment,
-                namespaces.trust(name),
+                new TrustFacade(viewer.facade()).report(name),
                 isEditable && viewer.access().allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY),
                 viewer.access().allows(Role.OPERATOR, name),
                 isEditable && namespaces.permissionToDelete(name).isGranted(),

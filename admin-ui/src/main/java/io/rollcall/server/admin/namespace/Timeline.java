@@ -112,7 +112,7 @@ public record Timeline(
                         showsRuns ? "Runs" : "Leader",
                         showsRuns
                                 ? runBands(runs, axis)
-                                : new LeaderBands(charts, summary.name(), axis).of(history.leaders(), MAX_LEADER_BANDS),
+                                : LeaderBands.of(charts, summary.name(), history.leaders(), axis, MAX_LEADER_BANDS),
                         incidentBands(incidents, axis)));
     }
 

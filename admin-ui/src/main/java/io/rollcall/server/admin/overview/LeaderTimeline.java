@@ -51,7 +51,7 @@ public record LeaderTimeline(TimeAxis axis, List<Row> rows, int more) {
         TimeAxis axis = TimeAxis.covering(earliest, now);
         List<Row> rows = withLeaders.entrySet().stream()
                 .map(entry -> new Row(
-                        entry.getKey(), new LeaderBands(facade, entry.getKey(), axis).of(entry.getValue(), MAX_BANDS)))
+                        entry.getKey(), LeaderBands.of(facade, entry.getKey(), entry.getValue(), axis, MAX_BANDS)))
                 .sorted(comparing((Row row) -> !row.isLeaderless())
                         .thenComparing(row -> -row.bands().size())
                         .thenComparing(Row::namespace))

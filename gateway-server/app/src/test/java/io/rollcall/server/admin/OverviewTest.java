@@ -155,6 +155,9 @@ class OverviewTest extends GatewayConsoleTest {
             fixture.gateway.ticker.advance(Duration.ofSeconds(10)); // Incidents are stored at this interval.
             return browser.get("/").body().contains("id=\"incident-sick-degraded");
         });
+        assertThat(browser.get("/").body())
+                .containsPattern(
+                        "<details class=\"card past\"(?![^>]* open)[^>]*>\\s*<summary[^>]*>1 past incident in");
     }
 
     /** A gossip cluster never has a leader, so the overview must not count it as "without a leader". */

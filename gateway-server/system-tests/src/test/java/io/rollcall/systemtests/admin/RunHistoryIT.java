@@ -5,8 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.io.Closer;
 import io.rollcall.client.ClusterMember;
+import io.rollcall.client.ClusterView;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeDescription;
+import io.rollcall.client.internal.session.HealthCalls;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.EnrollingGateway;
@@ -68,12 +70,13 @@ class RunHistoryIT {
     void anotherGateway_showsTheRuns_alsoAfterItHasTakenOver() throws Exception {
         try (InProcessGateway owner = OperatedCluster.configure(
                         GatewayBuilder.in(dir.resolve("a")).onEtcd())
+                .options(GatewayBuilder.NO_RATE_LIMITS)
                 .start()) {
             runSeeds(owner);
             try (InProcessGateway other = OperatedCluster.configure(
                             GatewayBuilder.in(dir.resolve("b")).onEtcd().certs(owner.certs()))
                     .start()) {
-                await().untilAsserted(() -> assertRuns(other));
+                await().atMost(WAIT).untilAsserted(() -> assertRuns(other));
                 owner.shutDown();
                 assertRuns(other);
             }
@@ -115,7 +118,8 @@ class RunHistoryIT {
             members.add(member);
         }
         if (seed == 3) {
-            members.get(1).fail(new IllegalStateException("<b>diverged"));
+            ClusterView view = members.get(1).awaitView(it -> it.nodes().containsKey(2), WAIT);
+            HealthCalls.reportFailure(clients.get(1), view.nodes().get(2).incarnation(), "<b>diverged");
         }
         for (int step = 1; seed == 6 && step <= 3; step++) {
             Map<String, String> metadata = Map.of("step", Integer.toString(step));

@@ -21,6 +21,7 @@ import io.rollcall.v1.RemoveNodeRequest;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -353,5 +354,47 @@ class StatusCommandIT {
     private static void assertResult(Result result, int exitCode, String... output) {
         assertThat(result.exitCode()).as("%s", result).isEqualTo(exitCode);
         assertThat(result.out()).contains(output);
+    }
+
+    @Test
+    void metadata_isListedOnRequest_withoutRollcallsOwnKeys() {
+        NodeCalls.join(cluster.node(1), 1, request -> request.putMetadata("step", "7")
+                .putMetadata("loss", "0.5")
+                .putMetadata("rollcall.check", "slow"));
+
+        assertThat(cluster.asAdministrator("node list NAMESPACE").out()).doesNotContain("loss");
+        assertThat(List.of(
+                        cluster.asAdministrator("node list NAMESPACE --metadata"),
+                        cluster.asOperator("node list --metadata")))
+                .map(Result::out)
+                .allSatisfy(out -> assertThat(out).contains(" loss=0.5,step=7").doesNotContain("rollcall.check"));
+    }
+
+    @Test
+    @Tag("e2e")
+    void manyHealthyClusters_areCounted_exceptInJson() throws Exception {
+        cluster.startMember(1);
+        crash(cluster, 1, "disk full");
+        List<OperatedCluster> others = new ArrayList<>();
+        try {
+            for (int i = 0; i < 11; i++) {
+                assertThat(cluster.admin.ok("status").out()).doesNotContain("are healthy");
+                OperatedCluster healthy = new OperatedCluster(gateway, dir);
+                others.add(healthy);
+                healthy.startMember(1);
+            }
+
+            assertThat(cluster.admin.ok("status").out().lines())
+                    .hasSize(3)
+                    .anyMatch(line -> line.startsWith(cluster.name))
+                    .anyMatch(line -> line.startsWith("11 more clusters are healthy, and "));
+            assertThat(cluster.admin.ok("status --json").json())
+                    .filteredOn(it -> it.path("health").asText().equals("healthy"))
+                    .hasSize(11);
+        } finally {
+            for (OperatedCluster other : others) {
+                other.close();
+            }
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.rollcall.systemtests.console;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.Download;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.LocatorAssertions.IsInViewportOptions;
@@ -79,5 +80,20 @@ class ClusterPageIT extends ChromiumIT {
         assertThat(page.getByTestId("claims")).containsText("https://shop.example");
         page.navigate(url("/namespaces/shop/settings"));
         assertThat(page.getByTestId("trust")).containsText("1 revoked certificate");
+    }
+
+    @Test
+    void theExport_hasTheFilteredEvents() throws IOException {
+        fixture.register("alpha", 1, SampleNodes.nodes(1, 2, 0));
+        fixture.register("orders-raft", 1, SampleNodes.nodes(1, 2, 0));
+        fixture.awaitAnnounced();
+        Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/alpha/events");
+
+        Download export = page.waitForDownload(() -> page.click("#export"));
+
+        assertThat(export.suggestedFilename()).isEqualTo("events.json");
+        assertThat(Files.readString(export.path()))
+                .contains("\"namespace\":\"alpha\"")
+                .doesNotContain("orders-raft");
     }
 }

@@ -18,6 +18,8 @@ import io.rollcall.server.admin.GatewayFixture;
 import io.rollcall.server.admin.TestEnrollment;
 import io.rollcall.server.admin.TestNode;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -120,6 +122,7 @@ class FormsIT extends ChromiumIT {
     void everyForm_actsOnceAfterADoubleClick_andReportsItsOutcome() throws Exception {
         openOverASlowLink();
         submitTheFormsOfANamespace();
+        submitTheFormsOfAnExternalCa();
         submit("/certificates/block", "Block certificate", "member", "alpha/node/1", "serial", "serial=77AA01");
         submit("/certificates/unblock?member=alpha/node/1&serial=77aa01", "Unblock certificate");
         submit("/gateways/" + fixture.gatewayId("stopped") + "/dismiss", "Dismiss gateway");
@@ -166,6 +169,22 @@ class FormsIT extends ChromiumIT {
         submit("/namespaces/shop/delete", "Delete namespace", "confirm", "shop");
     }
 
+    private void submitTheFormsOfAnExternalCa() throws IOException {
+        Path alpha = fixture.certs.dir().resolve("alpha");
+        submit(
+                "/create-namespace/external",
+                "Create namespace",
+                "name",
+                "own",
+                "issuer",
+                "https://own.example",
+                "trust-bundle",
+                Files.readString(alpha.resolve("ca.pem")),
+                "jwks",
+                Files.readString(alpha.resolve("jwks.json")));
+        submit("/namespaces/own/trust", "Save trust", "crl", Files.readString(alpha.resolve("crl.pem")));
+    }
+
     private void submitTheFormsOfAccess() throws Exception {
         page.navigate(url("/api-tokens"));
         page.getByText("New token", new Page.GetByTextOptions().setExact(true)).click();
@@ -174,10 +193,10 @@ class FormsIT extends ChromiumIT {
         submitHere("Create token");
         assertThat(page.getByTestId("secret")).isVisible();
         submit("/api-tokens/ci/revoke", "Revoke");
-        page.navigate(url("/accounts"));
-        openAllSections();
+        page.navigate(url("/teams/ml"));
+        page.click("#add-person");
+        assertThat(page.locator("[name=teams][value=ml]")).isChecked();
         page.selectOption("#role", "administrator");
-        page.check("[name=teams][value=ml]");
         submitHere("Add", "user", "anna");
         submit("/accounts/anna", "Save");
         submit("/accounts/anna/password", "Reset password");

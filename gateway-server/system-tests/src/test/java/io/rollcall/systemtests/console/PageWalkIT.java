@@ -1,9 +1,12 @@
 package io.rollcall.systemtests.console;
 
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static io.rollcall.systemtests.console.SampleNodes.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.assertions.LocatorAssertions.IsInViewportOptions;
 import com.microsoft.playwright.options.ColorScheme;
 import io.rollcall.server.admin.ConsoleEndpoints;
 import io.rollcall.server.admin.GatewayFixture;
@@ -194,6 +197,33 @@ class PageWalkIT extends ChromiumIT {
         visit("10000-nodes-", "/", "/namespaces");
         fixture.register("large", 68, SampleNodes.mixed(1, 10_000));
         visit("10000-nodes-", "/namespaces/large");
+        assertNoProblems();
+    }
+
+    @Test
+    void theOverviewOfALargeFleet_showsItsMapOnTheFirstScreen_despitePastIncidents() throws Exception {
+        for (int i = 0; i < 150; i++) {
+            new TestEnrollment(fixture).create("team-" + i);
+            fixture.register("team-" + i, 3, nodes(1, 3, 0));
+            if (i < 34) {
+                fixture.join("team-" + i, TestNode.failed(4 + i));
+            }
+        }
+        var admin = fixture.signedIn();
+        await().until(() -> admin.get("/api/v1/incidents").body().contains("team-33"));
+        for (int i = 4; i < 34; i++) {
+            fixture.join("team-" + i, TestNode.node(4 + i));
+        }
+        await().until(() -> {
+            fixture.gateway.ticker.advance(Duration.ofSeconds(10)); // Incidents are stored at this interval.
+            return admin.get("/").body().contains("30 past incidents");
+        });
+        openTab();
+
+        page.navigate(url("/"));
+
+        assertThat(page.locator("#fleet li").first()).isInViewport(new IsInViewportOptions().setRatio(0.99));
+        visit("150-namespaces-", "/", "/namespaces");
         assertNoProblems();
     }
 

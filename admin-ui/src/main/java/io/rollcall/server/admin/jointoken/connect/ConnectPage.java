@@ -5,8 +5,8 @@ import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.rollcall.server.admin.jointoken.JoinTokenFacade.CreatedToken;
 import io.rollcall.server.admin.jointoken.JoinTokenOperations;
-import io.rollcall.server.admin.namespace.NamespaceFacade;
 import io.rollcall.server.admin.node.NodeFacade;
+import io.rollcall.server.admin.trust.TrustFacade;
 import io.rollcall.server.admin.view.Diagnosis;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.AdminFacade;
@@ -128,7 +128,7 @@ public record ConnectPage(Pages pages, AuditedActions actions, Clock clock) {
         ConnectModel model = new ConnectModel(
                 names(viewer),
                 namespace,
-                new NamespaceFacade(facade).trust(namespace),
+                new TrustFacade(facade).report(namespace),
                 node,
                 diagnosis,
                 language,

@@ -5,16 +5,20 @@ import io.rollcall.server.admin.web.Formats;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
 
 /**
  * Draws the leaders of one namespace as bands. The kind of a band is {@code none} for a time without a leader,
  * {@code before} for the time before the first leader, or {@code many} for older changes that share one band. A
  * leader's band has one of the kinds {@code l0} to {@code l3}, chosen so that adjacent bands differ.
  */
-public record LeaderBands(ChartFacade charts, String namespace, TimeAxis axis) {
+public final class LeaderBands {
+    private LeaderBands() {}
 
     /** @param spans at least one span, oldest first */
-    public List<Band> of(List<LeaderSpan> spans, int maxBands) {
+    public static List<Band> of(
+            ChartFacade charts, String namespace, List<LeaderSpan> spans, TimeAxis axis, int maxBands) {
         List<Band> bands = new ArrayList<>();
         Instant start = spans.get(0).since();
         bands.add(new Band("before", axis, axis.start(), start, "", "", "no data before " + Formats.timestamp(start)));
@@ -24,13 +28,15 @@ public record LeaderBands(ChartFacade charts, String namespace, TimeAxis axis) {
             bands.add(new Band("many", axis, start, spans.get(first).since(), label, "…", label));
         }
         for (int i = first; i < spans.size(); i++) {
-            bands.add(band(
-                    spans.get(i), i, i + 1 < spans.size() ? spans.get(i + 1).since() : axis.end()));
+            LeaderSpan span = spans.get(i);
+            Instant until = i + 1 < spans.size() ? spans.get(i + 1).since() : axis.end();
+            bands.add(band(span, i, axis, until, node -> charts.machineName(namespace, node, span.since())));
         }
         return bands.stream().filter(Band::isVisible).toList();
     }
 
-    private Band band(LeaderSpan span, int index, Instant until) {
+    private static Band band(
+            LeaderSpan span, int index, TimeAxis axis, Instant until, IntFunction<Optional<String>> machineName) {
         Instant from = span.since();
         String since = " since " + Formats.timestamp(from);
         if (span.node().isEmpty()) {
@@ -40,9 +46,7 @@ public record LeaderBands(ChartFacade charts, String namespace, TimeAxis axis) {
         }
         int node = span.node().getAsInt();
         String label = "node " + node
-                + charts.machineName(namespace, node, from)
-                        .map(name -> " (" + name + ")")
-                        .orElse("")
+                + machineName.apply(node).map(name -> " (" + name + ")").orElse("")
                 + (span.term() == 0 ? "" : ", term " + Formats.number(span.term()));
         String kind = "l" + (node % 2 * 2 + index % 2);
         return new Band(kind, axis, from, until, label, Integer.toString(node), label + "," + since);

@@ -779,6 +779,7 @@ components:
     QuotaList: {description: Success, content: {application/json: {schema: {$ref: "#/components/schemas/QuotaList"}}}}
     RemainingCredentials: {description: Success, content: {application/json: {schema: {$ref: "#/components/schemas/RemainingCredentials"}}}}
     RevokedToken: {description: Success, content: {application/json: {schema: {$ref: "#/components/schemas/RevokedToken"}}}}
+    RunList: {description: Success, content: {application/json: {schema: {$ref: "#/components/schemas/RunList"}}}}
     Secret: {description: Success, content: {application/json: {schema: {$ref: "#/components/schemas/Secret"}}}}
     Security: {description: Success, content: {application/json: {schema: {$ref: "#/components/schemas/Security"}}}}
     Status: {description: Success, content: {application/json: {schema: {$ref: "#/components/schemas/Status"}}}}
@@ -1436,6 +1437,9 @@ components:
           - audit_log
           - local
           - replicated
+        repeats:
+          $ref: "#/components/schemas/Repeats"
+          description: "Set only with fold, if the event stands for several."
     EventList:
       type: object
       required:
@@ -1533,6 +1537,8 @@ components:
       - leaders
       - joined
       - left
+      - ready
+      - failed
       properties:
         interval:
           $ref: "#/components/schemas/Duration"
@@ -1553,6 +1559,16 @@ components:
           type: array
           items:
             type: integer
+        ready:
+          type: array
+          items:
+            type: integer
+          description: The number of ready nodes at each sample.
+        failed:
+          type: array
+          items:
+            type: integer
+          description: The number of failed nodes at each sample.
     Incident:
       type: object
       required:
@@ -2999,6 +3015,19 @@ components:
           items:
             $ref: "#/components/schemas/RemainingCredential"
           description: "What the user created, and the tokens of the teams and namespaces in which the user lost a role."
+    Repeats:
+      type: object
+      required:
+      - count
+      - since
+      properties:
+        count:
+          type: integer
+          description: "The number of events, including the latest."
+        since:
+          type: string
+          format: date-time
+          description: The time of the first.
     Revocation:
       type: object
       required:
@@ -3061,6 +3090,69 @@ components:
           - string
           - "null"
           description: Null for a role in the whole team.
+    Run:
+      type: object
+      description: The life of one epoch's cluster. *
+      required:
+      - epoch
+      - name
+      - start
+      - end
+      - nodes
+      - outcome
+      - summary
+      - node_id
+      - message
+      properties:
+        epoch:
+          type: integer
+          format: int64
+        name:
+          type:
+          - string
+          - "null"
+          description: Null if the nodes have named no run.
+        start:
+          type: string
+          format: date-time
+        end:
+          type:
+          - string
+          - "null"
+          format: date-time
+          description: "Null while the run lasts, and if no gateway has recorded its end."
+        nodes:
+          type: integer
+          description: The highest number of nodes that were ready at the same time.
+        outcome:
+          type: string
+          enum:
+          - running
+          - finished
+          - failed
+          - lost
+          description: "A run has failed if any node has, and is lost if its last members have vanished without a report."
+        summary:
+          type: string
+          description: "What went wrong first, or an empty string."
+        node_id:
+          type:
+          - integer
+          - "null"
+          description: The node that failed first.
+        message:
+          type: string
+          description: "That node's own text, or empty. Show it only as a quotation."
+    RunList:
+      type: object
+      required:
+      - runs
+      properties:
+        runs:
+          type: array
+          items:
+            $ref: "#/components/schemas/Run"
+          description: "The latest 50 runs, newest first."
     Secret:
       type: object
       required:
