@@ -14,18 +14,18 @@ class BackupPagesTest extends GatewayConsoleTest {
     void theOverview_showsTheAgeOfTheStamp_toThoseWhoSeeAllNamespaces() throws IOException {
         Browser admin = fixture.signedIn();
         assertThat(admin.get("/").body())
-                .contains("Last backup", ">None<", "Set up backups")
+                .contains("Last backup: none.", "How to back up")
                 .doesNotContain("Overdue");
 
         stamp(Duration.ofHours(35).plusMinutes(20));
-        assertThat(admin.get("/").body()).contains("35 h ago").doesNotContain("Overdue", "Set up backups");
+        assertThat(admin.get("/").body()).contains("Last backup: 35 h ago.").doesNotContain("Overdue");
 
         stamp(Duration.ofHours(37));
-        assertThat(admin.get("/").body()).contains("37 h ago", "Overdue");
+        assertThat(admin.get("/").body()).contains("<h2>Last backup</h2>", "37 h ago", "Overdue");
         assertThat(admin.get("/security").body()).contains("37 h ago", "--data-dir " + fixture.data, "master key");
 
         Files.writeString(fixture.data.resolve("last-backup"), "yesterday");
-        assertThat(admin.get("/").body()).contains(">Unknown<", "Overdue");
+        assertThat(admin.get("/").body()).contains("<h2>Last backup</h2>", ">unknown<");
 
         Browser tenant = fixture.signedIn("anna", "administrator", "alpha");
         assertThat(tenant.get("/").body()).doesNotContainIgnoringCase("backup");

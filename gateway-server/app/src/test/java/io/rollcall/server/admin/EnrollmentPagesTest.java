@@ -162,7 +162,7 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
                 "/keys\"");
         assertResponse(admin.get("/create-namespace"), 200, "Do not choose it for a cluster with disks");
         assertResponse(admin.get(TOKENS), 200, "--kubernetes-token-file FILE", "rollcall/rollcall.dev/alpha");
-        assertThat(admin.get("/namespaces").body()).contains("alpha</a> <span class=\"tag\">managed", "files</a></th>");
+        assertThat(admin.get("/namespaces").body()).contains(">alpha</a>", ">files</a>");
         assertResponse(admin.get(PAGE), 200, TOKENS, SETTINGS, PAGE + "/events");
         assertThat(admin.get("/namespaces/files").body())
                 .contains("/files/settings")

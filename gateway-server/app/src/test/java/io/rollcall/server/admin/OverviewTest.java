@@ -206,7 +206,7 @@ class OverviewTest extends GatewayConsoleTest {
         fixture.register("beta", 1, nodes(20, 1));
         fixture.gateway.sample(2);
         assertThat(browser.get("/").body())
-                .contains("data-testid=\"nodes\">50<", "ms</span>", "Last backup", "of 64 MiB");
+                .contains("data-testid=\"nodes\">50<", " ms.</span>", "Last backup", "of 64 MiB");
     }
 
     @Test

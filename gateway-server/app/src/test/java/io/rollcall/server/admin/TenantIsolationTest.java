@@ -294,7 +294,9 @@ class TenantIsolationTest extends GatewayConsoleTest {
     }
 
     @Test
-    void i1_theLatencyOfAllCalls_requiresAccessToAllNamespaces() {
+    void i1_theLatencyOfAllCalls_requiresAccessToAllNamespaces() throws Exception {
+        fixture.gateway.sample(2);
+
         assertThat(globalAdmin.get("/").body()).contains("Latency");
         assertThat(tenantAdmin.get("/").body()).doesNotContain("Latency");
     }
