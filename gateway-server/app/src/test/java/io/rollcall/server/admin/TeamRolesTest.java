@@ -127,7 +127,8 @@ class TeamRolesTest extends GatewayConsoleTest {
                 .containsSubsequence("1 degraded", "1 healthy")
                 .doesNotContain("shop", "1 empty");
         assertThat(setup.admin.get("/teams/ml").body())
-                .containsSubsequence("data-namespace=\"ml-b\"", "node 3 stopped sending heartbeats", "data-namespace=\"ml-a\"")
+                .containsSubsequence(
+                        "data-namespace=\"ml-b\"", "node 3 stopped sending heartbeats", "data-namespace=\"ml-a\"")
                 .contains("href=\"/teams/ml?order=name\"")
                 .doesNotContain("shop-db", "alpha");
         assertThat(anna.get("/teams/ml?order=name").body())
