@@ -24,7 +24,7 @@ def replaced_cause(has_local_rival: bool) -> str:
     if has_local_rival:
         return (
             "another client of this process has registered as this node. Clients with the same credentials or join"
-            " token are one node; close the older client first, or enroll each in its own directory"
+            " token are one node; close the earlier client first, or enroll each in its own directory"
         )
     return (
         "another process has registered as this node. Two processes may share one credentials directory; give each its"

@@ -11,7 +11,7 @@ public final class SessionEnds {
             + " credentials directory; give each its own, or only a join token";
 
     private static final String REPLACED_IN_PROCESS = "another client of this process has registered as this node."
-            + " Clients with the same credentials or join token are one node; close the older client first, or enroll"
+            + " Clients with the same credentials or join token are one node; close the earlier client first, or enroll"
             + " each in its own directory";
 
     /** The latest open session of each identity in this process. */

@@ -144,9 +144,9 @@ final class RunTracker {
             return new Run.Failure(id, Run.Cause.REPORTED, departure.failure());
         }
         // A joining node without the name of a run may only have been waiting for the next epoch.
-        boolean isStranger =
+        boolean isOnlyWaiting =
                 node.role().isJoining() && !isMember(node) && node.details().run() == null;
-        if (departure.kind() != Departure.Kind.SILENT || isStranger) {
+        if (departure.kind() != Departure.Kind.SILENT || isOnlyWaiting) {
             return null;
         } else if (end.reason() == SessionEnd.Reason.REPLACED) {
             return new Run.Failure(id, Run.Cause.RESTARTED, "");
