@@ -93,7 +93,7 @@ public record Timeline(
         }
         List<Step> steps = steps(history, charts.gatewayHistory().interval(), summary.cluster(), now);
         Instant recordedSince = steps.get(0).from();
-        Instant end = Iterables.getLast(steps).until();
+        Instant end = steps.get(steps.size() - 1).until();
         // A short run may fall between two samples.
         Optional<Instant> start = Streams.concat(
                         steps.stream().filter(step -> !step.isEmpty()).map(Step::from),
