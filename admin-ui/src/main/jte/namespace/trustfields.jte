@@ -18,7 +18,7 @@
     @endfor
 </select>
 @endif
-<span class="small" id="${name}-hint">${TrustForm.hint(key)}</span>
+<span class="small" id="${name}-hint">${form.hint(key)}</span>
 @if(form.isRemovable(key))
 <label class="confirm">
     <input type="checkbox" name="remove" value="${name}" checked="${form.removed().contains(name)}">

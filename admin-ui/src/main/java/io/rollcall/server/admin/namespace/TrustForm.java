@@ -67,7 +67,12 @@ public record TrustForm(Map<String, String> values, Set<String> storedFiles, Set
     }
 
     /** Describes a field. The table of keys describes a file by its path, which does not apply here. */
-    public static String hint(NamespaceKey<?> key) {
+    public String hint(NamespaceKey<?> key) {
+        String hint = description(key);
+        return storedFiles.contains(key.name()) ? hint.replace(" Required.", "") : hint;
+    }
+
+    private static String description(NamespaceKey<?> key) {
         return switch (key.name()) {
             case ExternalTrust.JWKS -> "The key set that verifies tokens, as JSON, or its HTTPS URL. Required.";
             case ExternalTrust.CLAIMS -> key.description() + " For example: {azp: orders-service}";

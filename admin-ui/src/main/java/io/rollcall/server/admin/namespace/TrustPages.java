@@ -8,6 +8,7 @@ import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.javalin.http.NotFoundResponse;
 import io.javalin.http.ServiceUnavailableResponse;
+import io.rollcall.server.admin.trust.TrustFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.AuditedActions;
 import io.rollcall.server.admin.web.EnrollmentLinks;
@@ -32,7 +33,7 @@ public record TrustPages(Pages pages, AuditedActions actions) {
     private static final String CREATE_PATH = "/create-namespace/external";
     private static final String CHANGE_PATH = "/namespaces/{name}/trust";
 
-    public record Creation(String name, TrustForm trust, NamespaceForm settings, String csrf) {}
+    public record Creation(String name, String trustDomain, TrustForm trust, NamespaceForm settings, String csrf) {}
 
     /** @param refusal the error message for a refused submission, or empty */
     public record Update(String name, TrustForm trust, String version, String refusal, String csrf) {
@@ -65,6 +66,7 @@ public record TrustPages(Pages pages, AuditedActions actions) {
     private void showCreation(Context ctx, String refusal) {
         Creation model = new Creation(
                 Parameters.formValue(ctx, "name"),
+                new TrustFacade(Viewer.of(ctx).facade()).trustDomain(),
                 TrustForm.of(ctx, null),
                 CreateNamespacePage.form(ctx, NamespaceKind.EXTERNAL, refusal),
                 PageUser.of(ctx).orElseThrow().csrf());

@@ -25,6 +25,11 @@ public final class TrustFacade {
         this.access = viewer.access();
     }
 
+    /** Returns the trust domain that the certificates of every namespace must name. */
+    public String trustDomain() {
+        return backend.tenants().enrollment().trustDomain();
+    }
+
     /** Returns what a namespace trusts, or empty if it is managed, or the user cannot see it. */
     public Optional<TrustReport> report(String namespace) {
         StoredTrust stored = backend.tenants()

@@ -5,6 +5,7 @@ import io.rollcall.admin.NodeTypes.Registration;
 import io.rollcall.cli.output.Formats;
 import io.rollcall.cli.output.Output;
 import io.rollcall.protocol.Adapters;
+import io.rollcall.text.Printable;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -75,8 +76,13 @@ public final class NodeTable {
         return new TreeMap<>(NodeText.metadata(node))
                 .entrySet().stream()
                         .filter(entry -> !Adapters.isInternalKey(entry.getKey(), NodeText.capabilities(node)))
-                        .map(entry -> entry.getKey() + "=" + entry.getValue())
+                        .map(entry -> quoted(entry.getKey()) + "=" + quoted(entry.getValue()))
                         .collect(Collectors.joining(","));
+    }
+
+    /** Quotes a text that would otherwise read as several entries. */
+    private static String quoted(String text) {
+        return text.contains(",") || text.contains("\"") ? Printable.quotation(text) : text;
     }
 
     private static @Nullable String run(Node node) {

@@ -37,6 +37,7 @@ class TrustPagesTest extends GatewayConsoleTest {
 
     @Test
     void aNamespace_isCreatedShownAndDeleted_withoutAMasterKey() throws IOException {
+        assertThat(admin.get(CREATE).body()).contains("spiffe://rollcall.dev/ns/NAME/node/1", "URL. Required.");
         fields.put("token-claims", "{azp: orders-service}");
         assertThat(post(admin, CREATE, fields)).startsWith("303");
         assertThat(post(admin, CREATE, fields)).startsWith("409").contains("shop already exists");
@@ -58,6 +59,7 @@ class TrustPagesTest extends GatewayConsoleTest {
     @Test
     void i3_oneChangedField_keepsTheRest_andAWeakerTrustNeedsForce() {
         post(admin, CREATE, fields);
+        assertThat(admin.get(TRUST).body()).contains("Leave this empty").doesNotContain("Required.");
 
         assertThat(post(admin, TRUST, Map.of("trust-bundle", "", "jwks", "", "crl", crl(6))))
                 .startsWith("303");

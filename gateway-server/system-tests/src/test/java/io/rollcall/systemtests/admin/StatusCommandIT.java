@@ -360,6 +360,7 @@ class StatusCommandIT {
     void metadata_isListedOnRequest_withoutRollcallsOwnKeys() {
         NodeCalls.join(cluster.node(1), 1, request -> request.putMetadata("step", "7")
                 .putMetadata("loss", "0.5")
+                .putMetadata("tags", "a,b=c")
                 .putMetadata("rollcall.check", "slow"));
 
         assertThat(cluster.asAdministrator("node list NAMESPACE").out()).doesNotContain("loss");
@@ -367,7 +368,9 @@ class StatusCommandIT {
                         cluster.asAdministrator("node list NAMESPACE --metadata"),
                         cluster.asOperator("node list --metadata")))
                 .map(Result::out)
-                .allSatisfy(out -> assertThat(out).contains(" loss=0.5,step=7").doesNotContain("rollcall.check"));
+                .allSatisfy(out -> assertThat(out)
+                        .contains(" loss=0.5,step=7,tags=\"a,b=c\"")
+                        .doesNotContain("rollcall.check"));
     }
 
     @Test

@@ -166,7 +166,8 @@ public final class RefusalAdvice {
             case CERTIFICATE_CHAIN_TOO_LONG ->
                 "send only the node's certificate and the intermediates that lead to its CA";
             case NAMESPACE_UNKNOWN ->
-                "compare the namespace in the certificate with the output of 'rollcall namespace list', and correct the certificate or add the namespace";
+                "compare the certificate's SPIFFE ID with the gateway's trust-domain and with the output of"
+                        + " 'rollcall namespace list', and correct the certificate or add the namespace";
             case NAMESPACE_DAMAGED -> "keep the node running, and follow the advice of the namespace's alarm";
             case CERTIFICATE_UNTRUSTED ->
                 "issue a certificate from a CA in the namespace's trust bundle;"

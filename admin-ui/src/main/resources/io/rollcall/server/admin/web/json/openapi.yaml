@@ -902,7 +902,7 @@ components:
           description: "Algorithm of the RSA keys that have no alg parameter. Only with an external CA."
           type: string
         issuer:
-          description: "Value of every token's iss claim. Required with token binding or token-claims. Only with an external CA."
+          description: "Value of every token's iss claim. Required unless token binding is off and token-claims is not set. Only with an external CA."
           type: string
         require-token-binding:
           description: "Whether tokens must be bound to the client certificate. Only with an external CA."

@@ -146,7 +146,8 @@ public final class NamespaceKey<T> {
             .ofTrust();
 
     static final NamespaceKey<String> ISSUER = trust(
-            ExternalTrust.ISSUER, "Value of every token's iss claim. Required with token binding or token-claims.");
+            ExternalTrust.ISSUER,
+            "Value of every token's iss claim. Required unless token binding is off and token-claims is not set.");
 
     static final NamespaceKey<Boolean> REQUIRE_TOKEN_BINDING = text(
                     ExternalTrust.BINDING,

@@ -153,6 +153,13 @@ public final class Leases implements RegistryListener {
                         .map(Lease::session);
     }
 
+    /** Returns the sessions that are suspected, or whose heartbeat streams have broken. Scans the namespace's leases. */
+    public Stream<Session> unreachable(NamespaceName namespace) {
+        return all(namespace).stream()
+                .filter(lease -> !lease.hasEnded() && (lease.isSuspected() || lease.isDisconnected()))
+                .map(Lease::session);
+    }
+
     /** Returns the suspected and failed nodes that have no successor, if this gateway owns the namespace. */
     public Stream<NodeId> absent(NamespaceName namespace) {
         NamespaceLeases owned = namespaces.get(namespace);

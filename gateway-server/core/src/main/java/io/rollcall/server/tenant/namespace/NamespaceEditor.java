@@ -427,8 +427,9 @@ public final class NamespaceEditor {
             // and token options. That ID changes whenever they do, so a force option that is accidentally left in the
             // file cannot force a later change.
             if (!regressions.isEmpty() && !previous.id().equals(trust.options().get(ExternalTrust.FORCE))) {
-                throw new IllegalArgumentException(String.join("; ", regressions) + ". If the change is intended, add '"
-                        + ExternalTrust.FORCE + ": " + previous.id() + "' to the namespace's definition");
+                throw new IllegalArgumentException(
+                        String.join("; ", regressions) + ". If the change is intended, repeat it with '"
+                                + ExternalTrust.FORCE + ": " + previous.id() + "' among the namespace's keys");
             }
         } else if (draft.next().source() == Source.API) {
             material.checkReplacement(

@@ -49,8 +49,11 @@ public record Run(
         }
     }
 
-    /** @param message the node's own text, or empty. Show it only as a quotation (H2) */
-    public record Failure(int node, Cause cause, String message) {}
+    /**
+     * @param message the node's own text, or empty. Show it only as a quotation (H2)
+     * @param time when the gateway learned that the run had failed
+     */
+    public record Failure(int node, Cause cause, String message, Instant time) {}
 
     public Outcome outcome() {
         if (isLost) {
@@ -90,13 +93,15 @@ public record Run(
     Run mergedWith(Run other) {
         Run older = other.revision < revision ? other : this;
         Run newer = other.revision < revision ? this : other;
+        boolean olderFailedFirst =
+                older.failure != null && (newer.failure == null || older.failure.time.isBefore(newer.failure.time));
         return new Run(
                 epoch,
                 newer.name,
                 Comparators.min(start, other.start),
                 newer.end,
                 Math.max(nodes, other.nodes),
-                older.failure == null ? newer.failure : older.failure,
+                olderFailedFirst ? older.failure : newer.failure,
                 newer.isLost,
                 newer.revision);
     }

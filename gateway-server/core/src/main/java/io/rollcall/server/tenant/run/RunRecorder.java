@@ -4,11 +4,13 @@ import com.google.common.collect.Iterables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.base.threads.SharedTimer;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.RegistryListener;
+import io.rollcall.server.registry.liveness.Leases;
 import io.rollcall.server.tenant.history.HistoryLogs;
 import io.rollcall.server.tenant.history.WriteQueue;
 import io.rollcall.server.tenant.namespace.record.ManagedNamespace.Ref;
@@ -19,6 +21,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +43,9 @@ public final class RunRecorder implements RegistryListener, AutoCloseable {
     /** The runs that have changed since their namespace's log was last stored. */
     private final Map<NamespaceName, RunLog> unsaved = new ConcurrentHashMap<>();
 
+    /** Null until {@link #start}, because the registry needs its listeners before it has leases. */
+    private volatile @Nullable Leases leases;
+
     public RunRecorder(BasePart base, HistoryLogs<RunLog> logs) {
         this.logs = logs;
         this.clock = base.clock();
@@ -48,7 +54,8 @@ public final class RunRecorder implements RegistryListener, AutoCloseable {
     }
 
     /** Starts storing the runs. */
-    public void start() {
+    public void start(Leases registryLeases) {
+        leases = registryLeases;
         thread.repeat(() -> write(writes::writeDue), WriteQueue.TICK);
     }
 
@@ -67,8 +74,13 @@ public final class RunRecorder implements RegistryListener, AutoCloseable {
     public void promoted(NamespaceName name, NamespaceState state, Ownership ownership) {
         logs.of(name).map(RunLog::namespace).ifPresent(namespace -> {
             Run latest = Iterables.getLast(of(name), null);
-            trackers.put(name, new RunTracker(state, latest, run -> record(name, namespace, run)));
+            trackers.put(
+                    name, new RunTracker(state, latest, () -> unreachable(name), run -> record(name, namespace, run)));
         });
+    }
+
+    private Stream<Session> unreachable(NamespaceName name) {
+        return Stream.ofNullable(leases).flatMap(all -> all.unreachable(name));
     }
 
     private void record(NamespaceName name, Ref namespace, Run run) {

@@ -2,6 +2,7 @@ package io.rollcall.server.tenant.run;
 
 import com.google.common.collect.Comparators;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.Departure;
@@ -12,18 +13,24 @@ import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.SessionEnd;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Derives a namespace's runs from its committed changes. A run begins with its epoch's grant, and ends when its last
  * member has gone, or with the epoch. It continues if a member returns in the same epoch. The work for one change does
- * not depend on the number of nodes, unless it changes the bootstrap. Performs no I/O and reads no clock. Thread-safe.
+ * not depend on the number of nodes, unless it changes the bootstrap or is a run's first failure. Performs no I/O and
+ * reads no clock. Thread-safe.
  */
 final class RunTracker {
+    private final Supplier<Stream<Session>> unreachable;
     private final Consumer<Run> onChange;
     private NamespaceState state;
 
@@ -38,6 +45,16 @@ final class RunTracker {
 
     private int mostReady;
     private Run.@Nullable Failure firstFailure;
+
+    /**
+     * The sessions that had lost their gateway when the first failure was reported. The peers of a killed node report
+     * their errors long before its lease expires, but it is still the first cause.
+     */
+    private final Set<Session> unreachableAtFailure = new HashSet<>();
+
+    /** When a member last ended its session in order or with a report. */
+    private Instant lastReport = Instant.MIN;
+
     private Ending lastEnding = new Ending(Instant.MIN, false);
 
     /** When a member's session ended, and whether the run is lost if that member was its last. */
@@ -45,10 +62,13 @@ final class RunTracker {
 
     /**
      * @param stored the latest run that is known already, or null
+     * @param unreachable returns the sessions that are suspected, or whose heartbeat streams have broken
      * @param onChange receives a run whenever it has changed
      */
-    RunTracker(NamespaceState state, @Nullable Run stored, Consumer<Run> onChange) {
+    RunTracker(
+            NamespaceState state, @Nullable Run stored, Supplier<Stream<Session>> unreachable, Consumer<Run> onChange) {
         this.state = state;
+        this.unreachable = unreachable;
         this.onChange = onChange;
         recount();
         if (stored != null) {
@@ -91,6 +111,8 @@ final class RunTracker {
             reported = null;
             mostReady = 0;
             firstFailure = null;
+            unreachableAtFailure.clear();
+            lastReport = Instant.MIN;
         }
         state = change.applyTo(state);
         recount();
@@ -108,7 +130,12 @@ final class RunTracker {
             count(before, -1);
         }
         state = change.applyTo(state);
-        state.live(id).ifPresent(node -> count(node, 1));
+        state.live(id).ifPresent(node -> {
+            count(node, 1);
+            if (node.status() == NodeStatus.ACTIVE) {
+                unreachableAtFailure.remove(node.session());
+            }
+        });
         if (wasRunning && members == 0) {
             report(now, lastEnding, state.revision());
         }
@@ -116,14 +143,33 @@ final class RunTracker {
     }
 
     private void noteEnd(Node node, SessionEnd end, Instant now) {
-        Run.Failure failure = failureOf(node, end);
+        Run.Failure failure = failureOf(node, end, now);
+        if (failure != null) {
+            noteFailure(node.session(), failure);
+        }
+        if (!isMember(node)) {
+            return;
+        }
+        if (!isUnreported(failure)) {
+            lastReport = now;
+        }
+        // A member's death is noticed up to a node timeout late, so it may not have outlived those that left meanwhile.
+        boolean hasVanished = isUnreported(firstFailure)
+                && lastReport.isBefore(now.minus(node.timing().nodeTimeout()));
+        Instant time = node.status() == NodeStatus.SUSPECTED && failure != null ? node.statusSince() : now;
+        lastEnding =
+                new Ending(Comparators.max(time, lastReport), hasVanished || end.reason() == SessionEnd.Reason.RESET);
+    }
+
+    private void noteFailure(Session session, Run.Failure failure) {
         if (firstFailure == null) {
             firstFailure = failure;
-        }
-        if (isMember(node)) {
-            boolean hasVanished = isUnreported(failure) && isUnreported(firstFailure);
-            Instant time = node.status() == NodeStatus.SUSPECTED && failure != null ? node.statusSince() : now;
-            lastEnding = new Ending(time, hasVanished || end.reason() == SessionEnd.Reason.RESET);
+            if (!isUnreported(failure)) {
+                unreachable.get().forEach(unreachableAtFailure::add);
+            }
+        } else if (isUnreported(failure) && unreachableAtFailure.contains(session)) {
+            firstFailure = new Run.Failure(failure.node(), failure.cause(), "", firstFailure.time());
+            unreachableAtFailure.clear();
         }
     }
 
@@ -131,7 +177,7 @@ final class RunTracker {
         return failure != null && failure.cause() != Run.Cause.REPORTED;
     }
 
-    private Run.@Nullable Failure failureOf(Node node, SessionEnd end) {
+    private Run.@Nullable Failure failureOf(Node node, SessionEnd end, Instant now) {
         Departure departure = end.departure();
         // The end of a session may only carry over the departure of an earlier one.
         if (departure == null
@@ -141,7 +187,7 @@ final class RunTracker {
         }
         int id = node.id().value();
         if (departure.kind() == Departure.Kind.FAILED) {
-            return new Run.Failure(id, Run.Cause.REPORTED, departure.failure());
+            return new Run.Failure(id, Run.Cause.REPORTED, departure.failure(), now);
         }
         // A joining node without the name of a run may only have been waiting for the next epoch.
         boolean isOnlyWaiting =
@@ -149,10 +195,10 @@ final class RunTracker {
         if (departure.kind() != Departure.Kind.SILENT || isOnlyWaiting) {
             return null;
         } else if (end.reason() == SessionEnd.Reason.REPLACED) {
-            return new Run.Failure(id, Run.Cause.RESTARTED, "");
+            return new Run.Failure(id, Run.Cause.RESTARTED, "", now);
         }
         boolean wasKilled = end.expiredMember() != null && end.expiredMember().hasExited();
-        return new Run.Failure(id, wasKilled ? Run.Cause.KILLED : Run.Cause.SILENT, "");
+        return new Run.Failure(id, wasKilled ? Run.Cause.KILLED : Run.Cause.SILENT, "", now);
     }
 
     private void recount() {

@@ -6,6 +6,7 @@ import com.google.common.base.Splitter;
 import com.google.common.base.Strings;
 import com.google.common.collect.Iterables;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NodeDetails;
@@ -20,6 +21,7 @@ import io.rollcall.server.registry.SynchronousNamespace;
 import io.rollcall.server.tenant.namespace.record.ManagedNamespace.Ref;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -31,6 +33,7 @@ class RunTrackerTest {
     private static final Instant START = Instant.parse("2026-11-01T12:00:00Z");
 
     private final SynchronousNamespace nodes = new SynchronousNamespace();
+    private final List<Session> brokenStreams = new ArrayList<>();
     private RunLog log = new RunLog(new Ref("lab", "id"), List.of());
     private RunTracker tracker = newTracker();
     private Instant now = START;
@@ -52,6 +55,12 @@ class RunTrackerTest {
             exit 1, exit 2, exit 3                 | FINISHED |
             crash 3, exit 1, exit 2                | FAILED   | node 3 reported a failure
             reset 1                                | LOST     | a reset or a recovery ended its epoch
+            cut 2, fail 3, fail 1, expire 2        | FAILED   | node 2 stopped sending heartbeats
+            cut 2, crash 3, stop 1, join 2, stop 2 | FAILED   | node 2 crashed and restarted
+            fail 3, cut 2, expire 2, stop 1        | FAILED   | node 3 reported a failure
+            cut 2, fail 3, fail 2, stop 1          | FAILED   | node 3 reported a failure
+            cut 2, stop 1, stop 3, expire 2        | FAILED   | node 2 stopped sending heartbeats
+            stop 1, wait 1, expire 2, expire 3     | LOST     | node 2 stopped sending heartbeats
             """)
     void aRun_hasTheOutcomeOfItsEndings_andItsFirstCause(String steps, Run.Outcome outcome, String summary) {
         perform("join 1, join 2, join 3, " + steps);
@@ -106,7 +115,11 @@ class RunTrackerTest {
     }
 
     private RunTracker newTracker() {
-        return new RunTracker(nodes.state(), Iterables.getLast(log.runs(), null), run -> log = log.with(List.of(run)));
+        return new RunTracker(
+                nodes.state(),
+                Iterables.getLast(log.runs(), null),
+                brokenStreams::stream,
+                run -> log = log.with(List.of(run)));
     }
 
     private void perform(String steps) {
@@ -123,6 +136,9 @@ class RunTrackerTest {
                 case "fail" -> nodes.decide(new RemoveNode(id, session, RemoveNode.Kind.FAILURE, "boom", now));
                 case "exit" -> nodes.decide(new ReportExit(id, session, "", now));
                 case "crash" -> nodes.decide(new ReportExit(id, session, "boom", now));
+                case "cut" ->
+                    brokenStreams.add(nodes.state().live(id).orElseThrow().session());
+                case "wait" -> now = now.plus(nodes.timing.nodeTimeout());
                 case "expire" -> nodes.expire(id.value());
                 default ->
                     nodes.decide(
