@@ -11,7 +11,6 @@ import io.rollcall.server.registry.health.Health;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -83,15 +82,22 @@ class SuccessorsTest extends HealthHistory {
                 .hasSize(isLoop ? 1 : 0);
     }
 
-    @Test
-    void theAdvice_doesNotAskToStartAnEphemeralNodeAgain() {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            memory 2, throw 2                                                   | a failure               | run its program again
+            run 1, memory 1, throw 1, run 2, join 4, request 4, join 4, ready 4 | a failure in run seed-1 | repeat the run seed-1
+            """)
+    void theAdvice_saysWhatClearsTheFailureOfAnEphemeralNode(String history, String summary, String remedy) {
         machine = new Machine(true, true, Optional.empty());
-        ClusterHealth cluster = play("memory 2, throw 2");
+        ClusterHealth cluster = play(history);
 
         List<Issue> issues = new ClusterIssues(
                         new NamespaceName("alpha"), cluster, alpha.policy, node -> alpha.now, alpha.now)
                 .find(Set.of());
 
-        assertThat(issues).singleElement().extracting(Issue::remedy).asString().contains("run its program again");
+        assertThat(issues).singleElement().satisfies(issue -> {
+            assertThat(issue.summary()).endsWith(summary);
+            assertThat(issue.remedy()).contains(remedy);
+        });
     }
 }

@@ -51,6 +51,8 @@ class OpenApiIT {
             Map.entry("/teams/{team}", "PATCH /teams/{team}"),
             Map.entry("/teams/{team}/delete", "DELETE /teams/{team}"),
             Map.entry("/create-namespace", "POST /namespaces"),
+            Map.entry("/create-namespace/external", "POST /namespaces"),
+            Map.entry("/namespaces/{name}/trust", "PUT /namespaces/{name}"),
             Map.entry("/namespaces/{name}/delete", "DELETE /namespaces/{name}"),
             Map.entry("/accounts/{user}/remove", "DELETE /accounts/{user}"));
 

@@ -14,6 +14,9 @@ import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.NodeCalls;
+import io.rollcall.v1.GatewayServiceGrpc;
+import io.rollcall.v1.HeartbeatRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,6 +83,38 @@ class RunHistoryIT {
                 owner.shutDown();
                 assertRuns(other);
             }
+        }
+    }
+
+    @Test
+    @Tag("e2e")
+    void aKilledNode_isTheFirstCause_althoughItsPeerReportsBeforeItsDeathIsKnown() throws Exception {
+        try (InProcessGateway gateway =
+                        OperatedCluster.configure(GatewayBuilder.in(dir)).start();
+                OperatedCluster cluster = new OperatedCluster(gateway, dir)) {
+            for (int id = 1; id <= 2; id++) {
+                NodeCalls.join(cluster.node(id), id, request -> request);
+                NodeCalls.reportReady(cluster.node(id), id, 1);
+            }
+            var heartbeats = GatewayServiceGrpc.newBlockingV2Stub(
+                            cluster.node(2).channel())
+                    .withDeadlineAfter(WAIT)
+                    .keepAlive();
+            heartbeats.write(HeartbeatRequest.newBuilder()
+                    .setNodeId(2)
+                    .setIncarnation(102)
+                    .build());
+            heartbeats.read();
+            heartbeats.cancel("killed", null);
+            cluster.awaitNodes("suspected", 1);
+
+            NodeCalls.leave(cluster.node(1), 1, request -> request.setFailure("ConnectionError"));
+            NodeCalls.registerAsJoining(cluster.node(2), 2, 7);
+
+            ConsoleHttp console = new ConsoleHttp(gateway);
+            console.signIn("admin", gateway.consolePassword());
+            assertThat(console.page("/api/v1/namespaces/" + cluster.name + "/runs"))
+                    .contains("\"failed\"", "node 2 crashed and restarted");
         }
     }
 

@@ -33,7 +33,8 @@ class ScreenshotsIT extends ChromiumIT {
         Page page = open(ColorScheme.LIGHT, WIDTH, "/");
         assertThat(page.getByTestId("attention")).containsText("Machine " + SampleFleet.DEAD_MACHINE);
         assertThat(page.locator("#fleet li")).hasCount(3);
-        save(page, "console", 622);
+        assertThat(page.getByTestId("incident-count")).containsText("2 ongoing");
+        save(page, "console", 645);
 
         page.click("a:text-is('View the machine')");
         assertThat(page.locator("main")).containsText("infra-queue");

@@ -12,6 +12,7 @@ import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayExtension;
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -157,8 +158,13 @@ class ShadedClientIT {
                     .map(match -> PREFIX + match.group().replace('.', '/'))
                     .toList();
 
+            String descriptor = "META-INF/versions/9/module-info.class";
+            assertThat(ModuleDescriptor.read(jar.getInputStream(jar.getEntry(descriptor)))
+                            .name())
+                    .isEqualTo("io.rollcall.client");
             assertThat(files)
                     .contains("META-INF/LICENSE.txt", "META-INF/NOTICE.txt", "META-INF/license/LICENSE.boringssl.txt")
+                    .filteredOn(name -> !name.equals(descriptor))
                     .filteredOn(name -> name.matches(".*\\.class|META-INF/(services|native)/.*"))
                     .allMatch(name -> name.matches("(META-INF/(services|native)/(lib)?)?io.rollcall.*"));
             assertThat(files)

@@ -520,13 +520,6 @@ paths:
           description: >-
             One kind, or all. The value activity selects the kinds that the console lists by default, which are change,
             action, enrollment, configuration and gateway.
-        - name: view
-          in: query
-          schema: {type: string, enum: [records, outcomes, history], default: records}
-          description: >-
-            With outcomes, each action is one event, and the kind refusal includes refused sign-ins, tokens and actions.
-            The value history also omits the events of deleted namespaces.
-        - {name: fold, in: query, schema: {type: boolean}, description: "Whether an event stands for its earlier repeats too, as in the console."}
         - {name: node, in: query, schema: {type: integer}, description: A node that the event concerns.}
         - {name: reason, in: query, schema: {type: string}}
         - {name: text, in: query, schema: {type: string}, description: Text to search for.}
@@ -543,6 +536,13 @@ paths:
           schema: {type: string}
           description: The id of the last event of the previous response.
         - {name: size, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 10000}}
+        - name: view
+          in: query
+          schema: {type: string, enum: [records, outcomes, history], default: records}
+          description: >-
+            With outcomes, each action is one event, and the kind refusal includes refused sign-ins, tokens and actions.
+            The value history also omits the events of deleted namespaces.
+        - {name: fold, in: query, schema: {type: boolean}, description: "Whether an event stands for its earlier repeats too, as in the console."}
       responses:
         "200": {$ref: "#/components/responses/EventList"}
         default: {$ref: "#/components/responses/Error"}

@@ -146,10 +146,12 @@ public record ClusterIssues(
     private Issue of(Reason reason, List<NodeHealth> nodes) {
         List<Integer> ids = nodes.stream().map(NodeHealth::id).toList();
         String subject = Issue.naming(ids);
+        NodeAdvice advice = adviceFor(ids);
+        String inRun = advice.run().map(" in run "::concat).orElse("");
         String summary =
                 switch (reason) {
-                    case REPORTED_FAILURE -> subject + " reported a failure";
-                    case NO_HEARTBEATS -> subject + " stopped sending heartbeats";
+                    case REPORTED_FAILURE -> subject + " reported a failure" + inRun;
+                    case NO_HEARTBEATS -> subject + " stopped sending heartbeats" + inRun;
                     case CLUSTER_RESET -> "a reset has stopped " + subject;
                     case STOPPED -> subject + " went offline";
                     case CANNOT_START -> subject + " cannot start the server";
@@ -160,7 +162,6 @@ public record ClusterIssues(
                                 + (ids.size() == 1 ? " is" : " are")
                                 + (reason == Reason.REJOINING ? " rejoining" : " still joining");
                 };
-        NodeAdvice advice = adviceFor(ids);
         // One crash often makes the other nodes fail too, so the first failure is the most likely to name the cause.
         List<NodeHealth> cited = reason == Reason.REPORTED_FAILURE
                 ? nodes.stream().sorted(Comparator.comparing(NodeHealth::since)).toList()
@@ -193,7 +194,18 @@ public record ClusterIssues(
     }
 
     private NodeAdvice adviceFor(List<Integer> ids) {
-        return new NodeAdvice(namespace, cluster.kind(), ids, cluster.machine(ids.get(0)));
+        return new NodeAdvice(namespace, cluster.kind(), ids, cluster.machine(ids.get(0)), commonRun(ids));
+    }
+
+    /** Returns the named run to which all of the nodes belong. It may have ended before the current one began. */
+    private Optional<String> commonRun(List<Integer> ids) {
+        List<Optional<String>> runs = ids.stream()
+                .map(id -> cluster.state().node(NodeId.of(id)).map(node -> node.details()
+                        .run()))
+                .distinct()
+                .limit(2)
+                .toList();
+        return runs.size() == 1 ? runs.get(0) : Optional.empty();
     }
 
     /**

@@ -5,6 +5,7 @@ import io.rollcall.server.registry.ClusterKind;
 import io.rollcall.server.registry.Machine;
 import io.rollcall.server.registry.health.NodeHealth.Reason;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Produces the advice for nodes that are not ready. The advice depends on the kind of the cluster, and on where the
@@ -13,8 +14,10 @@ import java.util.List;
  *
  * @param nodes the IDs of the affected nodes. If there are several, the commands have placeholders, because the gateway
  *     cannot tell which of them is gone and which is still running
+ * @param run the named run of all affected nodes. Only a node of the same run takes an ephemeral node's place (H4)
  */
-record NodeAdvice(NamespaceName namespace, ClusterKind kind, List<Integer> nodes, Machine machine) {
+record NodeAdvice(
+        NamespaceName namespace, ClusterKind kind, List<Integer> nodes, Machine machine, Optional<String> run) {
     /**
      * Returns the operator's next step, which must never destroy data. For example, a member without heartbeats may
      * only have lost its connection to the gateway, and restarting such members would destroy an in-memory cluster. The
@@ -73,7 +76,8 @@ record NodeAdvice(NamespaceName namespace, ClusterKind kind, List<Integer> nodes
     }
 
     private String restart() {
-        return machine.isEphemeral() ? "run its program again, which starts a new node in its place" : "start it again";
+        String program = run.map("repeat the run "::concat).orElse("run its program again");
+        return machine.isEphemeral() ? program + ", which starts a new node in its place" : "start it again";
     }
 
     private String readLog() {
