@@ -910,7 +910,7 @@ components:
         token-claims:
           description: "A map of top-level string claims that every token must match exactly. The token of a node or a reader then need not have the caller's ID in sub. Only with an external CA."
           type: object
-          additionalProperties: {type: string}
+          minProperties: 1
         audience:
           description: "Value that every token's aud claim must contain, instead of the gateway's audience. Only with an external CA."
           type: string

@@ -80,7 +80,8 @@ class SettingsReferenceTest {
                     + (otherSetters(key).isEmpty() ? "" : " Also set by: " + otherSetters(key) + ".");
             text.append(key).append(":\n  description: \"").append(description).append("\"\n");
             if (key.equals(NamespaceKey.TOKEN_CLAIMS)) {
-                text.append("  type: object\n  additionalProperties: {type: string}\n");
+                // With additionalProperties, OpenAPI Generator 7.27's Java client sends an empty map in every document.
+                text.append("  type: object\n  minProperties: 1\n");
                 continue;
             }
             if (key.parts().isEmpty()) {
