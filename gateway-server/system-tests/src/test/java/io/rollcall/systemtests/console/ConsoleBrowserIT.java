@@ -62,7 +62,7 @@ class ConsoleBrowserIT {
             NodeRange.of("one", 1, 1),
             NodeRange.of("some", 1, 1));
     private static final String HOSTILE =
-            "\"><img src=x onerror=\"window.owned=1\"><script>window.owned=1</script>" + "w".repeat(300);
+            "\"><img src=x onerror=\"owned=1\"><script>window.owned=1</script>" + "w".repeat(300);
 
     @TempDir
     private static Path dir;
@@ -166,7 +166,7 @@ class ConsoleBrowserIT {
         assertThat(row(page, 4)).isVisible();
         page.locator("#page-next").click();
         assertThat(row(page, 404)).isVisible();
-        assertThat(page).hasURL(Pattern.compile("\\?text=zone%3Dnorth&page=2$"));
+        assertThat(page).hasURL(Pattern.compile("\\?text=zone%3Dnorth&page=2&column=rack&column=zone$"));
 
         Download csv = page.waitForDownload(
                 () -> page.locator("a[download][href*='.csv']").click());
