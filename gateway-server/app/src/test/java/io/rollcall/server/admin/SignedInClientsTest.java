@@ -88,7 +88,7 @@ class SignedInClientsTest extends GatewayConsoleTest {
         String largest = "/namespaces/alpha?size=1000";
         String page = ann.get(largest).body();
         assertThat(page.length()).isLessThan(1_500_000);
-        assertThat(page).contains("x…</span>", ">12 more</span>");
+        assertThat(page).contains("x…</td>", ">11 more</span>");
         assertThat(ann.get("/events?size=1001").statusCode()).isEqualTo(400);
 
         assertThat(served(stalled.get(largest, cookie(ann), 30))).isBetween(6, 12);
