@@ -25,26 +25,26 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
 
-    <grpc.version>1.85.1</grpc.version>
-    <!-- gRPC is tested with these two versions, and uses their internals. -->
-    <netty.version>4.2.17.Final</netty.version>
-    <tcnative.version>2.0.81.Final</tcnative.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <junit.version>5.14.4</junit.version>
-    <jackson.version>2.23.0</jackson.version>
-    <jetty.version>12.1.15</jetty.version>
+    <grpc.version>1.86.0</grpc.version>
+    <!-- gRPC uses the internals of these two. Netty's parent POM names the version of tcnative that it needs. -->
+    <netty.version>4.2.22.Final</netty.version>
+    <tcnative.version>2.0.86.Final</tcnative.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <junit.version>6.1.3</junit.version>
+    <jackson.version>2.23.1</jackson.version>
+    <jetty.version>12.1.16</jetty.version>
     <javalin.version>7.3.0</javalin.version>
     <jte.version>3.2.5</jte.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
     <ratis.version>3.3.0</ratis.version>
-    <playwright.version>1.62.0</playwright.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.13.8</nullaway.version>
+    <playwright.version>1.66.1</playwright.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
 
     <!-- scripts/lint compiles into another directory. -->
     <build.subdirectory>target</build.subdirectory>
@@ -167,7 +167,7 @@
       <dependency>
         <groupId>org.yaml</groupId>
         <artifactId>snakeyaml</artifactId>
-        <version>2.5</version>
+        <version>2.7</version>
       </dependency>
       <dependency>
         <groupId>io.rollcall</groupId>
@@ -266,10 +266,9 @@
         <version>1.0.1</version>
       </dependency>
       <dependency>
-        <!-- Pin Gson to the version that grpc-core depends on. -->
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
-        <version>2.14.0</version>
+        <version>2.15.0</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
@@ -289,7 +288,7 @@
       <dependency>
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
-        <version>1.6.8</version>
+        <version>1.6.10</version>
       </dependency>
       <dependency>
         <!-- Version 9 needs Jackson 3, which would be a second copy of Jackson in the distribution. -->
@@ -300,12 +299,12 @@
       <dependency>
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
-        <version>10.10</version>
+        <version>10.11.2</version>
       </dependency>
       <dependency>
         <groupId>com.nimbusds</groupId>
         <artifactId>oauth2-oidc-sdk</artifactId>
-        <version>11.39</version>
+        <version>11.39.1</version>
       </dependency>
       <!-- Each of these jars would add those of all other platforms, including Windows, which the programs omit. -->
       <dependency>
@@ -363,7 +362,7 @@
       <dependency>
         <groupId>org.conscrypt</groupId>
         <artifactId>conscrypt-openjdk-uber</artifactId>
-        <version>2.9.0</version>
+        <version>2.10.0</version>
       </dependency>
       <dependency>
         <!-- gRPC would select the flavor for Android. -->
@@ -394,7 +393,7 @@
       <dependency>
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-registry-prometheus</artifactId>
-        <version>1.18.0</version>
+        <version>1.18.1</version>
         <exclusions>
           <!-- This library adds the protobuf format. The gateway serves only text. -->
           <exclusion>
@@ -411,7 +410,7 @@
       <dependency>
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-core</artifactId>
-        <version>1.18.0</version>
+        <version>1.18.1</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>
@@ -421,12 +420,12 @@
       <dependency>
         <groupId>com.bucket4j</groupId>
         <artifactId>bucket4j_jdk17-core</artifactId>
-        <version>8.21.0</version>
+        <version>8.24.0</version>
       </dependency>
       <dependency>
         <groupId>org.xerial</groupId>
         <artifactId>sqlite-jdbc</artifactId>
-        <version>3.54.1.0</version>
+        <version>3.55.0.0</version>
       </dependency>
       <dependency>
         <groupId>com.ethlo.time</groupId>
@@ -473,7 +472,7 @@
       <dependency>
         <groupId>org.webjars.npm</groupId>
         <artifactId>htmx.org</artifactId>
-        <version>2.0.10</version>
+        <version>2.0.11</version>
       </dependency>
 
       <dependency>
@@ -494,7 +493,7 @@
       <dependency>
         <groupId>org.jgroups</groupId>
         <artifactId>jgroups</artifactId>
-        <version>5.5.7.Final</version>
+        <version>5.5.9.Final</version>
       </dependency>
       <dependency>
         <groupId>com.hazelcast</groupId>
@@ -504,7 +503,7 @@
       <dependency>
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-cluster_2.13</artifactId>
-        <version>1.7.0</version>
+        <version>1.7.1</version>
       </dependency>
 
       <!-- The console needs Kotlin and ASM at run time, and so does the test library Lincheck. Pin the versions,
@@ -512,27 +511,27 @@
       <dependency>
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-stdlib</artifactId>
-        <version>2.4.21</version>
+        <version>2.5.0</version>
       </dependency>
       <dependency>
         <groupId>org.jetbrains</groupId>
         <artifactId>annotations</artifactId>
-        <version>23.0.0</version>
+        <version>26.1.0</version>
       </dependency>
       <dependency>
         <groupId>org.ow2.asm</groupId>
         <artifactId>asm</artifactId>
-        <version>9.10.1</version>
+        <version>9.11.1</version>
       </dependency>
       <dependency>
         <groupId>org.ow2.asm</groupId>
         <artifactId>asm-commons</artifactId>
-        <version>9.10.1</version>
+        <version>9.11.1</version>
       </dependency>
       <dependency>
         <groupId>org.ow2.asm</groupId>
         <artifactId>asm-tree</artifactId>
-        <version>9.10.1</version>
+        <version>9.11.1</version>
       </dependency>
 
       <dependency>
@@ -543,12 +542,12 @@
       <dependency>
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
-        <version>4.3.0</version>
+        <version>4.4.1</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit-junit5</artifactId>
-        <version>1.5.0</version>
+        <artifactId>archunit-junit6</artifactId>
+        <version>1.5.1</version>
       </dependency>
       <dependency>
         <groupId>com.microsoft.playwright</groupId>
@@ -595,7 +594,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
@@ -623,14 +622,14 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.0</version>
+          <version>3.7.0</version>
           <dependencies>
             <dependency>
               <!-- This makes the build download the provider. The concurrent phases of scripts/test would otherwise
-                   download it together, and Maven 3.8 does not lock its local repository. -->
+                   download it together. -->
               <groupId>org.apache.maven.surefire</groupId>
               <artifactId>surefire-junit-platform</artifactId>
-              <version>3.6.0</version>
+              <version>3.7.0</version>
             </dependency>
           </dependencies>
           <configuration>
@@ -670,7 +669,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifest>
@@ -681,7 +680,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
           <executions>
             <execution>
               <!-- Executable modules declare this plugin to copy their runtime libraries into target/lib. -->
@@ -761,7 +760,7 @@
                libraries that have descriptors, such as SLF4J. -->
           <groupId>org.moditect</groupId>
           <artifactId>moditect-maven-plugin</artifactId>
-          <version>1.2.2.Final</version>
+          <version>1.3.0.Final</version>
           <configuration>
             <overwriteExistingFiles>true</overwriteExistingFiles>
             <jvmVersion>9</jvmVersion>
@@ -769,20 +768,20 @@
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
         </plugin>
         <plugin>
           <groupId>gg.jte</groupId>
@@ -835,7 +834,7 @@
         </dependency>
         <dependency>
           <groupId>com.tngtech.archunit</groupId>
-          <artifactId>archunit-junit5</artifactId>
+          <artifactId>archunit-junit6</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>
@@ -876,7 +875,7 @@
           </plugin>
           <plugin>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <version>3.6.2</version>
+            <version>3.8.0</version>
             <executions>
               <execution>
                 <id>one-way-to-build</id>
@@ -886,10 +885,10 @@
                 <configuration>
                   <rules>
                     <requireJavaVersion>
-                      <version>[17,)</version>
+                      <version>[25,)</version>
                     </requireJavaVersion>
                     <requireMavenVersion>
-                      <version>[3.8.7,)</version>
+                      <version>[3.10,)</version>
                     </requireMavenVersion>
                     <requirePluginVersions/>
                     <bannedDependencies>
@@ -915,7 +914,7 @@
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
+            <version>3.12.0</version>
             <configuration>
               <java>
                 <includes>
@@ -923,7 +922,7 @@
                 </includes>
                 <!-- This step also sorts the imports and removes unused ones. -->
                 <palantirJavaFormat>
-                  <version>2.81.0</version>
+                  <version>2.103.0</version>
                 </palantirJavaFormat>
               </java>
             </configuration>
@@ -988,7 +987,7 @@
         <plugins>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
+            <version>3.5.0</version>
             <configuration>
               <skipSource>${unpublished}</skipSource>
             </configuration>
@@ -1003,7 +1002,7 @@
           </plugin>
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.11.3</version>
+            <version>3.12.0</version>
             <configuration>
               <skip>${unpublished}</skip>
               <doclint>all,-missing</doclint>
@@ -1051,7 +1050,7 @@
           <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>
-            <version>0.8.15</version>
+            <version>0.8.16</version>
             <configuration>
               <propertyName>coverage.agent</propertyName>
             </configuration>

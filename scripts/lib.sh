@@ -23,7 +23,7 @@ TOOLS=$ROOT/target/tools
 # JVM options for short-lived programs. The first two speed up startup. The last two suppress the warnings that JDK 24
 # and later print about Netty and protobuf.
 SHORT_JVM=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED
-  -Dsun.misc.unsafe.memory.access=allow)
+  --sun-misc-unsafe-memory-access=allow)
 
 say() { printf '%s\n' "==> $*"; }
 
@@ -153,7 +153,7 @@ jdk_release() {
   [[ -e ${program%/*}/../release ]] && echo "${program%/*}/../release"
 }
 
-# is_jdk BIN: succeeds if BIN is the bin directory of a complete 64-bit JDK, version 17 or later. Neither protoc, which
+# is_jdk BIN: succeeds if BIN is the bin directory of a complete 64-bit JDK, version 25 or later. Neither protoc, which
 # the build runs, nor the gateway's TLS library is available for 32-bit ARM.
 is_jdk() {
   local release version pattern='(JAVA_VERSION="|javac )([0-9]+)'
@@ -164,10 +164,10 @@ is_jdk() {
   else
     version=$("$1/javac" -version 2>&1) || return 1
   fi
-  [[ ! $version =~ OS_ARCH=\"(arm|aarch32|x86|i.86)\" && $version =~ $pattern ]] && ((BASH_REMATCH[2] >= 17))
+  [[ ! $version =~ OS_ARCH=\"(arm|aarch32|x86|i.86)\" && $version =~ $pattern ]] && ((BASH_REMATCH[2] >= 25))
 }
 
-# Finds a JDK 17 or later, and sets PATH and JAVA_HOME so that the scripts and Maven use that JDK. Fails if none exists.
+# Finds a JDK 25 or later, and sets PATH and JAVA_HOME so that the scripts and Maven use that JDK. Fails if none exists.
 find_jdk() {
   local javac home
   if [[ -n ${JAVA_HOME:-} ]] && is_jdk "$JAVA_HOME/bin"; then
@@ -188,17 +188,12 @@ find_jdk() {
 }
 
 need_jdk() {
-  local version
   find_jdk && return
   if may_install; then
     update_package_lists
-    for version in 17 21 25; do
-      apt-cache show "openjdk-$version-jdk-headless" >/dev/null 2>&1 || continue
-      apt_install "openjdk-$version-jdk-headless"
-      break
-    done
+    ! apt-cache show openjdk-25-jdk-headless >/dev/null 2>&1 || apt_install openjdk-25-jdk-headless
   fi
-  find_jdk || die "Rollcall needs a 64-bit JDK 17 or later. Install one, or set JAVA_HOME."
+  find_jdk || die "Rollcall needs a 64-bit JDK 25 or later. Install one, or set JAVA_HOME."
 }
 
 need_maven() {
@@ -206,9 +201,7 @@ need_maven() {
   # Set jansi.noreset so that Maven does not print an ANSI reset code on exit. By default, Maven prints the code even
   # when the output goes to a file.
   export MAVEN_OPTS="${MAVEN_OPTS:-} -Djansi.noreset=true"
-  command -v mvn >/dev/null && return
-  may_install || die "Rollcall needs Maven 3.8.7 or later. Install Maven, and run this script again."
-  apt_install maven
+  command -v mvn >/dev/null || die "Rollcall needs Maven 3.10 or later. Install Maven, and run this script again."
 }
 
 # --- Building

@@ -29,6 +29,13 @@ jobs:
           persist-credentials: false
       - name: Trust the checkout, which belongs to another user
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - name: Build
         run: scripts/package --version "${GITHUB_REF_NAME#v}" ${BASE_IMAGE:+--base-image "$BASE_IMAGE"}
       - name: Put the files into one directory, because a release has no subdirectories

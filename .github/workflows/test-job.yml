@@ -15,9 +15,6 @@ on:
         description: The command that receives the arguments, if it is not scripts/test itself.
         type: string
         default: scripts/test
-      jdk:
-        type: number
-        default: 17
       runner:
         type: string
         default: ubuntu-latest
@@ -27,7 +24,6 @@ permissions:
 
 jobs:
   test:
-    name: JDK ${{ inputs.jdk }}
     runs-on: ${{ inputs.runner }}
     timeout-minutes: 45
     # The tests use Debian's Chromium, etcd and Python packages. Some of them mount small disks and create network
@@ -47,13 +43,16 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ inputs.jdk }}
+          java-version: 25
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - name: Install Node.js for ESLint, which does not support Debian's version
         if: contains(inputs.arguments, '--part lint')
         uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - name: Install micromamba, with which the linters and the programs of the long tests are installed
         if: contains(inputs.arguments, '--part lint') || contains(inputs.arguments, '--no-build')
         uses: mamba-org/setup-micromamba@v3
@@ -84,5 +83,5 @@ jobs:
         if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: test-logs-${{ inputs.name }}-${{ inputs.jdk }}
+          name: test-logs-${{ inputs.name }}
           path: target/test-logs

@@ -21,13 +21,10 @@ jobs:
           - { name: lint, arguments: --part lint }
           - { name: e2e, arguments: --part e2e }
           - { name: upgrade, arguments: --part upgrade }
-        # These are the oldest supported JDK and the newest one with long-term support.
-        jdk: [17, 25]
     uses: ./.github/workflows/test-job.yml
     with:
       name: ${{ matrix.tests.name }}
       arguments: ${{ matrix.tests.arguments }}
-      jdk: ${{ matrix.jdk }}
 
   # The long test ArmIT emulates ARM. This job runs the default tests on a real ARM processor.
   arm:

@@ -103,7 +103,7 @@
         <configuration>
           <jdepsExtraArgs>
             <arg>--ignore-missing-deps</arg>
-            <arg>--multi-release=17</arg>
+            <arg>--multi-release=25</arg>
           </jdepsExtraArgs>
           <module>
             <moduleInfo>

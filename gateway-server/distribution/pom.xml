@@ -117,7 +117,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-assembly-plugin</artifactId>
-        <version>3.7.1</version>
+        <version>3.8.0</version>
         <configuration>
           <finalName>rollcall-${project.version}</finalName>
           <appendAssemblyId>false</appendAssemblyId>
@@ -199,7 +199,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
-            <version>3.5.1</version>
+            <version>3.8.1</version>
             <executions>
               <execution>
                 <id>command-documentation</id>
@@ -226,7 +226,7 @@
           <plugin>
             <groupId>org.asciidoctor</groupId>
             <artifactId>asciidoctor-maven-plugin</artifactId>
-            <version>2.2.6</version>
+            <version>3.3.0</version>
             <executions>
               <execution>
                 <id>man-pages</id>
@@ -278,7 +278,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>license-maven-plugin</artifactId>
-            <version>2.5.0</version>
+            <version>2.11.1</version>
             <executions>
               <execution>
                 <id>third-party-list</id>
@@ -315,7 +315,7 @@
                     <artifactItem>
                       <groupId>org.cyclonedx</groupId>
                       <artifactId>cyclonedx-core-java</artifactId>
-                      <version>9.0.5</version>
+                      <version>13.5.0</version>
                     </artifactItem>
                   </artifactItems>
                   <includes>%regex[licenses/(0BSD|Apache-2.0|BSD-[23]-Clause|EPL-2.0|ISC|MIT|OpenSSL).txt]</includes>

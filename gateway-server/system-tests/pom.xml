@@ -143,7 +143,7 @@
     <dependency>
       <groupId>org.mongodb</groupId>
       <artifactId>mongodb-driver-sync</artifactId>
-      <version>5.6.1</version>
+      <version>5.17.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -229,7 +229,7 @@
                     <artifactItem>
                       <groupId>org.keycloak</groupId>
                       <artifactId>keycloak-quarkus-dist</artifactId>
-                      <version>26.7.3</version>
+                      <version>26.8.4</version>
                       <type>tar.gz</type>
                       <outputDirectory>${project.build.directory}/keycloak</outputDirectory>
                     </artifactItem>
@@ -249,13 +249,13 @@
                     <artifactItem>
                       <groupId>org.openapitools</groupId>
                       <artifactId>openapi-generator-cli</artifactId>
-                      <version>7.27.0</version>
+                      <version>7.29.0</version>
                     </artifactItem>
                     <artifactItem>
                       <!-- The generated client needs these annotations to compile. -->
                       <groupId>jakarta.annotation</groupId>
                       <artifactId>jakarta.annotation-api</artifactId>
-                      <version>2.1.1</version>
+                      <version>3.0.0</version>
                     </artifactItem>
                   </artifactItems>
                 </configuration>

@@ -24,6 +24,8 @@ PORT = int(os.environ["PORT"]) + int(os.environ.get("OMPI_COMM_WORLD_RANK", 0))
 member = rollcall.GatewayClient(os.environ.get("TARGET"), timeout=90).join("127.0.0.1", PORT)
 start = member.wait_for_start()
 member.report_ready(start)
+# The gateway notices a kill when the heartbeat stream breaks (T1), and the session's thread may not have opened it yet.
+member._loop.heartbeat()
 """
 ANNOUNCE = "os.write(1, b'%d %d\\n' % (start.epoch, start.is_bootstrap))\n"
 TASK = JOIN + ANNOUNCE + "time.sleep(600)"

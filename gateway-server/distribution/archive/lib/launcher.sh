@@ -4,7 +4,7 @@
 # only the functions for the class cache.
 # shellcheck disable=SC2154
 
-min_java=17
+min_java=25
 runtime='' archive='' cache_option='' marker_option='' bin_option=''
 
 fail() {

@@ -106,15 +106,14 @@ record NamespaceFiles(
         X509Certificate certificate = credential.certificate();
         if (!isReusable(output.read(file), certificate, keepsExpiry(expired == Expired.TOKEN))) {
             Instant start = expired == Expired.TOKEN ? daysAgo(2) : clock.instant();
-            Instant end =
-                    switch (expired) {
-                        case NOTHING ->
-                            Collections.min(List.of(
-                                    start.plus(CertificateAuthority.LIFETIME),
-                                    certificate.getNotAfter().toInstant()));
-                        case CERTIFICATE -> start.plus(CertificateAuthority.LIFETIME);
-                        case TOKEN -> daysAgo(1);
-                    };
+            Instant end = switch (expired) {
+                case NOTHING ->
+                    Collections.min(List.of(
+                            start.plus(CertificateAuthority.LIFETIME),
+                            certificate.getNotAfter().toInstant()));
+                case CERTIFICATE -> start.plus(CertificateAuthority.LIFETIME);
+                case TOKEN -> daysAgo(1);
+            };
             // Write the token without a trailing newline. If a client copied the newline into the authorization header,
             // the call would fail, and Python's grpcio would print the whole token in its error message.
             output.writePrivate(

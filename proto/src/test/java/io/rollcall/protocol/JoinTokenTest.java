@@ -32,9 +32,10 @@ class JoinTokenTest {
     void e3_aTruncatedToken_isRefused_unlessItEndsAfterThePin() {
         int endOfPin = TEXT.indexOf(PIN) + PIN.length();
         assertThat(JoinToken.parse(TEXT.substring(0, endOfPin)).secret()).isEmpty();
-        IntStream.range(0, TEXT.length()).filter(length -> length != endOfPin).forEach(length -> assertThatThrownBy(
-                        () -> JoinToken.parse(TEXT.substring(0, length)))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageNotContaining("sss"));
+        IntStream.range(0, TEXT.length())
+                .filter(length -> length != endOfPin)
+                .forEach(length -> assertThatThrownBy(() -> JoinToken.parse(TEXT.substring(0, length)))
+                        .isInstanceOf(IllegalArgumentException.class)
+                        .hasMessageNotContaining("sss"));
     }
 }

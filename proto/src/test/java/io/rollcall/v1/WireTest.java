@@ -45,12 +45,15 @@ class WireTest {
     void everyReply_carriesRevisionEpochRegistryIdAndBranch() {
         for (MethodDescriptor method : SERVICE.getMethods()) {
             Descriptor reply = method.getOutputType();
-            assertThat(reply.findFieldByNumber(16)).as(reply.getName()).satisfies(f -> assertThat(f.getName())
-                    .isEqualTo("revision"));
-            assertThat(reply.findFieldByNumber(17)).as(reply.getName()).satisfies(f -> assertThat(f.getName())
-                    .isEqualTo("epoch"));
-            assertThat(reply.findFieldByNumber(18)).as(reply.getName()).satisfies(f -> assertThat(f.getName())
-                    .isEqualTo("registry_id"));
+            assertThat(reply.findFieldByNumber(16))
+                    .as(reply.getName())
+                    .satisfies(f -> assertThat(f.getName()).isEqualTo("revision"));
+            assertThat(reply.findFieldByNumber(17))
+                    .as(reply.getName())
+                    .satisfies(f -> assertThat(f.getName()).isEqualTo("epoch"));
+            assertThat(reply.findFieldByNumber(18))
+                    .as(reply.getName())
+                    .satisfies(f -> assertThat(f.getName()).isEqualTo("registry_id"));
             assertThat(reply.findFieldByName("branch")).as(reply.getName()).isNotNull();
         }
     }
@@ -162,12 +165,11 @@ class WireTest {
             List<FieldDescriptor> entry = field.getMessageType().getFields();
             return "map<" + type(entry.get(0)) + ", " + type(entry.get(1)) + ">";
         }
-        String name =
-                switch (field.getJavaType()) {
-                    case MESSAGE -> field.getMessageType().getName();
-                    case ENUM -> field.getEnumType().getName();
-                    default -> field.getType().name().toLowerCase(Locale.ROOT);
-                };
+        String name = switch (field.getJavaType()) {
+            case MESSAGE -> field.getMessageType().getName();
+            case ENUM -> field.getEnumType().getName();
+            default -> field.getType().name().toLowerCase(Locale.ROOT);
+        };
         if (field.isRepeated()) {
             return "repeated " + name;
         }

@@ -94,8 +94,9 @@ class SlowClientsTest {
                 })
                 .start();
         assertThat(server.jettyServer().server().getThreadPool())
-                .isInstanceOfSatisfying(QueuedThreadPool.class, pool -> assertThat(pool.getMaxThreads())
-                        .isEqualTo(THREADS));
+                .isInstanceOfSatisfying(
+                        QueuedThreadPool.class,
+                        pool -> assertThat(pool.getMaxThreads()).isEqualTo(THREADS));
         ServerConnector connector =
                 (ServerConnector) server.jettyServer().server().getConnectors()[0];
         assertThat(Duration.ofMillis(connector.getIdleTimeout()))

@@ -25,13 +25,14 @@ class HelpTest {
     @Test
     @Tag("lint")
     void everySubcommand_hasTheSectionsOfAManPage() {
-        assertThat(subcommandsOf(Main.commandLine())).hasSizeGreaterThan(12).allSatisfy(command -> assertThat(
-                        command.getUsageMessage())
-                .containsSubsequence(
-                        "Exit codes:",
-                        "invalid arguments",
-                        "Examples:",
-                        command.getCommandSpec().qualifiedName()));
+        assertThat(subcommandsOf(Main.commandLine()))
+                .hasSizeGreaterThan(12)
+                .allSatisfy(command -> assertThat(command.getUsageMessage())
+                        .containsSubsequence(
+                                "Exit codes:",
+                                "invalid arguments",
+                                "Examples:",
+                                command.getCommandSpec().qualifiedName()));
     }
 
     @Test

@@ -93,14 +93,14 @@ public final class Pem {
         try {
             if (Der.isDer(content)) {
                 Der.split(content).forEach(der -> objects.add(ByteBuffer.wrap(der)));
-                return objects;
+                return Set.copyOf(objects);
             }
             for (PemBlock block : PemBlock.all(content)) {
                 if (block.kind() == kind) {
                     objects.add(ByteBuffer.wrap(block.der()));
                 }
             }
-            return objects;
+            return Set.copyOf(objects);
         } catch (PemException damaged) {
             return Set.of(); // No block of a damaged file has an effect.
         }
@@ -146,7 +146,7 @@ public final class Pem {
             if (objects.isEmpty()) {
                 throw new PemException(errorPrefix + ": it is empty");
             }
-            return objects;
+            return Set.copyOf(objects);
         } catch (GeneralSecurityException e) {
             throw new PemException(errorPrefix + ": " + e.getMessage(), e);
         }

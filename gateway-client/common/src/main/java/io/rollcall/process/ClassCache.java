@@ -18,7 +18,7 @@ public final class ClassCache {
         String entry = System.getProperty("rollcall.classCache");
         if (entry != null) {
             // If this fails, the launcher discards the list, and the next run tries again.
-            boolean unused = new File(entry, kind).mkdir();
+            boolean _ = new File(entry, kind).mkdir();
         }
     }
 }

@@ -23,7 +23,7 @@ public final class NearestName {
         }
         return names.stream()
                 .filter(name -> isSimilar(input, name))
-                .min(Comparator.comparing((String name) -> editDistance(input, name))
+                .min(Comparator.comparingInt((String name) -> editDistance(input, name))
                         .thenComparing(Comparator.naturalOrder()));
     }
 

@@ -19,6 +19,8 @@ public final class RootCause {
                 .limit(MAX_DEPTH + 1)
                 .reduce(thrown, (outer, inner) -> inner);
         StackTraceElement[] trace = root.getStackTrace();
-        return thrown + (root == thrown ? "" : ", caused by " + root) + (trace.length == 0 ? "" : " at " + trace[0]);
+        return thrown
+                + (Objects.equals(root, thrown) ? "" : ", caused by " + root)
+                + (trace.length == 0 ? "" : " at " + trace[0]);
     }
 }

@@ -82,8 +82,9 @@ class HostPortTest {
             })
     void anInvalidAddress_isRefusedWithTheExpectedFormat(String text, String expected) {
         assertThatThrownBy(() -> HostPort.parse(text, DEFAULT_PORT))
-                .isInstanceOfSatisfying(BadAddressException.class, bad -> assertThat(bad.expected())
-                        .isEqualTo(expected))
+                .isInstanceOfSatisfying(
+                        BadAddressException.class,
+                        bad -> assertThat(bad.expected()).isEqualTo(expected))
                 .hasMessageEndingWith("' (expected: " + expected + ")");
     }
 

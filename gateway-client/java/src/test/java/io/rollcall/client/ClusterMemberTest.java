@@ -220,8 +220,10 @@ class ClusterMemberTest {
         ClusterStart join = onDisk(2).awaitStart(TIMEOUT);
 
         assertThat(epochFile()).hasContent("epoch=1 state=joining");
-        assertThat(join.members()).singleElement().satisfies(node -> assertThat(node.incarnation())
-                .isEqualTo(gateway.incarnations(1).get(0)));
+        assertThat(join.members())
+                .singleElement()
+                .satisfies(node -> assertThat(node.incarnation())
+                        .isEqualTo(gateway.incarnations(1).get(0)));
     }
 
     @ParameterizedTest
@@ -244,8 +246,9 @@ class ClusterMemberTest {
 
         until(() -> member.hasEnded(start));
         assertThatThrownBy(() -> member.awaitStart(TIMEOUT))
-                .isInstanceOfSatisfying(EpochEndedException.class, e -> assertThat(e.hasBeenReady())
-                        .isFalse());
+                .isInstanceOfSatisfying(
+                        EpochEndedException.class,
+                        e -> assertThat(e.hasBeenReady()).isFalse());
         assertThat(gateway.claimedEpochs(1)).containsExactly(0L, 0L);
     }
 
@@ -485,8 +488,9 @@ class ClusterMemberTest {
         assertThat(closed).succeedsWithin(TIMEOUT);
         assertThat(gateway.isRegistered(1)).isFalse();
         assertThatThrownBy(() -> member.awaitStart(TIMEOUT))
-                .isInstanceOfSatisfying(EpochEndedException.class, e -> assertThat(e.hasBeenReady())
-                        .isTrue());
+                .isInstanceOfSatisfying(
+                        EpochEndedException.class,
+                        e -> assertThat(e.hasBeenReady()).isTrue());
     }
 
     @ParameterizedTest

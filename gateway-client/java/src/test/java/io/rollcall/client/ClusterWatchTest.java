@@ -100,10 +100,11 @@ class ClusterWatchTest {
 
         other.register(NodeDescription.of("fd00::8", 6000));
 
-        await().untilAsserted(() -> assertThat(listener.views).last().satisfies(view -> assertThat(
-                        view.nodes().values())
-                .extracting(Node::address)
-                .containsExactly("[fd00::8]:6000")));
+        await().untilAsserted(() -> assertThat(listener.views)
+                .last()
+                .satisfies(view -> assertThat(view.nodes().values())
+                        .extracting(Node::address)
+                        .containsExactly("[fd00::8]:6000")));
     }
 
     @Test

@@ -303,8 +303,9 @@ class CredentialsTest {
             client.stats();
             gateway.refuse(Status.Code.UNAUTHENTICATED, "TOKEN_EXPIRED");
             assertThatThrownBy(client::stats)
-                    .isInstanceOfSatisfying(GatewayException.class, expired -> assertThat(expired.isTransient())
-                            .isFalse())
+                    .isInstanceOfSatisfying(
+                            GatewayException.class,
+                            expired -> assertThat(expired.isTransient()).isFalse())
                     .hasMessageContainingAll(
                             gateway.target(),
                             directory.resolve("token.jwt") + " expired at ",

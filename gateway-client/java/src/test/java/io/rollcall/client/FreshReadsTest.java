@@ -179,9 +179,10 @@ class FreshReadsTest {
                 .setBranch(1)
                 .setRevision(5)
                 .build();
-        assertThat(requests).filteredOn(Reads::acceptsPosition).hasSize(4).allSatisfy(request -> assertThat(
-                        request.getAllFields())
-                .containsValue(written));
+        assertThat(requests)
+                .filteredOn(Reads::acceptsPosition)
+                .hasSize(4)
+                .allSatisfy(request -> assertThat(request.getAllFields()).containsValue(written));
     }
 
     @ParameterizedTest

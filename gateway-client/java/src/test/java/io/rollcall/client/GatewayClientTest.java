@@ -175,8 +175,9 @@ class GatewayClientTest {
             // Retry until the call fails with DEADLINE_EXCEEDED. On a busy machine, the connection attempt may time out
             // first, which causes a different error.
             await().untilAsserted(() -> assertThatThrownBy(client::stats)
-                    .isInstanceOfSatisfying(GatewayException.class, timeout -> assertThat(timeout.code())
-                            .isEqualTo("DEADLINE_EXCEEDED")));
+                    .isInstanceOfSatisfying(
+                            GatewayException.class,
+                            timeout -> assertThat(timeout.code()).isEqualTo("DEADLINE_EXCEEDED")));
         }
     }
 
@@ -304,9 +305,10 @@ class GatewayClientTest {
 
             List<Runnable> calls =
                     List.of(closed::nodes, closed::watch, () -> closed.join(NODE), () -> closed.register(NODE));
-            assertThat(calls).allSatisfy(call -> assertThatThrownBy(call::run)
-                    .isInstanceOf(IllegalStateException.class)
-                    .hasMessage("the client is closed"));
+            assertThat(calls)
+                    .allSatisfy(call -> assertThatThrownBy(call::run)
+                            .isInstanceOf(IllegalStateException.class)
+                            .hasMessage("the client is closed"));
         }
     }
 

@@ -491,8 +491,9 @@ class NodeSessionTest {
         gateway.fail();
 
         assertThatThrownBy(this::register)
-                .isInstanceOfSatisfying(GatewayException.class, failure -> assertThat(failure.code())
-                        .isEqualTo("UNAVAILABLE"));
+                .isInstanceOfSatisfying(
+                        GatewayException.class,
+                        failure -> assertThat(failure.code()).isEqualTo("UNAVAILABLE"));
 
         Duration slept = scheduler.sleeps().stream().reduce(Duration.ZERO, Duration::plus);
         assertThat(slept).isBetween(Duration.ofSeconds(20), Duration.ofSeconds(30));

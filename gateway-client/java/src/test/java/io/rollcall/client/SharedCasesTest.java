@@ -421,8 +421,9 @@ class SharedCasesTest {
     }
 
     private static Map<String, String> metadata(int entries, int bytes) {
-        return IntStream.range(0, entries).boxed().collect(Collectors.toMap(i -> Integer.toString(100 + i), i -> "v"
-                .repeat((bytes + i) / entries - 3)));
+        return IntStream.range(0, entries)
+                .boxed()
+                .collect(Collectors.toMap(i -> Integer.toString(100 + i), i -> "v".repeat((bytes + i) / entries - 3)));
     }
 
     private static void refuse(FakeGateway gateway, String codeAndReason) {

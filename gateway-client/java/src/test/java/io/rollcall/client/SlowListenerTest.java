@@ -17,8 +17,9 @@ class SlowListenerTest {
             try {
                 client.watch(view -> Uninterruptibles.awaitUninterruptibly(release));
 
-                Eventually.await().untilAsserted(() -> assertThat(log.messages)
-                        .anyMatch(line -> line.startsWith("A watch listener has blocked for 3 s")));
+                Eventually.await()
+                        .untilAsserted(() -> assertThat(log.messages)
+                                .anyMatch(line -> line.startsWith("A watch listener has blocked for 3 s")));
             } finally {
                 release.countDown();
             }

@@ -30,7 +30,7 @@ final class Bystander implements Closeable {
 
     /** Starts a new session. */
     void register() {
-        var unused = stub.registerNode(
+        var _ = stub.registerNode(
                 Nodes.registration(1).setIncarnation(++incarnation).build());
     }
 
@@ -62,7 +62,7 @@ final class Bystander implements Closeable {
             while (System.nanoTime() - due < 0) {
                 LockSupport.parkNanos(due - System.nanoTime());
             }
-            var unused = stub.heartbeat(request);
+            var _ = stub.heartbeat(request);
             millis.add((System.nanoTime() - due) / 1e6);
         }
         millis.sort(null);

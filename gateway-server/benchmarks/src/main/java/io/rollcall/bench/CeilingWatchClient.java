@@ -29,7 +29,7 @@ record CeilingWatchClient(WatchNodesResponse message) implements WatchClient {
 
     @Override
     public void watch(ManagedChannel channel, DeliveryRecorder deliveries) {
-        var unused = ClientCalls.asyncBidiStreamingCall(
+        var _ = ClientCalls.asyncBidiStreamingCall(
                 channel.newCall(WATCH, CallOptions.DEFAULT),
                 deliveries.<byte[]>watcher(bytes -> GatewayWatchClient.racks(WatchNodesResponse.parseFrom(bytes))));
     }

@@ -41,8 +41,10 @@ record ConnectionBenchmark(Testbed testbed) {
             clients.put(target, connected);
             comparison.add(target.name(), samples -> connected.run(MEASUREMENT_TIME, samples));
         }
-        Comparison.warmUp(targets, WARM_UP, (target, time) -> Objects.requireNonNull(clients.get(target))
-                .run(time, Samples.DISCARDED));
+        Comparison.warmUp(
+                targets,
+                WARM_UP,
+                (target, time) -> Objects.requireNonNull(clients.get(target)).run(time, Samples.DISCARDED));
         comparison.run().print("New connections to a warm server, " + CONCURRENT + " at a time");
     }
 

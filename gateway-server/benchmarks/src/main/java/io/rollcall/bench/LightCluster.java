@@ -99,10 +99,8 @@ final class LightCluster implements Closeable {
                 context.connect(remote, source, promise);
             }
 
-            /**
-             * Sets the TLS handshake timeout while the connection's first message is written. Netty's TLS handler reads
-             * the timeout right after this write, so setting it later would have no effect.
-             */
+            // Sets the TLS handshake timeout while the connection's first message is written. Netty's TLS handler reads
+            // the timeout right after this write, so setting it later would have no effect.
             @Override
             public void write(ChannelHandlerContext context, Object data, ChannelPromise promise) {
                 context.write(data, promise);

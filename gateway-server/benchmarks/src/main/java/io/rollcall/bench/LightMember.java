@@ -71,9 +71,13 @@ final class LightMember {
     void joinAfter(Duration delay) {
         RegisterNodeRequest request =
                 Nodes.registration(id).setJoining(true).setNodesLimit(0).build();
-        schedule(delay.toMillis(), () -> new Unary<>(
-                        GatewayServiceGrpc.getRegisterNodeMethod(), request, reply -> onRegistered(request, reply))
-                .start());
+        schedule(
+                delay.toMillis(),
+                () -> new Unary<>(
+                                GatewayServiceGrpc.getRegisterNodeMethod(),
+                                request,
+                                reply -> onRegistered(request, reply))
+                        .start());
     }
 
     private void onRegistered(RegisterNodeRequest request, RegisterNodeResponse reply) {

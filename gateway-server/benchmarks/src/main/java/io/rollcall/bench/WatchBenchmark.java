@@ -45,8 +45,10 @@ record WatchBenchmark(Testbed testbed) {
         Target ceiling = testbed.startCeiling(FEW.watchers(), 0);
         servers.put(ceiling, new Watchers(ceiling, new CeilingWatchClient(message), FEW));
         addEtcd(servers, FEW);
-        Comparison.warmUp(servers.keySet(), FEW.warmUp(), (target, time) -> Objects.requireNonNull(servers.get(target))
-                .run(time, Samples.DISCARDED));
+        Comparison.warmUp(
+                servers.keySet(),
+                FEW.warmUp(),
+                (target, time) -> Objects.requireNonNull(servers.get(target)).run(time, Samples.DISCARDED));
         compare(servers, FEW);
     }
 

@@ -87,8 +87,9 @@ final class ResourceMessages {
     static ClusterLoadAssignment endpoints(String service, List<Endpoints.Endpoint> endpoints) {
         Map<String, LocalityLbEndpoints.Builder> zones = new TreeMap<>();
         for (Endpoints.Endpoint endpoint : endpoints) {
-            LocalityLbEndpoints.Builder zone =
-                    zones.computeIfAbsent(endpoint.zone(), name -> LocalityLbEndpoints.newBuilder()
+            LocalityLbEndpoints.Builder zone = zones.computeIfAbsent(
+                    endpoint.zone(),
+                    name -> LocalityLbEndpoints.newBuilder()
                             .setLocality(Locality.newBuilder().setZone(name)));
             zone.addLbEndpoints(endpoint(endpoint));
             if (endpoint.isHealthy()) {

@@ -186,10 +186,11 @@ final class Resources {
 
     private Map<String, List<Node>> indexByCapability() {
         Map<String, List<Node>> index = new HashMap<>();
-        state.readyNodes().forEach(node -> node.details().capabilities().stream()
-                .distinct()
-                .forEach(capability -> index.computeIfAbsent(capability, name -> new ArrayList<>())
-                        .add(node)));
+        state.readyNodes()
+                .forEach(node -> node.details().capabilities().stream()
+                        .distinct()
+                        .forEach(capability -> index.computeIfAbsent(capability, name -> new ArrayList<>())
+                                .add(node)));
         return index;
     }
 }

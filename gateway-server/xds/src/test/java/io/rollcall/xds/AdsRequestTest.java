@@ -48,8 +48,9 @@ class AdsRequestTest {
 
     private static void assertRefused(DiscoveryRequest.Builder request, String message) {
         assertThatThrownBy(() -> AdsRequest.of(request.build()))
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(Refusal.BAD_FIELD))
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(Refusal.BAD_FIELD))
                 .hasMessage(message);
     }
 

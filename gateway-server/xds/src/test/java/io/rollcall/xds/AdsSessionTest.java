@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 
 /** Tests the ADS protocol state machine without a gRPC stream. */
@@ -124,7 +125,9 @@ class AdsSessionTest {
         refreshResources();
         DiscoveryResponse next = response();
         assertThat(next.getNonce()).isNotEqualTo(nonce);
-        assertThat(SentResources.contents(next).get("raft")).asList().hasSize(3);
+        assertThat(SentResources.contents(next).get("raft"))
+                .asInstanceOf(InstanceOfAssertFactories.LIST)
+                .hasSize(3);
     }
 
     @Test

@@ -162,8 +162,9 @@ public final class ApiTokens {
      */
     List<Listed> stored(Predicate<ApiToken> filter) {
         List<Listed> found = new ArrayList<>();
-        tokens.matching(filter.and(token -> !isPastRetention(token))).forEach((key, stored) -> owners.current(stored)
-                .ifPresent(token -> found.add(new Listed(key, token, uses.last(key)))));
+        tokens.matching(filter.and(token -> !isPastRetention(token)))
+                .forEach((key, stored) ->
+                        owners.current(stored).ifPresent(token -> found.add(new Listed(key, token, uses.last(key)))));
         found.sort(Comparator.comparing(
                 Listed::token,
                 Comparator.comparing((ApiToken token) -> token.owner().name())

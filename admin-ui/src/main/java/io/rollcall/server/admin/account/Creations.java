@@ -101,10 +101,11 @@ public record Creations(Accounts accounts, ApiTokens tokens, Clock clock) {
                 .map(CredentialSummaries::of)
                 .distinct()
                 .forEach(all::add);
-        accounts(viewer).forEach(account -> account.creators()
-                .filter(isSuspect)
-                .findFirst()
-                .ifPresent(creator -> all.add(CredentialSummaries.of(account, creator))));
+        accounts(viewer)
+                .forEach(account -> account.creators()
+                        .filter(isSuspect)
+                        .findFirst()
+                        .ifPresent(creator -> all.add(CredentialSummaries.of(account, creator))));
         return all;
     }
 

@@ -26,13 +26,12 @@ public final class TokenOwners {
     Optional<ApiToken> current(ApiToken stored) {
         TokenOwner owner = stored.owner();
         Optional<RoleBindings> own = Optional.of(withoutDeletedTeams.apply(stored.access()));
-        Optional<RoleBindings> access =
-                switch (owner.type()) {
-                    case GATEWAY -> own;
-                    case TEAM -> own.filter(roles -> roles.teams().containsKey(owner.version()));
-                    case OIDC_USER -> own.filter(roles -> owner.version().equals(oidcVersion));
-                    case ACCOUNT -> account(owner).map(Account::access).map(withoutDeletedTeams);
-                };
+        Optional<RoleBindings> access = switch (owner.type()) {
+            case GATEWAY -> own;
+            case TEAM -> own.filter(roles -> roles.teams().containsKey(owner.version()));
+            case OIDC_USER -> own.filter(roles -> owner.version().equals(oidcVersion));
+            case ACCOUNT -> account(owner).map(Account::access).map(withoutDeletedTeams);
+        };
         return access.map(stored::withAccess);
     }
 

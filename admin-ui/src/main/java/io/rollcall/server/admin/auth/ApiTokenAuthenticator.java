@@ -67,8 +67,10 @@ public final class ApiTokenAuthenticator {
                     token.owner().isGateway() ? null : token.createdBy().name(),
                     Sessions.isOidcUser(token.owner().name()) ? token.owner().displayName() : null);
             // The viewer's event streams are closed after any change to the token, including a change to its roles.
-            new Viewer(caller, facades.forRoles(token.access()), () -> tokens.find(secret)
-                            .equals(found))
+            new Viewer(
+                            caller,
+                            facades.forRoles(token.access()),
+                            () -> tokens.find(secret).equals(found))
                     .attachTo(ctx);
         } else {
             ctx.header(Header.WWW_AUTHENTICATE, "Bearer");

@@ -54,8 +54,9 @@ public record ConsoleCallers(Sessions sessions, ApiTokens tokens, List<Monitorin
     }
 
     private Optional<Requester> apiToken(@Nullable String authorization) {
-        return BearerHeader.token(authorization).flatMap(tokens::find).map(token -> token.access()
-                .caller(token.userName(), tenants));
+        return BearerHeader.token(authorization)
+                .flatMap(tokens::find)
+                .map(token -> token.access().caller(token.userName(), tenants));
     }
 
     private Optional<BrowserSession> session(Request request) {

@@ -89,7 +89,7 @@ public final class EventFacade {
                 .stream()
                 .map(same -> new RefusalCount(
                         same.get(0).reason(), same.size(), same.get(0).remedy()))
-                .sorted(Comparator.comparing(RefusalCount::count).reversed())
+                .sorted(Comparator.comparingLong(RefusalCount::count).reversed())
                 .toList();
     }
 }

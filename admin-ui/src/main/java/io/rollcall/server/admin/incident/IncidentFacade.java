@@ -84,8 +84,9 @@ public final class IncidentFacade {
 
     private Instant completeSince(IncidentLog log) {
         return Optional.ofNullable(log.droppedUntil())
-                .or(() -> backend.managed().find(log.namespace().name()).map(managed -> managed.issuance()
-                        .createdAt()))
+                .or(() -> backend.managed()
+                        .find(log.namespace().name())
+                        .map(managed -> managed.issuance().createdAt()))
                 .orElse(Instant.MIN);
     }
 

@@ -25,8 +25,8 @@ final class MetadataColumns {
     static final int MAX_COLUMNS = 4;
 
     private static final Comparator<Candidate> BEST_FIRST = Comparator.comparing((Candidate it) -> !it.isNumeric())
-            .thenComparing(it -> -it.nodes())
-            .thenComparing(it -> -it.distinctValues())
+            .thenComparingInt(it -> -it.nodes())
+            .thenComparingInt(it -> -it.distinctValues())
             .thenComparing(Candidate::key);
 
     /** @param nodes the number of nodes that have the key */

@@ -99,8 +99,9 @@ public record NamespaceChangeApi(AuditedActions actions, Clock clock) {
     private static NamespaceDocument document(String name, NamespaceTypes.NamespaceChange body) {
         Map<String, byte[]> files = new HashMap<>();
         Objects.requireNonNullElse(body.files(), Map.<String, String>of())
-                .forEach((path, content) -> files.put(path, JsonBody.validated("files", () -> Base64.getDecoder()
-                        .decode(content))));
+                .forEach((path, content) -> files.put(
+                        path,
+                        JsonBody.validated("files", () -> Base64.getDecoder().decode(content))));
         try {
             return NamespaceDocument.parse(
                     name,

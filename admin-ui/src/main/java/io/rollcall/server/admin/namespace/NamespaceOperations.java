@@ -40,7 +40,7 @@ final class NamespaceOperations {
                 change.permission()
                         .operation(
                                 action(change, change.isCreation(), keys),
-                                (gateway, actor, unused) -> change.apply(actor, Step.COMPARE)));
+                                (gateway, actor, _) -> change.apply(actor, Step.COMPARE)));
         Result planned;
         try {
             if (!isDryRun) {
@@ -58,7 +58,7 @@ final class NamespaceOperations {
         UserAction action = action(change, planned.isNew(), planned.description());
         return actions.perform(
                 ctx,
-                change.permission().operation(action, (gateway, actor, unused) -> change.store(actor, planned)),
+                change.permission().operation(action, (gateway, actor, _) -> change.store(actor, planned)),
                 reason);
     }
 

@@ -19,7 +19,7 @@ public enum NamespaceOrder {
             .thenComparing(NamespaceSummary::health)),
     NAME(Comparator.comparing(NamespaceSummary::name, NaturalOrder::compare)),
     /** By node count, descending. */
-    NODES(Comparator.comparing(NamespaceSummary::nodes).reversed());
+    NODES(Comparator.comparingInt(NamespaceSummary::nodes).reversed());
 
     private final Comparator<NamespaceSummary> comparator;
 

@@ -85,8 +85,9 @@ public enum NodeColumn {
 
     /** Returns the address under which the node is registered, or else the last address of a missing member. */
     public static Optional<String> address(NodeRow row) {
-        return row.registration().map(node -> node.details().address()).or(() -> row.health()
-                .map(NodeHealth::address));
+        return row.registration()
+                .map(node -> node.details().address())
+                .or(() -> row.health().map(NodeHealth::address));
     }
 
     private static String heartbeat(NodeRow row, Instant gatewayStart, Instant now) {

@@ -75,8 +75,10 @@ public final class IdentityFacade {
      * the current gateway addresses and CAs.
      */
     public Predicate<EnrolledIdentity> outdated(String namespace, Instant now) {
-        Optional<String> current = backend.tenants().enrollment().rollout().flatMap(rollout -> managed(namespace)
-                .map(rollout::version));
+        Optional<String> current = backend.tenants()
+                .enrollment()
+                .rollout()
+                .flatMap(rollout -> managed(namespace).map(rollout::version));
         return identity -> current.isPresent()
                 && identity.state(now) == EnrolledIdentity.State.ENROLLED
                 && !identity.version().equals(current.get());

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 public final class Machines {
     private static final Comparator<Node> NODE_ORDER = Comparator.comparing(Node::health, NodeOrder.WORST_FIRST)
             .thenComparing(node -> node.cluster().name())
-            .thenComparing(Node::id);
+            .thenComparingInt(Node::id);
 
     /** @param health empty if the node is enrolled, but is neither registered nor a missing member */
     public record Node(NamespaceSummary cluster, int id, Optional<NodeHealth> health) {

@@ -53,7 +53,7 @@ public record LeaderTimeline(TimeAxis axis, List<Row> rows, int more) {
                 .map(entry -> new Row(
                         entry.getKey(), LeaderBands.of(facade, entry.getKey(), entry.getValue(), axis, MAX_BANDS)))
                 .sorted(comparing((Row row) -> !row.isLeaderless())
-                        .thenComparing(row -> -row.bands().size())
+                        .thenComparingInt(row -> -row.bands().size())
                         .thenComparing(Row::namespace))
                 .toList();
         return new LeaderTimeline(axis, rows.stream().limit(MAX_ROWS).toList(), Math.max(0, rows.size() - MAX_ROWS));

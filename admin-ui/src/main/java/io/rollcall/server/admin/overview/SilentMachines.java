@@ -76,9 +76,11 @@ final class SilentMachines {
         clusters.add(cluster);
         Optional<String> team = facade.record(namespace.name()).map(NamespaceRecord::team);
         for (NodeHealth node : silent) {
-            machineOf(facade, namespace, node).ifPresent(name -> byMachine
-                    .computeIfAbsent(new MachineKey(team, name.toLowerCase(Locale.ROOT)), key -> new ArrayList<>())
-                    .add(new SilentNode(cluster, node, name)));
+            machineOf(facade, namespace, node)
+                    .ifPresent(name -> byMachine
+                            .computeIfAbsent(
+                                    new MachineKey(team, name.toLowerCase(Locale.ROOT)), key -> new ArrayList<>())
+                            .add(new SilentNode(cluster, node, name)));
         }
         return true;
     }

@@ -103,11 +103,13 @@ public final class TeamFacade {
     /** @throws ChangeRefusedException if the team has a namespace, or a role would outlast it */
     public void delete(Actor actor, Team seen, RoleHolders holders) throws IOException, ChangeRefusedException {
         access.require(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
-        holders.requireNoneOutlasts(seen, name -> backend.tenants()
-                .namespaces()
-                .find(name)
-                .filter(NamespaceRecord::isServed)
-                .isPresent());
+        holders.requireNoneOutlasts(
+                seen,
+                name -> backend.tenants()
+                        .namespaces()
+                        .find(name)
+                        .filter(NamespaceRecord::isServed)
+                        .isPresent());
         teams().delete(actor.administrator(), seen);
     }
 

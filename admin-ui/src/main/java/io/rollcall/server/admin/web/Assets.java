@@ -15,7 +15,7 @@ import java.util.Map;
  */
 public final class Assets {
 
-    private static final String HTMX = "/META-INF/resources/webjars/htmx.org/2.0.10/dist/htmx.min.js";
+    private static final String HTMX = "/META-INF/resources/webjars/htmx.org/2.0.11/dist/htmx.min.js";
 
     private static final String RESOURCE_DIRECTORY = "/io/rollcall/server/admin/assets/";
 

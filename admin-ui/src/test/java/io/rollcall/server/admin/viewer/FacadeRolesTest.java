@@ -131,13 +131,19 @@ class FacadeRolesTest {
                     new NamespaceDocument(new NamespaceName("alpha"), null, NamespaceSettings.NONE, Set.of(key), null);
             boolean isGatewayWide = !Set.of("bootstrap-policy", "heartbeat-interval", "node-timeout")
                     .contains(key.name());
-            check(key.name(), Role.ADMINISTRATOR, isGatewayWide, facade -> new NamespaceFacade(facade)
-                    .update(NAMESPACE, reset)
-                    .apply(ANA, Step.STORE));
+            check(
+                    key.name(),
+                    Role.ADMINISTRATOR,
+                    isGatewayWide,
+                    facade ->
+                            new NamespaceFacade(facade).update(NAMESPACE, reset).apply(ANA, Step.STORE));
             for (Mode mode : Mode.values()) {
-                check(key + " " + mode, Role.ADMINISTRATOR, true, facade -> new NamespaceFacade(facade)
-                        .change(reset, mode)
-                        .apply(ANA, Step.STORE));
+                check(
+                        key + " " + mode,
+                        Role.ADMINISTRATOR,
+                        true,
+                        facade ->
+                                new NamespaceFacade(facade).change(reset, mode).apply(ANA, Step.STORE));
             }
         }
     }

@@ -288,7 +288,7 @@ final class Diagnostics implements AutoCloseable {
                 isOneMachine = findings.isEmpty() && !isGatewayRemote();
             }
             findings.addAll(new PeerCheck().run(nodes, client.nodeId(), isOneMachine));
-            return findings;
+            return List.copyOf(findings);
         } catch (GatewayException e) {
             return List.of(failedCall("peers", e));
         } catch (IOException e) {

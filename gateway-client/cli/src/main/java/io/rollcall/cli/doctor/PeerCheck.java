@@ -82,7 +82,7 @@ final class PeerCheck {
         String advice = "; each node must listen at an address of its own, to which the other nodes have a route;"
                 + " check for NAT, Docker networks and firewalls";
         findings.add(findings.isEmpty() ? Finding.ok(STEP, summary) : Finding.warning(STEP, summary + advice));
-        return findings;
+        return List.copyOf(findings);
     }
 
     /**

@@ -44,12 +44,11 @@ final class NamespaceFormat {
     }
 
     private static String schedule(Ca ca) {
-        String state =
-                switch (ca.state()) {
-                    case "pending" -> "trusted, signs by " + Formats.time(ca.signsFrom());
-                    case "signing" -> "signs since " + Formats.time(ca.signsFrom());
-                    default -> "trusted, no longer signs";
-                };
+        String state = switch (ca.state()) {
+            case "pending" -> "trusted, signs by " + Formats.time(ca.signsFrom());
+            case "signing" -> "signs since " + Formats.time(ca.signsFrom());
+            default -> "trusted, no longer signs";
+        };
         return state + (ca.retiresAt() == null ? "" : ", retires by " + Formats.time(ca.retiresAt()));
     }
 

@@ -74,12 +74,11 @@ final class TrustWatch {
         if (known == null || !known.digest().equals(digest)) {
             versions.put(name, new Version(digest, polls + 1));
         } else if (polls >= known.duePoll()) {
-            long duePoll =
-                    switch (sender.applyAsInt(name, request)) {
-                        case ExitCode.OK -> Long.MAX_VALUE;
-                        case ExitCode.UNREACHABLE, ExitCode.CREDENTIALS -> polls + POLLS_AFTER_OUTAGE;
-                        default -> polls + POLLS_AFTER_REFUSAL;
-                    };
+            long duePoll = switch (sender.applyAsInt(name, request)) {
+                case ExitCode.OK -> Long.MAX_VALUE;
+                case ExitCode.UNREACHABLE, ExitCode.CREDENTIALS -> polls + POLLS_AFTER_OUTAGE;
+                default -> polls + POLLS_AFTER_REFUSAL;
+            };
             versions.put(name, new Version(digest, duePoll));
         }
     }

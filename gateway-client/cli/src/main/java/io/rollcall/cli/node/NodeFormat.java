@@ -50,17 +50,14 @@ record NodeFormat(String format) {
     }
 
     private static @Nullable String value(Node node, String name) {
-        Object value =
-                switch (name) {
-                    case "node_id" -> node.nodeId();
-                    case "host" ->
-                        NodeText.registration(node).map(Registration::host).orElse(null);
-                    case "port" ->
-                        NodeText.registration(node).map(Registration::port).orElse(null);
-                    case "address" -> node.address();
-                    case "state" -> node.state();
-                    default -> NodeText.metadata(node).get(name.substring(METADATA_PREFIX.length()));
-                };
+        Object value = switch (name) {
+            case "node_id" -> node.nodeId();
+            case "host" -> NodeText.registration(node).map(Registration::host).orElse(null);
+            case "port" -> NodeText.registration(node).map(Registration::port).orElse(null);
+            case "address" -> node.address();
+            case "state" -> node.state();
+            default -> NodeText.metadata(node).get(name.substring(METADATA_PREFIX.length()));
+        };
         return Objects.toString(value, null);
     }
 }

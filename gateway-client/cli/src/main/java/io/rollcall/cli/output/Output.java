@@ -52,13 +52,12 @@ public final class Output {
 
     /** Only these fixed words get a color, so text from a node or a server cannot add an escape sequence. */
     private String colored(String state) {
-        String style =
-                switch (state) {
-                    case "down", "failed", "problem" -> "red";
-                    case "degraded", "unknown", "suspected", "unready", "warning" -> "yellow";
-                    case "healthy", "ready" -> "green";
-                    default -> "";
-                };
+        String style = switch (state) {
+            case "down", "failed", "problem" -> "red";
+            case "degraded", "unknown", "suspected", "unready", "warning" -> "yellow";
+            case "healthy", "ready" -> "green";
+            default -> "";
+        };
         return style.isEmpty()
                 ? Printable.line(state)
                 : command.commandLine().getColorScheme().ansi().string("@|" + style + " " + state + "|@");

@@ -97,7 +97,7 @@ final class Membership {
         if (health.isReady() && !hasReportedReady) {
             boolean isBootstrap = state.phase() == Phase.BOOTSTRAPPING;
             // Ignore the result of the report. MemberRules sees in the next view whether the gateway has accepted it.
-            var unused = reports.reportReady(
+            var _ = reports.reportReady(
                     new ClusterStart(state.cluster().epoch(), isBootstrap, false, List.of()), !isBootstrap);
             hasReportedReady = true;
         }

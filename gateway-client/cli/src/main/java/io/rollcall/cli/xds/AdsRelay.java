@@ -157,7 +157,7 @@ record AdsRelay(Server server, Runnable onClose) implements AutoCloseable {
                 responses.onForwarded();
             }
 
-            /** Also forwards the trailers, which can specify how long the client should wait before retrying. */
+            // Also forwards the trailers, which can specify how long the client should wait before retrying.
             @Override
             public void onClose(Status status, Metadata trailers) {
                 if (!hasResponded && !status.isOk() && !client.isCancelled()) {

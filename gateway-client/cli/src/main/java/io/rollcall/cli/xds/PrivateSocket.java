@@ -78,6 +78,6 @@ final class PrivateSocket {
 
     void delete() {
         // Ignore a failure to delete the socket file. The next relay that starts will replace the stale socket.
-        boolean unused = file.toFile().delete();
+        boolean _ = file.toFile().delete();
     }
 }

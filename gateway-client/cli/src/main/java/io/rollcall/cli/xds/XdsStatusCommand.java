@@ -28,7 +28,7 @@ final class XdsStatusCommand extends GatewayCommand {
     private static final List<String> HEADER = List.of("NODE", "STATUS", "ADDRESS", "XDS");
     private static final Comparator<Node> ACTIVE_FIRST = Comparator.<Node, Boolean>comparing(
                     node -> node.status() != NodeStatus.ACTIVE)
-            .thenComparing(Node::id);
+            .thenComparingInt(Node::id);
 
     @Override
     public Integer call() {

@@ -20,7 +20,7 @@ final class NodeProcess {
             "-XX:TieredStopAtLevel=1",
             "-Xshare:auto",
             "--enable-native-access=ALL-UNNAMED",
-            "-Dsun.misc.unsafe.memory.access=allow");
+            "--sun-misc-unsafe-memory-access=allow");
 
     private final String namespace;
     private final int id;

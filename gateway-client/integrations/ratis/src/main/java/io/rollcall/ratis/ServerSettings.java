@@ -20,7 +20,7 @@ record ServerSettings(RaftProperties properties, Parameters parameters, StateMac
     ServerSettings {
         requireSupportedRatis();
         require(
-                RaftConfigKeys.Rpc.type(properties, unused -> {}) == SupportedRpcType.GRPC,
+                RaftConfigKeys.Rpc.type(properties, _ -> {}) == SupportedRpcType.GRPC,
                 properties,
                 RaftConfigKeys.Rpc.TYPE_KEY,
                 "GRPC");
@@ -52,7 +52,7 @@ record ServerSettings(RaftProperties properties, Parameters parameters, StateMac
      */
     private static void requireSupportedRatis() {
         try {
-            var unused = GrpcConfigKeys.Server.class.getMethod("servicesCustomizer", Parameters.class);
+            var _ = GrpcConfigKeys.Server.class.getMethod("servicesCustomizer", Parameters.class);
         } catch (NoSuchMethodException e) {
             throw new IllegalStateException("rollcall-ratis requires Ratis 3.2 or later; upgrade all Ratis jars", e);
         }
@@ -68,7 +68,7 @@ record ServerSettings(RaftProperties properties, Parameters parameters, StateMac
     /** Returns settings with which the server and its client use mutual TLS for all connections. */
     ServerSettings withPeerTls(PeerTls tls) {
         require(
-                RaftConfigKeys.DataStream.type(properties, unused -> {}) == SupportedDataStreamType.DISABLED,
+                RaftConfigKeys.DataStream.type(properties, _ -> {}) == SupportedDataStreamType.DISABLED,
                 properties,
                 RaftConfigKeys.DataStream.TYPE_KEY,
                 "DISABLED, because peer-tls cannot secure data streams");

@@ -311,8 +311,9 @@ public final class GatewayFixture implements AutoCloseable {
 
     private void callRefused(int id, DevCredentials credentials, String reason) {
         assertThatThrownBy(() -> call(id, credentials)).isInstanceOf(StatusRuntimeException.class);
-        Waiting.await().until(() -> audit.records().stream()
-                .anyMatch(record -> record.toString().contains(reason)));
+        Waiting.await()
+                .until(() -> audit.records().stream()
+                        .anyMatch(record -> record.toString().contains(reason)));
     }
 
     private void call(int id, DevCredentials credentials) throws IOException {

@@ -214,12 +214,11 @@ class NamespaceChangesTest extends GatewayConsoleTest {
         setup.createTeam("ml");
         setup.createNamespace("ml-db");
         put("ml-pki");
-        String token =
-                switch (caller) {
-                    case "namespace" -> fixture.createToken("own", "administrator", "ml-db");
-                    case "team" -> setup.teamToken("ci", "administrator", "ml");
-                    default -> admin;
-                };
+        String token = switch (caller) {
+            case "namespace" -> fixture.createToken("own", "administrator", "ml-db");
+            case "team" -> setup.teamToken("ci", "administrator", "ml");
+            default -> admin;
+        };
         ObjectNode latest = (ObjectNode) JSON.readTree(store.get(Kind.NAMESPACE, "ml-db"));
         switch (change) {
             case "recreated" -> latest.put("id", "another");

@@ -19,13 +19,14 @@ class SignInTest extends GatewayConsoleTest {
         assertThat(response.statusCode()).isEqualTo(303);
         assertThat(response.headers().firstValue("Location"))
                 .hasValueSatisfying(location -> assertThat(location).endsWith("/"));
-        assertThat(response.headers().firstValue("Set-Cookie")).hasValueSatisfying(cookie -> assertThat(cookie)
-                .startsWith("__Host-rollcall=")
-                .containsIgnoringCase("; Secure")
-                .containsIgnoringCase("; HttpOnly")
-                .containsIgnoringCase("; SameSite=Lax")
-                .containsIgnoringCase("; Path=/")
-                .doesNotContainIgnoringCase("Domain"));
+        assertThat(response.headers().firstValue("Set-Cookie"))
+                .hasValueSatisfying(cookie -> assertThat(cookie)
+                        .startsWith("__Host-rollcall=")
+                        .containsIgnoringCase("; Secure")
+                        .containsIgnoringCase("; HttpOnly")
+                        .containsIgnoringCase("; SameSite=Lax")
+                        .containsIgnoringCase("; Path=/")
+                        .doesNotContainIgnoringCase("Domain"));
         assertThat(browser.cookie()).hasSizeGreaterThanOrEqualTo(43);
         assertThat(browser.get("/").statusCode()).isEqualTo(200);
     }

@@ -55,8 +55,9 @@ class StaleStateTest {
     @Test
     void r2_anOpenPageWithoutNodes_refreshesItsBanner() throws Exception {
         try (Browser.Stream stream = browser.events("/api/v1/events")) {
-            fixture.advanceTickerUntil(LiveTimings.defaults().ageRefreshInterval(), () -> stream.lines()
-                    .contains("event: age"));
+            fixture.advanceTickerUntil(
+                    LiveTimings.defaults().ageRefreshInterval(),
+                    () -> stream.lines().contains("event: age"));
 
             assertThat(browser.get("/", "HX-Request", "true").body()).contains(BANNER);
         }

@@ -242,10 +242,11 @@ class TenantIsolationTest extends GatewayConsoleTest {
     void i1_noResponse_dependsOnOtherTenants() throws Exception {
         List<String> paths = ConsoleEndpoints.paths(fixture.console).stream()
                 .filter(route -> !SKIPPED_ROUTES.contains(route) && !route.matches(".*\\*.*|/api/.*/events"))
-                .flatMap(route -> Stream.of("alpha", "third").map(name -> route.replace("{name}", name)
-                        .replace("{event}", name + "-1")
-                        .replace("-nodes", "-nodes?node={id}")
-                        .replaceAll("\\{\\w+}", "1")))
+                .flatMap(route -> Stream.of("alpha", "third")
+                        .map(name -> route.replace("{name}", name)
+                                .replace("{event}", name + "-1")
+                                .replace("-nodes", "-nodes?node={id}")
+                                .replaceAll("\\{\\w+}", "1")))
                 .distinct()
                 .toList();
         List<String> differing = new ArrayList<>(paths);

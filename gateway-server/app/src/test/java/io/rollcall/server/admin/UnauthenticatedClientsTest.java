@@ -178,9 +178,8 @@ class UnauthenticatedClientsTest {
 
     /**
      * Verifies that the server closes the connection after refusing a CONNECT request, instead of keeping it open for a
-     * tunnel.
+     * tunnel. Jetty refuses the request if the Host header differs from the target. Otherwise the console refuses it.
      */
-    /** Jetty refuses the request if the Host header differs from the target. Otherwise the console refuses it. */
     @ParameterizedTest
     @CsvSource({"localhost, 400", "example.org:443, 403"})
     void refusedConnectRequest_closesTheConnection(String host, int status) throws IOException {
@@ -195,8 +194,9 @@ class UnauthenticatedClientsTest {
                 .containsEntry("x-content-type-options", "nosniff")
                 .containsEntry("cache-control", "no-store")
                 .doesNotContainKeys("server", "x-powered-by", "allow")
-                .hasEntrySatisfying("content-security-policy", policy -> assertThat(policy)
-                        .contains("default-src 'none'", "frame-ancestors 'none'"));
+                .hasEntrySatisfying(
+                        "content-security-policy",
+                        policy -> assertThat(policy).contains("default-src 'none'", "frame-ancestors 'none'"));
         assertThat(response.body())
                 .doesNotContainIgnoringCase("jetty")
                 .doesNotContain("org.eclipse", "io.javalin", "\tat ", "badMessage", "servlet");

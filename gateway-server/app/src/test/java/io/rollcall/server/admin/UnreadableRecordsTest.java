@@ -99,9 +99,10 @@ class UnreadableRecordsTest extends GatewayConsoleTest {
         assertThat(registry.find(new NamespaceName("alpha"))).isPresent();
 
         for (NamespaceName name : samples.keySet()) {
-            Waiting.await().untilAsserted(() -> assertThat(fixture.gateway.alarms.all())
-                    .map(Alarm::subject)
-                    .contains(Subject.of(AlarmType.NAMESPACE_DAMAGED, name)));
+            Waiting.await()
+                    .untilAsserted(() -> assertThat(fixture.gateway.alarms.all())
+                            .map(Alarm::subject)
+                            .contains(Subject.of(AlarmType.NAMESPACE_DAMAGED, name)));
             String body = "{\"confirm\": \"" + name + "\"}";
             assertThat(fixture.newBrowser()
                             .sendJson("DELETE", "/api/v1/namespaces/" + name, body, "Authorization", token)

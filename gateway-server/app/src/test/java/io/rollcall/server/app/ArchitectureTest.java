@@ -229,8 +229,9 @@ class ArchitectureTest {
             .resideInAPackage("..server.admin.*..")
             .and()
             .resideOutsideOfPackages("..admin.backend..", "..admin.viewer")
-            .and(are("not part of a facade", type -> !type.getName()
-                    .matches(".*(Facade|NamespaceChange|NamespacePermission)(\\$.*)?")))
+            .and(are(
+                    "not part of a facade",
+                    type -> !type.getName().matches(".*(Facade|NamespaceChange|NamespacePermission)(\\$.*)?")))
             .should()
             .dependOnClassesThat(are("behind the facade", ArchitectureTest::isBehindTheFacade))
             .orShould()

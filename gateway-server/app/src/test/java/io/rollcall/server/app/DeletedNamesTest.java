@@ -435,8 +435,9 @@ class DeletedNamesTest {
 
         Sizes sizesAfterRetention(String stage) throws Exception {
             collectAfter(AFTER_RETENTION);
-            Waiting.await().atMost(Duration.ofMinutes(5)).until(() -> registry.names()
-                    .isEmpty());
+            Waiting.await()
+                    .atMost(Duration.ofMinutes(5))
+                    .until(() -> registry.names().isEmpty());
             collectAfter(Duration.ZERO);
             // The checkpoint that has removed the chains lists them one last time, so measure the next one.
             audit.trail().record(AuditEvent.of(gateway.base.clock().instant(), AuditEvent.Kind.CONFIGURATION));

@@ -118,9 +118,10 @@ public final class TestGateway implements AutoCloseable {
 
     /** The incident recorder also finds issues, on its own thread, but it does not use the facade. */
     private static boolean isSummarizing() {
-        List<String> callers = StackWalker.getInstance().walk(frames -> frames.map(StackWalker.StackFrame::getClassName)
-                .takeWhile(name -> !name.equals(LastRefusals.class.getName()))
-                .toList());
+        List<String> callers = StackWalker.getInstance()
+                .walk(frames -> frames.map(StackWalker.StackFrame::getClassName)
+                        .takeWhile(name -> !name.equals(LastRefusals.class.getName()))
+                        .toList());
         return callers.contains(NamespaceIssues.class.getName()) && callers.contains(AdminFacade.class.getName());
     }
 

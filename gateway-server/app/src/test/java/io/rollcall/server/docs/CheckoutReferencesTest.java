@@ -37,10 +37,11 @@ class CheckoutReferencesTest {
         assertThat(forOperators)
                 .extracting(SourceFile::name)
                 .contains("docs/guides/console.md", "admin-ui/src/main/jte/connect/files.jte");
-        assertThat(forOperators.stream().flatMap(file -> file.text()
-                        .lines()
-                        .filter(CHECKOUT_ONLY.asPredicate())
-                        .map(line -> file.name() + ": " + line.strip())))
+        assertThat(forOperators.stream()
+                        .flatMap(file -> file.text()
+                                .lines()
+                                .filter(CHECKOUT_ONLY.asPredicate())
+                                .map(line -> file.name() + ": " + line.strip())))
                 .filteredOn(line -> !line.startsWith(RELEASE_BUILD))
                 .as("lines that should name an installed program, such as 'rollcall-gateway backup'")
                 .isEmpty();

@@ -36,8 +36,14 @@ record Decision(
         // If the command is refused or hits a bug, discard the command's changes and pass the exception to the caller.
         return CatchAll.resultOf(
                 () -> decide(namespace, pending, state),
-                e -> new Decision(namespace, pending, state, state, List.of(), Optional.empty(), () -> pending.reply()
-                        .completeExceptionally(e)));
+                e -> new Decision(
+                        namespace,
+                        pending,
+                        state,
+                        state,
+                        List.of(),
+                        Optional.empty(),
+                        () -> pending.reply().completeExceptionally(e)));
     }
 
     private static <R> Decision decide(NamespaceRegistry namespace, Pending<R> pending, NamespaceState state) {
@@ -121,7 +127,7 @@ record Decision(
             }
         }
         parts.add(part(from, entries.subList(first, entries.size()), responder));
-        return parts;
+        return List.copyOf(parts);
     }
 
     private Decision part(NamespaceState from, List<LogEntry> subset, Runnable partResponder) {

@@ -70,7 +70,8 @@ public record EpochWait(
                     .or(() -> Optional.of(forReset("a node to bootstrap the cluster")));
         }
         Optional<Node> member = state.liveMembers()
-                .max(Comparator.comparing(Node::revision)); // The member that was suspected last usually expires last.
+                .max(Comparator.comparingLong(
+                        Node::revision)); // The member that was suspected last usually expires last.
         if (policy == BootstrapPolicy.ONCE || bootstrap.hasDisks()) {
             Kind kind = haveAllMembersRetired(state) ? Kind.RETIRED : Kind.RESET;
             String example = member.map(Node::session)

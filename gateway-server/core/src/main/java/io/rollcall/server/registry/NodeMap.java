@@ -135,7 +135,7 @@ public final class NodeMap {
          *
          * @param updater receives the cached value (initially null), and returns that value or its replacement
          */
-        @SuppressWarnings("unchecked")
+        @SuppressWarnings({"unchecked", "ReferenceEquality"})
         public <D> D derived(Function<@Nullable D, D> updater) {
             D before = (D) derived;
             D after = updater.apply(before);

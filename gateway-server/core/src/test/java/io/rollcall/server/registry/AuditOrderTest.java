@@ -118,8 +118,9 @@ class AuditOrderTest {
     private void assertRefused(Refusal expected, int node) {
         assertThatThrownBy(() -> register(node, node))
                 .cause()
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(expected));
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(expected));
     }
 
     @Test

@@ -152,8 +152,9 @@ class ClusterHealthTest extends HealthHistory {
                 .containsExactly(causes == null ? new String[0] : causes.split(" "));
         assertThat(cluster.since().isPresent()).isEqualTo(expected.startsWith("d"));
         assertThat(cluster.nodes()).hasSize(cluster.total());
-        assertThat(issues()).allSatisfy(issue -> assertThat(issue.remedy())
-                .doesNotContain("reset", "evict", "recover", "revoke", "remove"));
+        assertThat(issues())
+                .allSatisfy(issue ->
+                        assertThat(issue.remedy()).doesNotContain("reset", "evict", "recover", "revoke", "remove"));
         assertThat(new ClusterHealth(alpha.state(), false, alpha.now).health()).isEqualTo(Health.UNKNOWN);
     }
 

@@ -89,7 +89,8 @@ class MemberWithDiskTest {
     }
 
     private static void assertRefused(Refusal expected, Runnable call) {
-        assertThatThrownBy(call::run).isInstanceOfSatisfying(RefusedException.class, e -> assertThat(e.refusal())
-                .isEqualTo(expected));
+        assertThatThrownBy(call::run)
+                .isInstanceOfSatisfying(
+                        RefusedException.class, e -> assertThat(e.refusal()).isEqualTo(expected));
     }
 }

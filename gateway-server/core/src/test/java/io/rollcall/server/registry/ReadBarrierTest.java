@@ -45,9 +45,10 @@ class ReadBarrierTest {
             throw new AssertionError("the owner's revision needs no verification");
         });
         timeOut();
-        assertThatThrownBy(refused::join).cause().isInstanceOfSatisfying(RefusedException.class, e -> assertThat(
-                        e.refusal())
-                .isEqualTo(Refusal.GATEWAY_BEHIND));
+        assertThatThrownBy(refused::join)
+                .cause()
+                .isInstanceOfSatisfying(
+                        RefusedException.class, e -> assertThat(e.refusal()).isEqualTo(Refusal.GATEWAY_BEHIND));
         assertThatThrownBy(barrier::readNow)
                 .isInstanceOf(RefusedException.class)
                 .hasMessageContaining("revision 2 has not reached this gateway");

@@ -137,7 +137,8 @@ class ReadyStepTest {
     }
 
     private static void assertRefused(Refusal expected, Runnable call) {
-        assertThatThrownBy(call::run).isInstanceOfSatisfying(RefusedException.class, e -> assertThat(e.refusal())
-                .isEqualTo(expected));
+        assertThatThrownBy(call::run)
+                .isInstanceOfSatisfying(
+                        RefusedException.class, e -> assertThat(e.refusal()).isEqualTo(expected));
     }
 }

@@ -65,12 +65,11 @@ final class RegistryInvariants {
             long counted = state.nodes().values().stream()
                     .filter(node -> node.status() == status)
                     .count();
-            int reported =
-                    switch (status) {
-                        case ACTIVE -> state.liveCount() - state.suspected();
-                        case SUSPECTED -> state.suspected();
-                        case FAILED -> state.failed();
-                    };
+            int reported = switch (status) {
+                case ACTIVE -> state.liveCount() - state.suspected();
+                case SUSPECTED -> state.suspected();
+                case FAILED -> state.failed();
+            };
             require(
                     counted == reported,
                     "the status counts match the node list",

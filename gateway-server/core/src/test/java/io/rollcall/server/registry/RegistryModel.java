@@ -452,13 +452,12 @@ final class RegistryModel {
         if (entry == null || entry.session != session) {
             return false;
         }
-        boolean applies =
-                switch (kind) {
-                    case "SUSPECT" -> entry.status.equals("active");
-                    case "RECOVER" -> entry.status.equals("suspected");
-                    case "EXPIRE" -> entry.isLive();
-                    default -> !entry.isLive();
-                };
+        boolean applies = switch (kind) {
+            case "SUSPECT" -> entry.status.equals("active");
+            case "RECOVER" -> entry.status.equals("suspected");
+            case "EXPIRE" -> entry.isLive();
+            default -> !entry.isLive();
+        };
         if (applies) {
             switch (kind) {
                 case "SUSPECT" -> entry.setStatus("suspected", now);

@@ -108,8 +108,9 @@ class RegistryTest {
         registry.unserve(ALPHA);
         registry.unserve(ALPHA);
         assertThatThrownBy(() -> registry.of(ALPHA))
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(Refusal.NOT_PERMITTED));
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(Refusal.NOT_PERMITTED));
         registry.serve(ALPHA);
         assertThat(events).containsExactly("alpha ends", "alpha: 2 live, no history");
     }

@@ -28,8 +28,9 @@ class ResetBootstrapTest {
     @Test
     void b4_whileNodesAreRunning_aResetRequiresForce() {
         assertThatThrownBy(() -> alpha.reset(false, 0))
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(Refusal.NODES_RUNNING))
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(Refusal.NODES_RUNNING))
                 .hasMessage("2 nodes are still running. Stop them, or reset with force.");
         assertThat(alpha.state().bootstrap().epoch()).isEqualTo(1);
         alpha.remove(1, 11);

@@ -160,8 +160,9 @@ class RunsTest {
     }
 
     private static void assertRefused(String reason, Runnable call) {
-        assertThatThrownBy(call::run).isInstanceOfSatisfying(RefusedException.class, e -> assertThat(
-                        e.refusal().name())
-                .isEqualTo(reason));
+        assertThatThrownBy(call::run)
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        e -> assertThat(e.refusal().name()).isEqualTo(reason));
     }
 }

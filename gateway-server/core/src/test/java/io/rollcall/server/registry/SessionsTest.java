@@ -195,7 +195,8 @@ class SessionsTest {
 
     private void assertRefused(int node, long incarnation) {
         assertThatThrownBy(() -> alpha.register(node, incarnation))
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(Refusal.SESSION_ENDED));
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(Refusal.SESSION_ENDED));
     }
 }

@@ -447,10 +447,12 @@ class SharedStoreTest {
         for (CompletableFuture<?> reply : replies) {
             reply.get();
         }
-        assertThat(store.batches).isNotEmpty().allSatisfy(batch -> assertThat(batch.stream()
-                        .flatMap(changes -> changes.entries().stream())
-                        .mapToInt(LogEntry::rows)
-                        .sum())
-                .isLessThan(10));
+        assertThat(store.batches)
+                .isNotEmpty()
+                .allSatisfy(batch -> assertThat(batch.stream()
+                                .flatMap(changes -> changes.entries().stream())
+                                .mapToInt(LogEntry::rows)
+                                .sum())
+                        .isLessThan(10));
     }
 }

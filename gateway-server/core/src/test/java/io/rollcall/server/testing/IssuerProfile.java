@@ -41,19 +41,32 @@ public record IssuerProfile(
                 of("keycloak", Settings.BOUND, KeySets.keycloak(), IssuerProfile::keycloak),
                 of("entra", Settings.WITH_ISSUER, KeySets.entra(), IssuerProfile::entra),
                 of("dex", Settings.WITH_ISSUER, KeySets.dex(), IssuerProfile::dex),
-                of("auth0", Settings.BOUND, KeySets.auth0(), IssuerProfile::auth0, token -> auth0(token)
-                        .header("typ", "application/at+jwt")),
+                of(
+                        "auth0",
+                        Settings.BOUND,
+                        KeySets.auth0(),
+                        IssuerProfile::auth0,
+                        token -> auth0(token).header("typ", "application/at+jwt")),
                 of("okta", Settings.BOUND, KeySets.okta(), IssuerProfile::okta),
-                of("spire", Settings.WITHOUT_ISSUER, KeySets.spireBundle(), IssuerProfile::spire, token -> spire(token)
-                        .withoutHeader("kid")
-                        .withoutHeader("typ")
-                        .without("iat")),
-                of("discovery", Settings.WITH_ISSUER, KeySets.spireDiscovery(), token -> token.unbound()
-                        .without("jti")),
+                of(
+                        "spire",
+                        Settings.WITHOUT_ISSUER,
+                        KeySets.spireBundle(),
+                        IssuerProfile::spire,
+                        token -> spire(token)
+                                .withoutHeader("kid")
+                                .withoutHeader("typ")
+                                .without("iat")),
+                of(
+                        "discovery",
+                        Settings.WITH_ISSUER,
+                        KeySets.spireDiscovery(),
+                        token -> token.unbound().without("jti")),
                 of("unusual", Settings.WITHOUT_ISSUER, KeySets.withUnsupportedKeys(), IssuerProfile::spire));
     }
 
     @SafeVarargs
+    @SuppressWarnings("varargs")
     private static IssuerProfile of(
             String namespace,
             Settings settings,
@@ -67,10 +80,11 @@ public record IssuerProfile(
         TokenSpec fullSpec = devNamespace
                 .tokens()
                 .specFor(devNamespace.node(node).credential().certificate());
-        return published.signing().stream().flatMap(key -> formats.stream().map(format -> {
-            TokenSpec signed = key.sign(fullSpec);
-            return devNamespace.tokens().token(format.apply(signed));
-        }));
+        return published.signing().stream()
+                .flatMap(key -> formats.stream().map(format -> {
+                    TokenSpec signed = key.sign(fullSpec);
+                    return devNamespace.tokens().token(format.apply(signed));
+                }));
     }
 
     /** Adapts a configuration written by {@code DevCerts} so that the namespace accepts this issuer's tokens. */

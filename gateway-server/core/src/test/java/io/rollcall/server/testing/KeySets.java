@@ -239,6 +239,7 @@ public final class KeySets {
     }
 
     @SafeVarargs
+    @SuppressWarnings("varargs")
     private static String array(Map<String, Object>... keys) {
         return Stream.of(keys).map(JSONObjectUtils::toJSONString).collect(Collectors.joining(",", "[", "]"));
     }

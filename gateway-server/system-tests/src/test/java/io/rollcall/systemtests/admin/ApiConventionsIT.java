@@ -85,8 +85,9 @@ class ApiConventionsIT {
         } else if (name.matches(INSTANT_NAME)) {
             assertThat(schema.path("format").asText()).as(name).isEqualTo("date-time");
         }
-        parts.forEach(part -> assertThat(part.path("enum")).as(name).allMatch(value -> value.asText()
-                .matches(SNAKE_CASE + "|")));
+        parts.forEach(part -> assertThat(part.path("enum"))
+                .as(name)
+                .allMatch(value -> value.asText().matches(SNAKE_CASE + "|")));
         checkFields(schema);
     }
 

@@ -76,9 +76,12 @@ class BothFormsIT {
     void reads_agree_inEveryStateOfACluster() throws Exception {
         assertReadsAgree("'bootstrap':'open'");
 
-        NodeCalls.join(cluster.node(1), 1, request -> request.setClientVersion("0.1.0")
-                .addCapabilities("raft")
-                .putMetadata("zone", "North"));
+        NodeCalls.join(
+                cluster.node(1),
+                1,
+                request -> request.setClientVersion("0.1.0")
+                        .addCapabilities("raft")
+                        .putMetadata("zone", "North"));
         NodeCalls.join(cluster.node(2), 2, request -> request.setJoining(false).setIpAddress("fd00::2"));
         NodeCalls.join(cluster.node(3), 3, request -> request.putMetadata("rollcall.waiting-for", "node 9"));
         NodeCalls.join(cluster.node(4), 4, request -> request.setJoining(false).setLeaderIneligible(true));
@@ -132,9 +135,10 @@ class BothFormsIT {
                 assertChangeAgrees(twin, change, 0);
                 assertReadsAgree(change.contains("evict") ? "'state':'offline'" : "earlier_epoch");
             }
-            assertThat(List.of(cluster, twin)).allSatisfy(each -> assertThat(
-                            each.asAdministrator("status NAMESPACE").out())
-                    .containsPattern("epoch +2"));
+            assertThat(List.of(cluster, twin))
+                    .allSatisfy(each -> assertThat(
+                                    each.asAdministrator("status NAMESPACE").out())
+                            .containsPattern("epoch +2"));
         }
     }
 

@@ -178,9 +178,10 @@ class IncidentsIT {
                 OperatedCluster cluster = new OperatedCluster(gateway, dir);
                 OperatedCluster witness = new OperatedCluster(gateway, dir)) {
             gateway.clock().freeze();
-            NodeCalls.join(cluster.node(1), 1, request -> request.setJoining(false)
-                    .setMemberOfEpoch(1)
-                    .setUnready(true));
+            NodeCalls.join(
+                    cluster.node(1),
+                    1,
+                    request -> request.setJoining(false).setMemberOfEpoch(1).setUnready(true));
 
             // Once the second cluster's incident is listed, the recorder has also seen the first cluster.
             witness.startMember(1);

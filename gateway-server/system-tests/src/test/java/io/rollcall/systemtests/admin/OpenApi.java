@@ -117,10 +117,11 @@ final class OpenApi {
     }
 
     private static void checkFields(String where, JsonNode object, JsonNode schema) {
-        withBases(schema).flatMap(part -> part.path("required").valueStream()).forEach(name -> assertThat(
-                        object.has(name.asText()))
-                .as("%s has the field %s", where, name)
-                .isTrue());
+        withBases(schema)
+                .flatMap(part -> part.path("required").valueStream())
+                .forEach(name -> assertThat(object.has(name.asText()))
+                        .as("%s has the field %s", where, name)
+                        .isTrue());
         Map<String, JsonNode> properties = properties(schema);
         object.forEachEntry((name, field) -> {
             assertThat(properties.keySet()).as("the fields of %s", where).contains(name);
@@ -145,11 +146,12 @@ final class OpenApi {
     /** Fails if a reference leads nowhere, or if a path's placeholders differ from its declared parameters. */
     static void checkReferences() {
         DOCUMENT.findParents("$ref").forEach(OpenApi::resolve);
-        DOCUMENT.get("paths").forEachEntry((path, item) -> assertThat(item.path("parameters"))
-                .as(path)
-                .map(parameter -> "{" + resolve(parameter).get("name").asText() + "}")
-                .isEqualTo(Stream.of(path.split("/"))
-                        .filter(segment -> segment.startsWith("{"))
-                        .toList()));
+        DOCUMENT.get("paths")
+                .forEachEntry((path, item) -> assertThat(item.path("parameters"))
+                        .as(path)
+                        .map(parameter -> "{" + resolve(parameter).get("name").asText() + "}")
+                        .isEqualTo(Stream.of(path.split("/"))
+                                .filter(segment -> segment.startsWith("{"))
+                                .toList()));
     }
 }

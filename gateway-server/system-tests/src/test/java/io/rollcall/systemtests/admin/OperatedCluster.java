@@ -50,11 +50,14 @@ final class OperatedCluster implements AutoCloseable {
 
     /** Registers a member with a disk, which runs under {@code rollcall run}. */
     void startMember(int id) {
-        NodeCalls.join(node(id), id, request -> request.setJoining(false)
-                .setMemberOfEpoch(1)
-                .setHasDisk(true)
-                .putMetadata("rollcall.recovery", "majority")
-                .putMetadata("rollcall.role", "restart"));
+        NodeCalls.join(
+                node(id),
+                id,
+                request -> request.setJoining(false)
+                        .setMemberOfEpoch(1)
+                        .setHasDisk(true)
+                        .putMetadata("rollcall.recovery", "majority")
+                        .putMetadata("rollcall.role", "restart"));
     }
 
     /** @param command the arguments, in which NAMESPACE stands for the name */

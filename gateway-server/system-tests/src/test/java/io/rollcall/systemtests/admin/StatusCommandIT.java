@@ -106,10 +106,13 @@ class StatusCommandIT {
         String warning = "advertise the same address 10.0.0.1:5000";
         assertBothForms("--check", 0, "healthy, 2 of 2 ready", "warning: nodes 1", warning, "the published port");
 
-        NodeCalls.join(cluster.node(3), 3, request -> request.setJoining(false)
-                .setMemberOfEpoch(1)
-                .setUnready(true)
-                .putMetadata("rollcall.unready-reason", "no peer responds"));
+        NodeCalls.join(
+                cluster.node(3),
+                3,
+                request -> request.setJoining(false)
+                        .setMemberOfEpoch(1)
+                        .setUnready(true)
+                        .putMetadata("rollcall.unready-reason", "no peer responds"));
         assertBothForms("", 0, "node 3 reports \"no peer responds\"", warning);
 
         ConsoleHttp console = new ConsoleHttp(gateway);
@@ -358,10 +361,13 @@ class StatusCommandIT {
 
     @Test
     void metadata_isListedOnRequest_withoutRollcallsOwnKeys() {
-        NodeCalls.join(cluster.node(1), 1, request -> request.putMetadata("step", "7")
-                .putMetadata("loss", "0.5")
-                .putMetadata("tags", "a,b=c")
-                .putMetadata("rollcall.check", "slow"));
+        NodeCalls.join(
+                cluster.node(1),
+                1,
+                request -> request.putMetadata("step", "7")
+                        .putMetadata("loss", "0.5")
+                        .putMetadata("tags", "a,b=c")
+                        .putMetadata("rollcall.check", "slow"));
 
         assertThat(cluster.asAdministrator("node list NAMESPACE").out()).doesNotContain("loss");
         assertThat(List.of(

@@ -228,8 +228,9 @@ class LeasesIT {
                     .as("no node had to register again")
                     .hasSize(3);
             assertThat(sessions.nodes()).hasSize(3).noneMatch(node -> node.status() == NodeStatus.FAILED);
-            await("all nodes to be active").untilAsserted(() -> assertThat(sessions.nodes())
-                    .allMatch(node -> node.status() == NodeStatus.ACTIVE));
+            await("all nodes to be active")
+                    .untilAsserted(
+                            () -> assertThat(sessions.nodes()).allMatch(node -> node.status() == NodeStatus.ACTIVE));
             assertThat(sessions.revision() - revision)
                     .as("each node became suspected and active again at most once")
                     .isLessThanOrEqualTo(6);
@@ -461,9 +462,11 @@ class LeasesIT {
         /** Waits until the gateway has received a new heartbeat from each node. */
         void awaitHeartbeats() {
             Instant now = Instant.now();
-            await("a heartbeat from each node").ignoreExceptions().untilAsserted(() -> assertThat(nodes())
-                    .hasSize(clients.size())
-                    .allMatch(node -> node.lastSeen().isAfter(now)));
+            await("a heartbeat from each node")
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertThat(nodes())
+                            .hasSize(clients.size())
+                            .allMatch(node -> node.lastSeen().isAfter(now)));
         }
 
         @Override

@@ -155,9 +155,10 @@ class MemoryBudgetIT {
                                 .getStatus())
                         .isEqualTo("acknowledged");
             }
-            await().until(() -> watches.stream().allMatch(watch -> watch.view()
-                    .filter(view -> view.nodes().size() == 5)
-                    .isPresent()));
+            await().until(() -> watches.stream()
+                    .allMatch(watch -> watch.view()
+                            .filter(view -> view.nodes().size() == 5)
+                            .isPresent()));
         }
     }
 

@@ -206,9 +206,10 @@ class ClusterIT {
                 first.clock().freeze();
 
                 await().until(() -> standby.ownedSlots() == RunningGateway.SLOTS);
-                await().ignoreExceptionsInstanceOf(StatusRuntimeException.class).untilAsserted(() -> assertThat(
-                                heartbeat(atStandby, 1, 11).getStatus())
-                        .isEqualTo("acknowledged"));
+                await().ignoreExceptionsInstanceOf(StatusRuntimeException.class)
+                        .untilAsserted(
+                                () -> assertThat(heartbeat(atStandby, 1, 11).getStatus())
+                                        .isEqualTo("acknowledged"));
                 await("the previous owner to give up its slots").until(() -> first.ownedSlots() == 0);
             }
         }

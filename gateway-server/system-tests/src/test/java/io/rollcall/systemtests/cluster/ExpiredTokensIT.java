@@ -80,8 +80,9 @@ class ExpiredTokensIT {
 
                 for (int node = 1; node <= 2; node++) {
                     String path = "/api/v1/namespaces/alpha/nodes/" + node;
-                    await().pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> assertThat(admin.page(path))
-                            .contains("\"state\":\"failed\"", "\"likely_cause\":\"TOKEN_EXPIRED\""));
+                    await().pollInterval(Duration.ofSeconds(1))
+                            .untilAsserted(() -> assertThat(admin.page(path))
+                                    .contains("\"state\":\"failed\"", "\"likely_cause\":\"TOKEN_EXPIRED\""));
                 }
                 gateway.awaitLogged("failed; likely cause: token expired");
                 assertThat(admin.page("/api/v1/namespaces/alpha/nodes/3")).contains("\"state\":\"ready\"");

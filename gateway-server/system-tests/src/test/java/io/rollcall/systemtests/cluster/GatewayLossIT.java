@@ -218,8 +218,10 @@ class GatewayLossIT {
                 .until(() -> nodes().filter(node -> !node.hasAckAfter(since)).count(), missing -> missing == 0);
         Map<BusyNamespace, Integer> before = namespaces.stream()
                 .collect(Collectors.toMap(namespace -> namespace, BusyNamespace::acknowledgedChanges));
-        await("a change in every namespace, fault: " + fault).atMost(TIMEOUT).until(() -> namespaces.stream()
-                .allMatch(namespace -> namespace.acknowledgedChanges() > before.get(namespace)));
+        await("a change in every namespace, fault: " + fault)
+                .atMost(TIMEOUT)
+                .until(() -> namespaces.stream()
+                        .allMatch(namespace -> namespace.acknowledgedChanges() > before.get(namespace)));
         List<Duration> gaps =
                 nodes().map(ReplyRecorder::getAndResetMaxGap).sorted().toList();
         System.out.printf(

@@ -119,8 +119,9 @@ class StaleGatewayClientsIT {
                         "Python watch", () -> lastPythonLine().contains("watch=3"),
                         "Python read", () -> lastPythonLine().contains("read=3 stale=False")));
         System.out.printf("StaleGatewayClientsIT: reaches peer %s, owner %s: %s%n", reachesPeer, isOwner, times);
-        assertThat(times.values()).allSatisfy(time -> assertThat(time)
-                .isLessThan(LEASE.plus(GRACE).plusSeconds(5)));
+        assertThat(times.values())
+                .allSatisfy(
+                        time -> assertThat(time).isLessThan(LEASE.plus(GRACE).plusSeconds(5)));
         assertThat(runCli(String.join(",", targets), "cluster", "leader")).isEqualTo("node 3 at 127.0.0.1:3, term 2");
         await().untilAsserted(() -> assertThat(runCli(isolated.target(), "doctor"))
                 .contains(reachesPeer ? "FAIL  state: " : "WARN  state: "));

@@ -293,8 +293,9 @@ class StaleGatewayIT {
     private static ConsoleHttp sameSessionAt(RunningGateway gateway, ConsoleHttp signedIn) throws Exception {
         ConsoleHttp console = new ConsoleHttp(gateway);
         console.setCookie(signedIn.cookie());
-        await("the session to be replicated").ignoreExceptions().until(() -> !console.page("/account")
-                .isEmpty());
+        await("the session to be replicated")
+                .ignoreExceptions()
+                .until(() -> !console.page("/account").isEmpty());
         return console;
     }
 }

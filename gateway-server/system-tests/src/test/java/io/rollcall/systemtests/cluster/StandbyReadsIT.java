@@ -244,8 +244,10 @@ class StandbyReadsIT {
     }
 
     private static void assertBehind(CompletableFuture<Long> read) {
-        assertThatThrownBy(read::join).cause().isInstanceOfSatisfying(StatusRuntimeException.class, e -> assertThat(
-                        LongLivedClient.reason(e))
-                .contains("UNAVAILABLE", "GATEWAY_BEHIND"));
+        assertThatThrownBy(read::join)
+                .cause()
+                .isInstanceOfSatisfying(
+                        StatusRuntimeException.class,
+                        e -> assertThat(LongLivedClient.reason(e)).contains("UNAVAILABLE", "GATEWAY_BEHIND"));
     }
 }

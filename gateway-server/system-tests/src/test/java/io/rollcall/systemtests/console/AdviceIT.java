@@ -207,9 +207,10 @@ class AdviceIT {
 
     private static void awaitAdvice(ConsoleHttp user, String namespace, int node, String... advice) {
         for (String path : List.of("/connect?namespace=%s&node=%s", "/namespaces/%s/nodes/%s")) {
-            await().pollDelay(Duration.ZERO).untilAsserted(() -> assertThat(user.page(path.formatted(namespace, node)))
-                    .contains(advice)
-                    .doesNotContain("is connected</a>", "you restart"));
+            await().pollDelay(Duration.ZERO)
+                    .untilAsserted(() -> assertThat(user.page(path.formatted(namespace, node)))
+                            .contains(advice)
+                            .doesNotContain("is connected</a>", "you restart"));
         }
     }
 }

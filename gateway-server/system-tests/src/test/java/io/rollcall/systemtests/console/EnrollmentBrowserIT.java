@@ -94,8 +94,9 @@ class EnrollmentBrowserIT {
                 ConsoleBrowser.screenshot(page, "enrollment-flow-revoked");
             }
             assertThat(BROWSER.errors())
-                    .satisfiesExactly(error -> assertThat(error).contains("503"), error -> assertThat(error)
-                            .contains("404"));
+                    .satisfiesExactly(
+                            error -> assertThat(error).contains("503"),
+                            error -> assertThat(error).contains("404"));
         }
     }
 

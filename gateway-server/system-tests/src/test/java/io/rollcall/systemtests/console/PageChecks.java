@@ -62,9 +62,10 @@ final class PageChecks {
         AxeResults results =
                 new AxeBuilder(page).setLegacyMode(true).options(options).analyze();
         assertThat(results.isErrored()).as("axe failed on %s", name).isFalse();
-        results.getViolations().forEach(rule -> rule.getNodes()
-                .forEach(node ->
-                        problems.add(name + ": " + rule.getHelp() + " " + node.getHtml() + node.getFailureSummary())));
+        results.getViolations()
+                .forEach(rule -> rule.getNodes()
+                        .forEach(node -> problems.add(
+                                name + ": " + rule.getHelp() + " " + node.getHtml() + node.getFailureSummary())));
         return problems;
     }
 

@@ -232,8 +232,9 @@ class SlowClientsIT {
 
     /** Waits until all slow clients have connected. On a busy machine, some of them need several attempts. */
     private static void awaitAllConnected(SlowClients attackers) {
-        await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> assertThat(attackers.connectionCount())
-                .isGreaterThanOrEqualTo(SLOW_POSTS + IDLE_SOCKETS));
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(() ->
+                        assertThat(attackers.connectionCount()).isGreaterThanOrEqualTo(SLOW_POSTS + IDLE_SOCKETS));
     }
 
     private static void assertLegitimateClientsAreServed(String from) throws IOException, GeneralSecurityException {

@@ -42,7 +42,7 @@ class ArmIT {
      */
     private static final String EMULATE = """
             export JAVA_HOME=$1/java XDG_CACHE_HOME=/nonexistent PATH=$2/bin:$1:$PATH
-            policy=$(echo "$1"/root/usr/lib/jvm/java-17-*/conf/security/policy)
+            policy=$(echo "$1"/root/usr/lib/jvm/java-25-*/conf/security/policy)
             [[ -e policy ]] || cp -RL "$policy" policy
             exec unshare --map-root-user --mount bash -ec '
               mount --bind policy "$1"
@@ -119,7 +119,7 @@ class ArmIT {
                 mkdir lib
                 cp "$1" "$2" lib
                 cp "$3"/*.whl client.whl
-                "$JAVA_HOME/bin/javac" --release 17 -cp 'lib/*' Member.java
+                "$JAVA_HOME/bin/javac" --release 25 -cp 'lib/*' Member.java
                 """,
                 ShadedClientIT.artifact("rollcall-client-shaded", ".jar"),
                 ShadedClientIT.jarOf(Logger.class),
@@ -137,7 +137,7 @@ class ArmIT {
     @Test
     void theGateway_loadsAllOfItsNativeLibraries() throws IOException {
         assertThat(Files.readString(Path.of("/proc/" + gateway.pid() + "/maps")))
-                .contains("java-17-openjdk-arm64", "libsqlitejdbc")
+                .contains("java-25-openjdk-arm64", "libsqlitejdbc")
                 .contains("tcnative_linux_aarch_64", "native_epoll_aarch_64", "conscrypt_openjdk_jni-linux-aarch_64");
     }
 
@@ -205,8 +205,9 @@ class ArmIT {
 
         admin.ok("namespace rotate-ca " + namespace);
 
-        await("a new certificate").failFast(() -> !node.isAlive()).until(() -> !Files.readString(file)
-                .equals(certificate));
+        await("a new certificate")
+                .failFast(() -> !node.isAlive())
+                .until(() -> !Files.readString(file).equals(certificate));
         await().untilAsserted(() -> assertThat(readyNodes(namespace)).isEqualTo(session));
     }
 

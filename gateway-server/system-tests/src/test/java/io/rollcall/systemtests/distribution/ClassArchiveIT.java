@@ -36,7 +36,7 @@ class ClassArchiveIT {
     @BeforeEach
     void install() throws Exception {
         Files.writeString(Files.createDirectories(dir.resolve("jre/bin")).resolve("java"), FAKE_JAVA);
-        Files.writeString(dir.resolve("jre/release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Files.writeString(dir.resolve("jre/release"), "JAVA_VERSION=\"25.0.1\"\n");
         ShellCommand.lines(dir, """
                 chmod +x jre/bin/java
                 mkdir -p 'my home/lib'
@@ -92,7 +92,7 @@ class ClassArchiveIT {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "echo JAVA_RUNTIME_VERSION=17.0.1+2 >>jre/release",
+                "echo JAVA_RUNTIME_VERSION=25.0.1+2 >>jre/release",
                 "mv 'my home' 'other home'",
                 // The jar keeps its size and its timestamp, which are all that the JVM compares.
                 "jar=$(ls 'my home'/lib/rollcall-gateway-server-*); touch -r \"$jar\" time;"

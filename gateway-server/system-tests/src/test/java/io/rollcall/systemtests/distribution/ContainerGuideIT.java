@@ -92,7 +92,8 @@ class ContainerGuideIT {
 
     private void startGateway() throws Exception {
         host.run(guideCommands());
-        await().pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> assertThat(host.run("podman logs gateway"))
-                .anyMatch(line -> line.startsWith("Gateway ready:")));
+        await().pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(() -> assertThat(host.run("podman logs gateway"))
+                        .anyMatch(line -> line.startsWith("Gateway ready:")));
     }
 }

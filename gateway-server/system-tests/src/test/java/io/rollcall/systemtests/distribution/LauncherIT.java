@@ -36,7 +36,7 @@ class LauncherIT {
     void createRuntime() throws IOException {
         java = Files.createDirectories(dir.resolve("my jre/bin")).resolve("java");
         replaceJava("printf '%s\\n' \"$@\"");
-        Files.writeString(dir.resolve("my jre/release"), "JAVA_VERSION=\"17.0.1\"\nJAVA_VERSION_DATE=\"2021-10-19\"\n");
+        Files.writeString(dir.resolve("my jre/release"), "JAVA_VERSION=\"25.0.1\"\nJAVA_VERSION_DATE=\"2025-10-21\"\n");
     }
 
     private void replaceJava(String script) throws IOException {
@@ -123,7 +123,7 @@ class LauncherIT {
         Result refusal = new Result(
                 1,
                 "rollcall: " + java + " is Java " + version
-                        + ". Install Java 17 or later, and add it to PATH or set JAVA_HOME.");
+                        + ". Install Java 25 or later, and add it to PATH or set JAVA_HOME.");
         Path release = Files.writeString(dir.resolve("my jre/release"), "JAVA_VERSION=\"" + version + "\"\n");
         assertThat(launch("\"$1/rollcall\"")).isEqualTo(refusal);
 
@@ -143,11 +143,11 @@ class LauncherIT {
     })
     void a32BitJava_isRefusedByTheGatewayAlone(String architecture, String vm, boolean isRefused) throws Exception {
         Path release = dir.resolve("my jre/release");
-        Files.writeString(release, "JAVA_VERSION=\"17.0.1\"\nOS_ARCH=\"" + architecture + "\"\n");
+        Files.writeString(release, "JAVA_VERSION=\"25.0.1\"\nOS_ARCH=\"" + architecture + "\"\n");
         assertOnlyTheGatewayNeeds64Bits(isRefused);
 
         Files.delete(release);
-        replaceJava("echo 'openjdk version \"17.0.1\" 2021-10-19\n" + vm + " (build 17.0.1+12, mixed mode)' >&2");
+        replaceJava("echo 'openjdk version \"25.0.1\" 2025-10-21\n" + vm + " (build 25.0.1+12, mixed mode)' >&2");
         assertOnlyTheGatewayNeeds64Bits(isRefused);
     }
 
@@ -166,7 +166,7 @@ class LauncherIT {
                 .isEqualTo(
                         new Result(
                                 1,
-                                "rollcall: Java was not found. Install Java 17 or later, and add it to PATH or set JAVA_HOME."));
+                                "rollcall: Java was not found. Install Java 25 or later, and add it to PATH or set JAVA_HOME."));
         assertThat(launch("JAVA_HOME=/nowhere \"$1/rollcall\"").output())
                 .startsWith("rollcall: JAVA_HOME is /nowhere, which has no bin/java.");
     }

@@ -85,9 +85,10 @@ class MonitoringIT {
                 Prometheus prometheus = Prometheus.scrapeAsDocumented(gateway, dir)) {
             NodeCalls.register(node, 1, 1);
             NodeCalls.reportLeader(node, 1, 1, 1);
-            polling().until(() -> !prometheus
-                    .query("sum_over_time(up[1m]) > 5", Instant.now())
-                    .isEmpty());
+            polling()
+                    .until(() -> !prometheus
+                            .query("sum_over_time(up[1m]) > 5", Instant.now())
+                            .isEmpty());
             assertThat(alerts(prometheus)).isEmpty();
 
             raiseAlarm(gateway);
@@ -114,9 +115,11 @@ class MonitoringIT {
             System.gc();
 
             for (Query query : MonitoringFiles.dashboardQueries()) {
-                polling().alias(query.expression()).until(() -> !prometheus
-                        .query(query.expression(), Instant.now())
-                        .isEmpty());
+                polling()
+                        .alias(query.expression())
+                        .until(() -> !prometheus
+                                .query(query.expression(), Instant.now())
+                                .isEmpty());
             }
         }
     }

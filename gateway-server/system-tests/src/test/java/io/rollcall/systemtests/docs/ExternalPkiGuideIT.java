@@ -38,9 +38,10 @@ class ExternalPkiGuideIT extends HostGuideFixture {
         rotateCas(alpha);
         MemberNode afterBackup = backUpAndRestore();
 
-        assertThat(List.of(alpha, beta)).allSatisfy(node -> assertThat(node.registrations())
-                .as("the node kept its session throughout")
-                .hasSize(1));
+        assertThat(List.of(alpha, beta))
+                .allSatisfy(node -> assertThat(node.registrations())
+                        .as("the node kept its session throughout")
+                        .hasSize(1));
         assertThat(afterBackup.registrations()).hasSize(2);
         assertThat(skippedBlocks()).isEmpty();
     }
@@ -94,8 +95,9 @@ class ExternalPkiGuideIT extends HostGuideFixture {
             pki.revokeNode("alpha", 2);
             assertThat(run("revoke")).endsWith("node/2 evicted");
             awaitRefused(credentials, "the certificate is revoked");
-            await("the open connection to close").untilAsserted(() -> assertThatThrownBy(revoked.client()::nodes)
-                    .hasMessageContaining("revoked"));
+            await("the open connection to close")
+                    .untilAsserted(
+                            () -> assertThatThrownBy(revoked.client()::nodes).hasMessageContaining("revoked"));
         }
         assertThat(nodes.get(0).client().nodes().nodes()).extracting(Node::id).containsExactly(1);
     }

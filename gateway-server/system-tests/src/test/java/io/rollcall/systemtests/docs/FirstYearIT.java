@@ -202,9 +202,12 @@ class FirstYearIT extends HostGuideFixture {
 
         fleet.awaitFiles("ca.pem", pem -> assertThat(pem).isEqualTo(newCa));
         for (String file : List.of("cert.pem", "bundle.pem")) {
-            fleet.awaitFiles(file, pem -> assertThat(
-                            PemText.certificate(pem).getIssuerX500Principal().getName())
-                    .contains("namespace CA 2"));
+            fleet.awaitFiles(
+                    file,
+                    pem -> assertThat(PemText.certificate(pem)
+                                    .getIssuerX500Principal()
+                                    .getName())
+                            .contains("namespace CA 2"));
         }
     }
 
@@ -240,8 +243,9 @@ class FirstYearIT extends HostGuideFixture {
     private void renewAt(Duration offset) throws IOException {
         clock.step(offset);
         Instant expiry = Instant.now().plus(offset).plus(Duration.ofHours(23));
-        fleet.awaitFiles("cert.pem", pem -> assertThat(PemText.certificate(pem).getNotAfter())
-                .isAfter(expiry));
+        fleet.awaitFiles(
+                "cert.pem",
+                pem -> assertThat(PemText.certificate(pem).getNotAfter()).isAfter(expiry));
     }
 
     private void awaitNoOutdatedNode() {

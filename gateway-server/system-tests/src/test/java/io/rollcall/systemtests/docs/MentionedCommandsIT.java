@@ -135,9 +135,10 @@ class MentionedCommandsIT {
     @ParameterizedTest
     @MethodSource("mistakes")
     void aMistake_isFound(String file, String text, String expected) {
-        assertThat(commandsIn(new SourceFile(file, text))).singleElement().satisfies(command -> assertThat(
-                        problemOf(command).orElseThrow())
-                .contains(expected));
+        assertThat(commandsIn(new SourceFile(file, text)))
+                .singleElement()
+                .satisfies(
+                        command -> assertThat(problemOf(command).orElseThrow()).contains(expected));
     }
 
     private static List<List<String>> commandsIn(SourceFile file) {

@@ -53,9 +53,10 @@ class ProductionGuideIT extends HostGuideFixture {
         upgrade();
         run("quota");
 
-        assertThat(List.of(alpha, beta)).allSatisfy(node -> assertThat(node.registrations())
-                .as("the node kept its session throughout")
-                .hasSize(1));
+        assertThat(List.of(alpha, beta))
+                .allSatisfy(node -> assertThat(node.registrations())
+                        .as("the node kept its session throughout")
+                        .hasSize(1));
         assertThat(skippedBlocks()).containsOnly("package", "image", "debian", "user", "without-root", "container");
         assertThat(skippedBlocks("backup.md")).isEmpty();
     }
@@ -114,8 +115,9 @@ class ProductionGuideIT extends HostGuideFixture {
         Path credentials = enroll(shell.run("rollcall join-token create alpha"), "alpha-2");
         try (MemberNode revoked = register(credentials)) {
             shell.run(script("revoke").replace("alpha 1", "alpha 2"));
-            await("the open connection to close").untilAsserted(() -> assertThatThrownBy(revoked.client()::nodes)
-                    .isInstanceOf(GatewayException.class));
+            await("the open connection to close")
+                    .untilAsserted(
+                            () -> assertThatThrownBy(revoked.client()::nodes).isInstanceOf(GatewayException.class));
         }
         assertThatThrownBy(() -> shell.run("rollcall enroll --credentials ~/alpha-2"))
                 .hasMessageContaining("revoked");

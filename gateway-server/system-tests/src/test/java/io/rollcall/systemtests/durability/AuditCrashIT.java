@@ -138,9 +138,12 @@ class AuditCrashIT {
                 acknowledged.put(
                         incarnation, NodeCalls.register(node, 1, incarnation).getRevision());
                 synced = Files.size(wal);
-                NodeCalls.join(node, 1, request -> request.setJoining(false)
-                        .setIncarnation(++incarnation)
-                        .putMetadata("marker", marker));
+                NodeCalls.join(
+                        node,
+                        1,
+                        request -> request.setJoining(false)
+                                .setIncarnation(++incarnation)
+                                .putMetadata("marker", marker));
                 lost.add(incarnation);
                 Crashes.simulate(gateway);
             }

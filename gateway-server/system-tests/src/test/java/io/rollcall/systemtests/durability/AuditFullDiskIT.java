@@ -158,9 +158,10 @@ class AuditFullDiskIT {
             watcher.cancel();
 
             List<JsonNode> resumed = audit.of("resumed");
-            assertThat(resumed).singleElement().satisfies(line -> assertThat(
-                            line.get("failed_since").asText())
-                    .isNotEmpty());
+            assertThat(resumed)
+                    .singleElement()
+                    .satisfies(line ->
+                            assertThat(line.get("failed_since").asText()).isNotEmpty());
             gateway.shutDown();
             assertThat(audit.of("refusal", line -> line.get("reason").asText().equals(reason())))
                     .as("refusals during the outage are logged once space is available")

@@ -122,9 +122,10 @@ class AuditIT {
     }
 
     private static void assertRefused(Status.Code code, Runnable call) {
-        assertThatThrownBy(call::run).isInstanceOfSatisfying(StatusRuntimeException.class, refused -> assertThat(
-                        refused.getStatus().getCode())
-                .isEqualTo(code));
+        assertThatThrownBy(call::run)
+                .isInstanceOfSatisfying(
+                        StatusRuntimeException.class,
+                        refused -> assertThat(refused.getStatus().getCode()).isEqualTo(code));
     }
 
     private static Predicate<JsonNode> serial(Credential credential) {

@@ -151,11 +151,12 @@ class BackupIT {
             assertBlockAndQuotaAreEnforced(gateway);
             assertConsoleIsRestored(gateway);
             AuditLines log = new AuditLines(gateway.dataDir());
-            assertThat(log.of("restored")).singleElement().satisfies(record -> assertThat(
-                            record.path("backup_sha256").asText())
-                    .isEqualTo(Hashing.sha256()
-                            .hashBytes(Files.readAllBytes(backup))
-                            .toString()));
+            assertThat(log.of("restored"))
+                    .singleElement()
+                    .satisfies(record -> assertThat(record.path("backup_sha256").asText())
+                            .isEqualTo(Hashing.sha256()
+                                    .hashBytes(Files.readAllBytes(backup))
+                                    .toString()));
             assertThat(log.of("chain-broken")).isEmpty();
         }
         verifyAuditLogs(dir.resolve("a/data").toString(), dir.resolve("b/data").toString());

@@ -112,9 +112,10 @@ class RestartIT {
                 MemberChannel node1 = node(gateway, 1);
                 MemberChannel node2 = node(gateway, 2)) {
             register(node1, 1, 11);
-            NodeCalls.join(node2, 2, request -> request.setJoining(false)
-                    .setIncarnation(22)
-                    .setClientVersion("1.2.3"));
+            NodeCalls.join(
+                    node2,
+                    2,
+                    request -> request.setJoining(false).setIncarnation(22).setClientVersion("1.2.3"));
             term = stub(node1)
                     .updateLeader(UpdateLeaderRequest.newBuilder()
                             .setLeaderId(1)

@@ -280,8 +280,10 @@ class RestoredAccessIT {
     }
 
     private void addAccountsAndTokens() throws Exception {
-        ways.add(new Way("the API token job stays revoked", token("job", "alpha"), () -> cli().ok(
-                        "api-token revoke job --yes")));
+        ways.add(new Way(
+                "the API token job stays revoked",
+                token("job", "alpha"),
+                () -> cli().ok("api-token revoke job --yes")));
         controls.put("an API token", token("other-job", "alpha"));
         ways.add(new Way(
                 "the account anna stays removed",

@@ -159,8 +159,9 @@ class ClusterEnrollmentIT {
     void e4_aStandbyThatLacksARevocation_cannotRegisterTheNode() throws Exception {
         AtomicReference<CountDownLatch> gate = new AtomicReference<>(new CountDownLatch(0));
         try (EnrollingGateway admin = first();
-                Relay etcd = new Relay(SharedEtcd.get().addresses().get(0).port(), () -> gate.get()
-                        .await());
+                Relay etcd = new Relay(
+                        SharedEtcd.get().addresses().get(0).port(),
+                        () -> gate.get().await());
                 InProcessGateway standby = further("b", admin, etcd.target()).start()) {
             String namespace = admin.newNamespace();
             try (MemberChannel node = connect(admin, namespace, "node/1", standby);
@@ -276,10 +277,11 @@ class ClusterEnrollmentIT {
                     GatewayProcess c = further("c", admin, etcd.target()).startProcess()) {
                 isSlow.set(true);
                 beforeTheCrash = start(keys, token, List.of(b, c));
-                await("the winner's commit").pollInterval(Duration.ofMillis(1)).until(() -> !new IdentityFacade(
-                                admin.admin())
-                        .all(namespace)
-                        .isEmpty());
+                await("the winner's commit")
+                        .pollInterval(Duration.ofMillis(1))
+                        .until(() -> !new IdentityFacade(admin.admin())
+                                .all(namespace)
+                                .isEmpty());
                 b.process().kill();
                 c.process().kill();
             }

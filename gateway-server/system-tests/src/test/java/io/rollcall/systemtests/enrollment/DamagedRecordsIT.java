@@ -47,13 +47,12 @@ class DamagedRecordsIT {
     void d3_onSqlite_aDamagedRecord_stopsOnlyItsNamespace_whichCanBeDeleted() throws Exception {
         damageAndDelete(GatewayBuilder.in(dir).options("--store", "sqlite"), (kind, key) -> {
             // Apart from the first kind of damage, the record is still valid JSON.
-            String value =
-                    switch (key) {
-                        case "bad-definition" -> "'not JSON'";
-                        case "bad-ca" -> "replace(json, 'MII', 'XII')";
-                        case "bad-ca-field" -> "replace(json, 'signs_from', 'signs_frpm')";
-                        default -> "replace(json, '\"revocation\"', '\"revoked\"')";
-                    };
+            String value = switch (key) {
+                case "bad-definition" -> "'not JSON'";
+                case "bad-ca" -> "replace(json, 'MII', 'XII')";
+                case "bad-ca-field" -> "replace(json, 'signs_from', 'signs_frpm')";
+                default -> "replace(json, '\"revocation\"', '\"revoked\"')";
+            };
             try (Connection database = DriverManager.getConnection("jdbc:sqlite:" + dir.resolve("data/registry.db"));
                     Statement statement = database.createStatement()) {
                 assertThat(statement.executeUpdate("UPDATE record SET json = " + value + " WHERE kind = '" + kind

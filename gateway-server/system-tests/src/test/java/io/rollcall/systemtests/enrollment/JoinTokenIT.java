@@ -300,8 +300,9 @@ class JoinTokenIT {
         AuditLines audit = new AuditLines(gateway.dataDir());
         Predicate<JsonNode> byKey = line -> line.path("key").asText().equals(key.fingerprint());
         audit.await("enrollment", byKey.and(line -> line.path("reason").asText().equals("NOT_ENROLLED")));
-        assertThat(audit.of("enrollment", byKey)).hasSize(3).noneMatch(line -> line.toString()
-                .contains(namespace));
+        assertThat(audit.of("enrollment", byKey))
+                .hasSize(3)
+                .noneMatch(line -> line.toString().contains(namespace));
     }
 
     @Test

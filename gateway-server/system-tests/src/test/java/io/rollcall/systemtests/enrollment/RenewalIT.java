@@ -258,9 +258,10 @@ class RenewalIT {
                 .pollInterval(Duration.ofSeconds(1))
                 .until(() -> {
                     term++;
-                    await().ignoreException(GatewayException.class).until(() -> leader.session
-                            .reportLeader(1, OptionalLong.of(term))
-                            .accepted());
+                    await().ignoreException(GatewayException.class)
+                            .until(() -> leader.session
+                                    .reportLeader(1, OptionalLong.of(term))
+                                    .accepted());
                     expectedEvents.add("term " + term);
                     for (String name : RUNNING) {
                         certificates

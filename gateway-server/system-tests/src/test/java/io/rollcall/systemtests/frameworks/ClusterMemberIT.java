@@ -88,8 +88,9 @@ class ClusterMemberIT {
         assertThat(takeover).isEqualTo(new ClusterStart(2, true, false, List.of()));
         assertThat(restart).isEqualTo(new ClusterStart(1, true, true, List.of()));
         assertThatThrownBy(() -> restarted.reportReady(restart, TIMEOUT))
-                .isInstanceOfSatisfying(EpochEndedException.class, e -> assertThat(e.hasBeenReady())
-                        .isFalse());
+                .isInstanceOfSatisfying(
+                        EpochEndedException.class,
+                        e -> assertThat(e.hasBeenReady()).isFalse());
     }
 
     @Test
@@ -121,8 +122,9 @@ class ClusterMemberIT {
         ClusterMember restarted = onDisk(1);
         await().until(() -> restarted.state() == SessionState.EPOCH_ENDED);
         assertThatThrownBy(() -> restarted.awaitStart(TIMEOUT))
-                .isInstanceOfSatisfying(EpochEndedException.class, e -> assertThat(e.hasBeenReady())
-                        .isTrue());
+                .isInstanceOfSatisfying(
+                        EpochEndedException.class,
+                        e -> assertThat(e.hasBeenReady()).isTrue());
         assertThat(EpochFile.in(disks.resolve("1")).epoch()).hasValue(1);
     }
 

@@ -213,9 +213,10 @@ class EndingsIT {
             String health = outcome.equals("quiet") ? "empty" : "down";
 
             run(program, ending, namespace);
-            await(row + ", " + ending).untilAsserted(() -> assertThat(
-                            summary(namespace).get("health").asText())
-                    .isEqualTo(health));
+            await(row + ", " + ending)
+                    .untilAsserted(
+                            () -> assertThat(summary(namespace).get("health").asText())
+                                    .isEqualTo(health));
             Files.deleteIfExists(namespace.dir.resolve("throw"));
             Files.delete(namespace.dir.resolve("end"));
 
@@ -284,8 +285,9 @@ class EndingsIT {
 
             node.resume();
 
-            await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> assertThat(node.lines())
-                    .anyMatch(line -> line.contains("restart this program with its join token")));
+            await().atMost(Duration.ofMinutes(2))
+                    .untilAsserted(() -> assertThat(node.lines())
+                            .anyMatch(line -> line.contains("restart this program with its join token")));
             if (row.equals("`rollcall register`")) {
                 assertThat(node.exitCode()).isNotZero();
             } else {
@@ -420,9 +422,10 @@ class EndingsIT {
      * RollcallClusterDown for one evaluation, so a single query is not enough.
      */
     private static void awaitAlert(Prometheus prometheus, ManagedNamespace namespace, String alert) {
-        await(alert).ignoreExceptions().during(Duration.ofSeconds(3)).untilAsserted(() -> assertThat(
-                        alerts(prometheus, namespace))
-                .isEqualTo(alert));
+        await(alert)
+                .ignoreExceptions()
+                .during(Duration.ofSeconds(3))
+                .untilAsserted(() -> assertThat(alerts(prometheus, namespace)).isEqualTo(alert));
     }
 
     private static String alerts(Prometheus prometheus, ManagedNamespace namespace) throws Exception {

@@ -321,12 +321,13 @@ abstract class FrameworkScenarios {
     MemberProcess awaitLeader(List<MemberProcess> members) {
         return await().ignoreExceptionsInstanceOf(GatewayException.class)
                 .until(
-                        () -> leaderId().flatMap(id -> members.stream()
-                                .filter(member -> member.id() == id
-                                        && member.status()
-                                                .filter(Status::isLeader)
-                                                .isPresent())
-                                .findFirst()),
+                        () -> leaderId()
+                                .flatMap(id -> members.stream()
+                                        .filter(member -> member.id() == id
+                                                && member.status()
+                                                        .filter(Status::isLeader)
+                                                        .isPresent())
+                                        .findFirst()),
                         Optional::isPresent)
                 .orElseThrow();
     }

@@ -290,8 +290,9 @@ class HazelcastIT extends InMemoryScenarios {
 
         await().until(() -> !replaced.isRunning());
         assertThat(logged("Rollcall is shutting down"))
-                .satisfiesExactly(first -> assertThat(first).contains("evicted"), next -> assertThat(next)
-                        .contains("another process has registered as this node"));
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("evicted"),
+                        next -> assertThat(next).contains("another process has registered as this node"));
     }
 
     @Test

@@ -54,9 +54,11 @@ class LostAddressIT {
                 awaitHealthy(namespace, host);
 
                 host.changeAddress(true);
-                namespace.poll("the loss").untilAsserted(() -> assertThat(status(namespace))
-                        .contains(issue, host.address())
-                        .containsPattern("no longer has the advertised address|has lost"));
+                namespace
+                        .poll("the loss")
+                        .untilAsserted(() -> assertThat(status(namespace))
+                                .contains(issue, host.address())
+                                .containsPattern("no longer has the advertised address|has lost"));
 
                 host.changeAddress(false);
                 awaitHealthy(namespace, host);
@@ -71,9 +73,11 @@ class LostAddressIT {
     }
 
     private static void awaitHealthy(ManagedNamespace namespace, TestNetwork.Host host) {
-        namespace.poll("a ready node").untilAsserted(() -> assertThat(status(namespace))
-                .containsPattern(" ready +" + host.address())
-                .doesNotContain("warning:", "problem:"));
+        namespace
+                .poll("a ready node")
+                .untilAsserted(() -> assertThat(status(namespace))
+                        .containsPattern(" ready +" + host.address())
+                        .doesNotContain("warning:", "problem:"));
     }
 
     private static String status(ManagedNamespace namespace) {

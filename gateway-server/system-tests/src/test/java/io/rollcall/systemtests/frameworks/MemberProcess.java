@@ -84,8 +84,11 @@ final class MemberProcess implements AutoCloseable {
     }
 
     public static void main(String[] arguments) throws Exception {
-        ProcessHandle.current().parent().orElseThrow().onExit().thenRun(() -> Runtime.getRuntime()
-                .halt(1));
+        ProcessHandle.current()
+                .parent()
+                .orElseThrow()
+                .onExit()
+                .thenRun(() -> Runtime.getRuntime().halt(1));
         if (arguments[5].equals(HALT_BEFORE_READY)) {
             haltBeforeReadyReport();
         }

@@ -97,9 +97,13 @@ class PekkoIT extends InMemoryScenarios {
         ActorSystem system = create(1, "");
         PekkoFramework.awaitReady(system);
         CompletableFuture<List<Node>> whileLeaving = new CompletableFuture<>();
-        CoordinatedShutdown.get(system).addTask(CoordinatedShutdown.PhaseClusterExiting(), "list", () -> whileLeaving
-                .completeAsync(() -> operator.nodes().nodes())
-                .thenApply(nodes -> Done.done()));
+        CoordinatedShutdown.get(system)
+                .addTask(
+                        CoordinatedShutdown.PhaseClusterExiting(),
+                        "list",
+                        () -> whileLeaving
+                                .completeAsync(() -> operator.nodes().nodes())
+                                .thenApply(nodes -> Done.done()));
 
         PekkoFramework.terminate(system);
 

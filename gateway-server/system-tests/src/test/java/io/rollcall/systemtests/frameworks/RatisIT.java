@@ -622,12 +622,15 @@ class RatisIT extends FrameworkScenarios {
     /** Waits until the gateway shows the same leader and term as Ratis. */
     private Leadership awaitReportedLeader() {
         return await().ignoreExceptionsInstanceOf(GatewayException.class)
-                .until(operator::leader, leadership -> leadership
-                        .leader()
-                        .map(node -> running.get(node.id()))
-                        .filter(Running::isLeader)
-                        .filter(leader -> leader.ratis().division().getInfo().getCurrentTerm() == leadership.term())
-                        .isPresent());
+                .until(
+                        operator::leader,
+                        leadership -> leadership
+                                .leader()
+                                .map(node -> running.get(node.id()))
+                                .filter(Running::isLeader)
+                                .filter(leader ->
+                                        leader.ratis().division().getInfo().getCurrentTerm() == leadership.term())
+                                .isPresent());
     }
 
     private RaftPeerId peerId(int id) {

@@ -84,12 +84,13 @@ public final class TorchrunJob implements AutoCloseable {
             before.put(id, steps(id).size());
         }
         for (int id : ids) {
-            namespace.poll("nodes " + List.of(ids) + " to train together").untilAsserted(() -> assertThat(
-                            steps(id).stream()
+            namespace
+                    .poll("nodes " + List.of(ids) + " to train together")
+                    .untilAsserted(() -> assertThat(steps(id).stream()
                                     .skip(before.get(id))
                                     .filter(step -> step.size() == ids.length)
                                     .count())
-                    .isGreaterThanOrEqualTo(5));
+                            .isGreaterThanOrEqualTo(5));
         }
     }
 

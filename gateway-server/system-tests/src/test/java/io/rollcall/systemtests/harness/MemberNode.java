@@ -120,9 +120,10 @@ public final class MemberNode implements SessionListener, AutoCloseable {
                 .build()) {
             awaitHeartbeats(members, observer, now);
         }
-        assertThat(members).allSatisfy(member -> assertThat(member.registrations)
-                .as("the node did not have to register again")
-                .hasSize(1));
+        assertThat(members)
+                .allSatisfy(member -> assertThat(member.registrations)
+                        .as("the node did not have to register again")
+                        .hasSize(1));
     }
 
     private static void awaitHeartbeats(List<MemberNode> members, GatewayClient observer, Instant now) {

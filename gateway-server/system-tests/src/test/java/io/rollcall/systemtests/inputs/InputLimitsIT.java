@@ -174,10 +174,13 @@ class InputLimitsIT {
     @Test
     void clientFiles() throws Exception {
         String admin = Files.readString(AdminCli.at(gateway).adminFile());
-        assertLimit(MIB, "alpha", "limit of 1 MiB", size -> new AdminCli(
-                        Files.writeString(dir.resolve("admin.json"), padded(admin, " ", "", size)))
-                .run("namespace list")
-                .toString());
+        assertLimit(
+                MIB,
+                "alpha",
+                "limit of 1 MiB",
+                size -> new AdminCli(Files.writeString(dir.resolve("admin.json"), padded(admin, " ", "", size)))
+                        .run("namespace list")
+                        .toString());
         Path node = files.alpha.nodeDirectory(5);
         Attempt list =
                 unused -> AdminCli.run("node list", "--target", gateway.target(), "--credentials", node.toString())

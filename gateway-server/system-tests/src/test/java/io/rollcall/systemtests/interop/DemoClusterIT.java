@@ -110,16 +110,19 @@ class DemoClusterIT {
             }
             long stoppedAtNanos = System.nanoTime();
             await().atMost(minOutage.plus(JvmSetup.TIMEOUT))
-                    .failFast("a node exited", () -> !nodes.stream()
-                            .allMatch(node -> node.isAlive().getAsBoolean()))
+                    .failFast(
+                            "a node exited",
+                            () -> !nodes.stream()
+                                    .allMatch(node -> node.isAlive().getAsBoolean()))
                     .until(() -> System.nanoTime() - stoppedAtNanos > minOutage.toNanos());
             long reportsBefore = reports(nodes);
             await("work during the outage").until(() -> reports(nodes) >= reportsBefore + 2);
             try (RunningGateway gateway = start.call();
                     GatewayClient observer = newObserver(gateway)) {
                 Instant restarted = Instant.now();
-                await("a heartbeat from each node").until(() -> observer.nodes().nodes().stream()
-                        .allMatch(node -> node.lastSeen().isAfter(restarted)));
+                await("a heartbeat from each node")
+                        .until(() -> observer.nodes().nodes().stream()
+                                .allMatch(node -> node.lastSeen().isAfter(restarted)));
                 Leadership after = observer.leader();
                 assertThat(after.leader().map(Node::id))
                         .isEqualTo(before.leader().map(Node::id));

@@ -57,7 +57,7 @@ class FrameworkGuidesIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"ratis, 3.3.0, 3.2.0", "jgroups, 5.5.7, 5.3.13", "hazelcast, 5.7.0, 5.3.8", "pekko, 1.7.0, 1.0.3"})
+    @CsvSource({"ratis, 3.3.0, 3.2.0", "jgroups, 5.5.9, 5.3.13", "hazelcast, 5.7.0, 5.3.8", "pekko, 1.7.1, 1.0.3"})
     void theOldestSupportedVersion_formsACluster(String framework, String current, String oldest) throws Exception {
         // JGroups 5.3.13 lacks this attribute of its transport.
         String guide = section(framework).replace("enable_suspect_events=\"true\"", "");

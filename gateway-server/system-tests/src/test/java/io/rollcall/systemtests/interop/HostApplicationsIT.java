@@ -152,7 +152,7 @@ class HostApplicationsIT {
         String adapter = find(DEPENDENCIES, jgroups).group(1);
         String xds = find(DEPENDENCIES, guide("guides/service-discovery")).group(1);
         String own = Stream.of("grpc-services", "grpc-stub", "grpc-protobuf")
-                .map(name -> dependency("io.grpc", name, "1.85.1"))
+                .map(name -> dependency("io.grpc", name, "1.86.0"))
                 .reduce("", String::concat);
         String classPath = build("XdsHost", dependencies((isAdapterFirst ? adapter + xds : xds + adapter) + own), "");
         Path bootstrap = project.resolve("xds.json");

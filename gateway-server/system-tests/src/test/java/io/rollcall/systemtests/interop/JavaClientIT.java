@@ -221,8 +221,9 @@ class JavaClientIT {
                     files.crl,
                     TestCrls.of(files.alpha.issuer(), old.credential().certificate()));
             gateway.sendSighup();
-            await("the revocation").until(() -> StatsCalls.refusal(oldConnection.channel())
-                    .matches("(UNAUTHENTICATED|UNAVAILABLE).*"));
+            await("the revocation")
+                    .until(() ->
+                            StatsCalls.refusal(oldConnection.channel()).matches("(UNAUTHENTICATED|UNAVAILABLE).*"));
             node.awaitHeartbeat(observer);
             assertThat(node.registrations()).hasSize(1);
             return node;

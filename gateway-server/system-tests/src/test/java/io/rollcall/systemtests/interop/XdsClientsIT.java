@@ -174,9 +174,11 @@ class XdsClientsIT {
      */
     private Map<String, List<String>> outcomes() {
         return clients.entrySet().stream()
-                .collect(Collectors.toMap(client -> client.getKey().tag(), client -> client.getValue().lines().stream()
-                        .filter(line -> line.startsWith("succeeded") || line.startsWith("failed"))
-                        .toList()));
+                .collect(Collectors.toMap(
+                        client -> client.getKey().tag(),
+                        client -> client.getValue().lines().stream()
+                                .filter(line -> line.startsWith("succeeded") || line.startsWith("failed"))
+                                .toList()));
     }
 
     /** The Python client connects to the gateway through the local xDS relay ({@code rollcall xds relay}). */
@@ -208,9 +210,11 @@ class XdsClientsIT {
         for (Client client : clientsToStart) {
             clients.put(client, closeAfterTest(run(" " + client.tag())));
         }
-        await("each client's first call").atMost(FIRST_CALL_TIMEOUT).until(() -> clients.keySet().stream()
-                .allMatch(client ->
-                        calls.stream().anyMatch(call -> call.userAgent().startsWith(client.userAgent()))));
+        await("each client's first call")
+                .atMost(FIRST_CALL_TIMEOUT)
+                .until(() -> clients.keySet().stream()
+                        .allMatch(client ->
+                                calls.stream().anyMatch(call -> call.userAgent().startsWith(client.userAgent()))));
         awaitCalls("raft", 1, 2);
         awaitCalls("leader", 2);
         Map<String, List<String>> initialOutcomes = outcomes();

@@ -148,15 +148,15 @@ class BuildScriptIT {
 
     @ParameterizedTest
     @CsvSource({
-        "17.0.1, x86_64, true",
+        "25.0.1, x86_64, true",
         "25, aarch64, true",
         "11.0.22, x86_64, false",
-        "17.0.1, arm, false",
-        "17.0.1, aarch32, false",
-        "17.0.1, x86, false",
-        "17.0.1, i686, false"
+        "25.0.1, arm, false",
+        "25.0.1, aarch32, false",
+        "25.0.1, x86, false",
+        "25.0.1, i686, false"
     })
-    void onlyA64BitJdk17OrLater_isChosen(String version, String architecture, boolean isChosen) throws Exception {
+    void onlyA64BitJdk25OrLater_isChosen(String version, String architecture, boolean isChosen) throws Exception {
         Path jdk = root.resolve("jdk");
         FakeProgram.write(jdk.resolve("bin/java"), "");
         FakeProgram.write(jdk.resolve("bin/javac"), "");
@@ -199,8 +199,9 @@ class BuildScriptIT {
                 """);
 
         try (ChildProcess build = startBuild("")) {
-            await("a progress line").until(() -> build.lines().stream()
-                    .anyMatch(line -> line.matches(" +\\d+ s: module 3/9, 2 files downloaded")));
+            await("a progress line")
+                    .until(() -> build.lines().stream()
+                            .anyMatch(line -> line.matches(" +\\d+ s: module 3/9, 2 files downloaded")));
             Files.createFile(root.resolve("finish"));
             assertThat(build.exitCode()).isZero();
         }

@@ -245,8 +245,10 @@ class CheckConfigIT {
                 .apply(this);
         Result result = check();
         assertThat(result.exitCode()).isEqualTo(1);
-        "13479a".chars().mapToObj(Character::toString).forEach(name -> assertThat(result.output())
-                .containsPattern("/certs/" + name + "[ )]"));
+        "13479a"
+                .chars()
+                .mapToObj(Character::toString)
+                .forEach(name -> assertThat(result.output()).containsPattern("/certs/" + name + "[ )]"));
         Stream.of(
                         "tls-key",
                         "etcd-key",

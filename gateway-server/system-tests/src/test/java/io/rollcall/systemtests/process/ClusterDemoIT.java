@@ -48,8 +48,10 @@ class ClusterDemoIT {
             assertThat(script.awaitLine("gateway-2 | Gateway ready")).endsWith(console);
             AuditLines survivor = new AuditLines(onlyFileIn(temporary).resolve("gateway-2"));
 
-            await("the end of rebalancing").atMost(Duration.ofMinutes(2)).until(() -> script.lines().stream()
-                    .anyMatch(line -> line.matches("gateway-2 \\| .* owns 26 of 64 slots")));
+            await("the end of rebalancing")
+                    .atMost(Duration.ofMinutes(2))
+                    .until(() -> script.lines().stream()
+                            .anyMatch(line -> line.matches("gateway-2 \\| .* owns 26 of 64 slots")));
             assertThat(survivor.of("namespace-opened")).isEmpty();
 
             long pid = Long.parseLong(

@@ -72,7 +72,7 @@ class LintScriptIT {
     void anOldNodeJs_isASkipThatFailsInCi() throws Exception {
         fake("bin/node", "echo 18");
 
-        assertSkipped("needs Node.js 20 or later, not 18");
+        assertSkipped("needs Node.js 26 or later, not 18");
     }
 
     @Test

@@ -129,8 +129,9 @@ class StartFailureIT {
         // Unlike other startup failures, this one may leave behind an empty write-ahead log file. The store's integrity
         // check uses a read-only SQLite connection, which creates that file but cannot delete it.
         assertThat(data("registry.db-wal"))
-                .satisfiesAnyOf(none -> assertThat(none).doesNotExist(), empty -> assertThat(empty)
-                        .isEmptyFile());
+                .satisfiesAnyOf(
+                        none -> assertThat(none).doesNotExist(),
+                        empty -> assertThat(empty).isEmptyFile());
         Files.write(data("registry.db"), original);
         assertAuditLogIsClosed();
         assertStarts();

@@ -46,10 +46,12 @@ class FrozenFixturesIT {
 
     @Test
     void d4_noReleasedFixture_hasChanged() throws IOException {
-        assertThat(Files.readAllLines(CHECKSUMS)).isNotEmpty().allSatisfy(frozen -> assertThat(
-                        line(Checkout.path(frozen.split("  ", 2)[1])))
-                .as("Users have stored this data. Restore the fixture, and see 'Stored data' in CONTRIBUTING.md")
-                .isEqualTo(frozen));
+        assertThat(Files.readAllLines(CHECKSUMS))
+                .isNotEmpty()
+                .allSatisfy(frozen -> assertThat(line(Checkout.path(frozen.split("  ", 2)[1])))
+                        .as(
+                                "Users have stored this data. Restore the fixture, and see 'Stored data' in CONTRIBUTING.md")
+                        .isEqualTo(frozen));
     }
 
     @Test

@@ -347,9 +347,11 @@ class HandshakeFailuresIT {
                     .as(protocol)
                     .isEmpty();
         }
-        audit.await("connection", line -> line.path("serial")
-                .asText()
-                .equals(node.certificate().getSerialNumber().toString(16)));
+        audit.await(
+                "connection",
+                line -> line.path("serial")
+                        .asText()
+                        .equals(node.certificate().getSerialNumber().toString(16)));
     }
 
     /** A connection attempt whose handshake fails. */

@@ -244,9 +244,10 @@ class HostileHttp2IT {
     @MethodSource("headerBombs")
     void headerBombs_areRefused(String label, byte[] block) throws Exception {
         try (RawHttp2 connection = connect()) {
-            runUntilDisconnected(connection, attacker -> attacker.frame(
-                            RawHttp2.HEADERS, RawHttp2.END_HEADERS | RawHttp2.END_STREAM, 1, block)
-                    .flush());
+            runUntilDisconnected(
+                    connection,
+                    attacker -> attacker.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS | RawHttp2.END_STREAM, 1, block)
+                            .flush());
             assertThat(connection.awaitOutcome(1)).isEqualTo("disconnected");
             boolean isWellFormed = label.startsWith("a large header");
             assertThat(connection.error())

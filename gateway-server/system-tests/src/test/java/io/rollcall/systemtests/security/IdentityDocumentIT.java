@@ -75,8 +75,9 @@ class IdentityDocumentIT {
         }
 
         run(script("sh rotate"), workDir);
-        assertThat(filesThatLaterSectionsNeed()).isNotEmpty().allSatisfy(file -> assertThat(workDir.resolve(file))
-                .exists());
+        assertThat(filesThatLaterSectionsNeed())
+                .isNotEmpty()
+                .allSatisfy(file -> assertThat(workDir.resolve(file)).exists());
     }
 
     private static List<String> filesThatLaterSectionsNeed() {

@@ -320,10 +320,12 @@ abstract class IsolationChecks {
                 token("for another namespace", beta.node(1).token()),
                 token("for another node", alpha.node(2).token()),
                 token("for an operator", alpha.operator().token()),
-                token("expired", mintToken(spec -> spec.issuedAt(now.minusSeconds(7200))
-                        .expiresAt(now.minusSeconds(3600)))),
-                token("issued in the future", mintToken(spec -> spec.issuedAt(now.plusSeconds(3600))
-                        .expiresAt(now.plusSeconds(7200)))),
+                token(
+                        "expired",
+                        mintToken(spec -> spec.issuedAt(now.minusSeconds(7200)).expiresAt(now.minusSeconds(3600)))),
+                token(
+                        "issued in the future",
+                        mintToken(spec -> spec.issuedAt(now.plusSeconds(3600)).expiresAt(now.plusSeconds(7200)))),
                 token("for another audience", mintToken(spec -> spec.audience("another-gateway"))),
                 token("bound to another certificate", mintToken(spec -> spec.boundTo(secondCertificate.certificate()))),
                 token("not bound to a certificate", mintToken(TokenSpec::unbound)),

@@ -114,7 +114,8 @@ class IssuersIT {
         Credential credential = certs.namespace(namespace).node(3).credential();
         try (MemberChannel channel = new MemberChannel(gateway, credential, null)) {
             StatusRuntimeException refused = catchThrowableOfType(
-                    StatusRuntimeException.class, () -> GatewayServiceGrpc.newBlockingStub(channel.channel())
+                    StatusRuntimeException.class,
+                    () -> GatewayServiceGrpc.newBlockingStub(channel.channel())
                             .withCallCredentials(TestNodePort.authorization(testCase.authorization()))
                             .getStats(GetStatsRequest.getDefaultInstance()));
             assertThat(refused).as("the call must be refused").isNotNull();
@@ -168,11 +169,13 @@ class IssuersIT {
         assertThat(refusal("keycloak", token -> token.header("kid", "k-sig")))
                 .endsWith(" uses alg 'ES256', but its kid refers to a key for another algorithm (expected RS256)");
         IssuerProfile entra = ISSUERS.get(1);
-        assertThat(refusal("entra", token -> entra.published()
-                        .signing()
-                        .get(0)
-                        .sign(token)
-                        .claim("iss", "https://sts.windows.net/x/")))
+        assertThat(refusal(
+                        "entra",
+                        token -> entra.published()
+                                .signing()
+                                .get(0)
+                                .sign(token)
+                                .claim("iss", "https://sts.windows.net/x/")))
                 .isEqualTo("token: claim iss is 'https://sts.windows.net/x/' (expected: "
                         + certs.namespace("entra").name().issuer() + ")");
     }
@@ -185,7 +188,8 @@ class IssuersIT {
                 .token(customizer.apply(devNamespace.tokens().specFor(credential.certificate())));
         try (MemberChannel channel = new MemberChannel(gateway, credential, token)) {
             StatusRuntimeException refused = catchThrowableOfType(
-                    StatusRuntimeException.class, () -> GatewayServiceGrpc.newBlockingStub(channel.channel())
+                    StatusRuntimeException.class,
+                    () -> GatewayServiceGrpc.newBlockingStub(channel.channel())
                             .getStats(GetStatsRequest.getDefaultInstance()));
             return String.valueOf(refused.getStatus().getDescription());
         }

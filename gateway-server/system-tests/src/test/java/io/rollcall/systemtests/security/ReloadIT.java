@@ -237,9 +237,10 @@ class ReloadIT {
         assertThat(presentedSerials()).containsExactly(firstSerial, firstSerial);
 
         files.renew(renewed);
-        audit.awaitAfter(auditLinesBefore, "configuration", line -> line.path("type")
-                .asText()
-                .equals("certificate"));
+        audit.awaitAfter(
+                auditLinesBefore,
+                "configuration",
+                line -> line.path("type").asText().equals("certificate"));
 
         await().untilAsserted(() -> assertThat(presentedSerials()).containsExactly(serial, serial));
         assertThat(refusal(files.alpha.node(3))).isEmpty();

@@ -265,8 +265,9 @@ class RemoteJwksIT {
         try (LongLivedClient node = new LongLivedClient(gateway, files.alpha.node(1), 1)) {
             outage.applyTo(keyServer);
 
-            await().untilAsserted(() -> assertThat(gateway.log()).anySatisfy(line -> assertThat(line)
-                    .contains(" WARN ", "alpha: the signing keys cannot be fetched")));
+            await().untilAsserted(() -> assertThat(gateway.log())
+                    .anySatisfy(
+                            line -> assertThat(line).contains(" WARN ", "alpha: the signing keys cannot be fetched")));
             assertThat(ConsoleHttp.scrape(gateway)).contains(KEYS_ALARM);
             assertThat(console.page("/")).contains("the signing keys cannot be fetched");
             node.assertStillConnected();

@@ -163,8 +163,9 @@ class RevocationIT {
             if (revocation == Revocation.ONLY_UNSUPPORTED_KEYS_LEFT) {
                 await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway))
                         .contains("rollcall_alarm{namespace=\"alpha\",type=\"key_set\"} 1.0"));
-                await().untilAsserted(() -> assertThat(gateway.log()).anySatisfy(line -> assertThat(line)
-                        .contains(" WARN ", "alpha: the JWKS contains no usable key", "kty 'AKP'")));
+                await().untilAsserted(() -> assertThat(gateway.log())
+                        .anySatisfy(line -> assertThat(line)
+                                .contains(" WARN ", "alpha: the JWKS contains no usable key", "kty 'AKP'")));
             }
             otherTenant.assertStillConnected();
             if (revocation == Revocation.CERTIFICATE_ADDED_TO_CRL) {

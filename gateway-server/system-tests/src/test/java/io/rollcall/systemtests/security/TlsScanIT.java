@@ -104,8 +104,9 @@ class TlsScanIT {
 
         assertThat(scan.versions()).containsExactly("TLSv1.2", "TLSv1.3");
         assertThat(scan.ciphers("TLSv1.3")).isNotEmpty().isSubsetOf(TLS_1_3_SUITES);
-        assertThat(scan.ciphers("TLSv1.2")).isNotEmpty().allSatisfy(cipher -> assertThat(cipher)
-                .matches(EPHEMERAL_AND_AUTHENTICATED));
+        assertThat(scan.ciphers("TLSv1.2"))
+                .isNotEmpty()
+                .allSatisfy(cipher -> assertThat(cipher).matches(EPHEMERAL_AND_AUTHENTICATED));
         assertThat(scan.text())
                 .contains("Session renegotiation not supported")
                 .contains("TLSv1.2 not vulnerable to heartbleed")

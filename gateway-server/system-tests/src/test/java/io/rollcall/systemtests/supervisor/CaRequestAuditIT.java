@@ -38,9 +38,10 @@ class CaRequestAuditIT {
             publish(node, 22, Map.of(REQUEST, longest));
             publish(node, 22, Map.of());
             publish(node, 22, Map.of(REQUEST, longest));
-            NodeCalls.join(node, 2, request -> request.setIncarnation(0)
-                    .setJoining(false)
-                    .putMetadata(REQUEST, "legacy"));
+            NodeCalls.join(
+                    node,
+                    2,
+                    request -> request.setIncarnation(0).setJoining(false).putMetadata(REQUEST, "legacy"));
 
             AuditLines audit = new AuditLines(dir.resolve("data"));
             List<JsonNode> records =

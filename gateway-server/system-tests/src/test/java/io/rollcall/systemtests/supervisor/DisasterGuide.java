@@ -67,9 +67,10 @@ record DisasterGuide(StockServer server) {
     /** Waits until the node is either ready or refused. */
     static boolean becomesReady(Machine machine) {
         String passed = "rollcall: the check passed";
-        eventually("the start of node " + machine.id, () -> assertThat(
-                        machine.isRefused() || machine.log().contains(passed))
-                .isTrue());
+        eventually(
+                "the start of node " + machine.id,
+                () -> assertThat(machine.isRefused() || machine.log().contains(passed))
+                        .isTrue());
         return machine.log().contains(passed);
     }
 

@@ -33,8 +33,9 @@ abstract class ForcedRecoveryScenarios extends DisasterGuideScenarios {
         for (Machine machine : cluster.machines) {
             cluster.move(machine);
         }
-        eventually("the suspicion of all members", () -> assertThat(cluster.countReadyNodes())
-                .isZero());
+        eventually(
+                "the suspicion of all members",
+                () -> assertThat(cluster.countReadyNodes()).isZero());
         guide.recover(first);
         guide.rejoin(others);
         cluster.assertReady("a change of all addresses");

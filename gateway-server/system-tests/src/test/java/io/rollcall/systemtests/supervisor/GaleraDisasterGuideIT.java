@@ -24,8 +24,9 @@ class GaleraDisasterGuideIT extends DisasterGuideScenarios {
         use(SHARED.formed(server()));
         cluster.resetByForce(dir.resolve("operator"));
         for (Machine machine : cluster.machines) {
-            eventually("the refusal of an ended epoch", () -> assertThat(machine.isRefused())
-                    .isTrue());
+            eventually(
+                    "the refusal of an ended epoch",
+                    () -> assertThat(machine.isRefused()).isTrue());
         }
         guide.stop(cluster.machines);
         guide.recover(first);

@@ -96,9 +96,10 @@ class HealthSituationsIT {
                 System.out.println(Instant.now() + " Repaired " + situation.namespace());
             }
             fleet.cli.ok("status --wait 1m");
-            ServerCluster.eventually("the alerts to end", () -> assertThat(
-                            fleet.query("ALERTS{alertname=~'RollcallCluster.*'}", "namespace"))
-                    .isEmpty());
+            ServerCluster.eventually(
+                    "the alerts to end",
+                    () -> assertThat(fleet.query("ALERTS{alertname=~'RollcallCluster.*'}", "namespace"))
+                            .isEmpty());
             assertThat(fleet.query("max_over_time(ALERTS{alertstate='firing'}[1h])", "namespace"))
                     .as("the namespace of each alert that has fired")
                     .doesNotHaveDuplicates()

@@ -201,10 +201,12 @@ final class Machine {
     }
 
     void signalServer(String name) throws InterruptedException {
-        send(name, ProcessHandle.of(service.pid()).orElseThrow().descendants().filter(process -> process.info()
-                .command()
-                .orElse("")
-                .matches(".*/(etcd|mariadbd|mongod)")));
+        send(
+                name,
+                ProcessHandle.of(service.pid())
+                        .orElseThrow()
+                        .descendants()
+                        .filter(process -> process.info().command().orElse("").matches(".*/(etcd|mariadbd|mongod)")));
     }
 
     /** Sends SIGTERM to the service's main process. */

@@ -116,9 +116,11 @@ class MemberReplacementIT {
         machine.environment.put("ROLLCALL_JOIN_TOKEN", cluster.tokenFor(4));
         try {
             machine.start();
-            eventually("a refusal or a change", () -> assertThat(
-                            machine.isRefused() || !witness.call("members").equals(members))
-                    .isTrue());
+            eventually(
+                    "a refusal or a change",
+                    () -> assertThat(machine.isRefused()
+                                    || !witness.call("members").equals(members))
+                            .isTrue());
             assertThat(witness.call("members")).isEqualTo(members);
             assertThat(machine.log()).contains("already has the address");
         } finally {
@@ -170,8 +172,10 @@ class MemberReplacementIT {
         replaced.awaitLog("in the role join");
 
         // The recipe tries to reach a primary for a minute, which is several election timeouts.
-        eventually("the end of the attempt", () -> assertThat(replaced.log())
-                .containsAnyOf("rollcall: the server exited", "rollcall: the check passed"));
+        eventually(
+                "the end of the attempt",
+                () -> assertThat(replaced.log())
+                        .containsAnyOf("rollcall: the server exited", "rollcall: the check passed"));
         assertThat(cluster.lostOn(lagging)).isNotEmpty();
         assertThat(isPrimary(lagging))
                 .as("a member that lacks an acknowledged write is the primary")
@@ -192,9 +196,11 @@ class MemberReplacementIT {
 
         primary.call("retire", removed.address());
 
-        eventually("three checks", () -> assertThat(removed.log().contains("the server is not ready")
-                        || primary.call("members").size() == 3)
-                .isTrue());
+        eventually(
+                "three checks",
+                () -> assertThat(removed.log().contains("the server is not ready")
+                                || primary.call("members").size() == 3)
+                        .isTrue());
         assertThat(primary.call("members")).hasSize(2);
         assertThat(removed.log()).contains("was removed from the replica set");
         DisasterGuide guide = new DisasterGuide(StockServer.MONGODB);

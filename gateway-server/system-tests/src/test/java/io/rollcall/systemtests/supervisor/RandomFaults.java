@@ -149,8 +149,9 @@ final class RandomFaults {
                         cluster.listOutsider(cluster.addSpareMachine(9).address());
                 remedies.push(() -> {
                     startStopped();
-                    ServerCluster.eventually("a start beside an outsider", () -> assertThat(cluster.machines)
-                            .allMatch(Machine::isServing));
+                    ServerCluster.eventually(
+                            "a start beside an outsider",
+                            () -> assertThat(cluster.machines).allMatch(Machine::isServing));
                     outsider.close();
                 });
             }
@@ -171,8 +172,9 @@ final class RandomFaults {
         cluster.loseDisk(machine);
         enrolledSinceBackup.add(machine);
         machine.start();
-        ServerCluster.eventually("an enrollment", () -> assertThat(machine.volume.resolve("rollcall-state"))
-                .exists());
+        ServerCluster.eventually(
+                "an enrollment",
+                () -> assertThat(machine.volume.resolve("rollcall-state")).exists());
     }
 
     /** The refusal must also outlast the round's faults. */
@@ -299,8 +301,9 @@ final class RandomFaults {
     private void startStopped() throws IOException {
         for (Machine machine : cluster.machines) {
             if (stopped.remove(machine)) {
-                ServerCluster.eventually("the stop of node " + machine.id, () -> assertThat(machine.isRunning())
-                        .isFalse());
+                ServerCluster.eventually(
+                        "the stop of node " + machine.id,
+                        () -> assertThat(machine.isRunning()).isFalse());
                 machine.start();
             }
         }

@@ -76,12 +76,11 @@ enum StockServer {
 
     /** Returns a search path with the server's programs. Skips the test if they are missing. */
     String searchPath() {
-        Stream<Tool> tools =
-                switch (this) {
-                    case ETCD -> Stream.of(Tool.ETCD, Tool.ETCDCTL);
-                    case GALERA -> Stream.of(Tool.MARIADB, Tool.GALERA_TRANSFER, Tool.STUNNEL);
-                    case MONGODB -> Stream.of(Tool.MONGOD, Tool.MONGOSH);
-                };
+        Stream<Tool> tools = switch (this) {
+            case ETCD -> Stream.of(Tool.ETCD, Tool.ETCDCTL);
+            case GALERA -> Stream.of(Tool.MARIADB, Tool.GALERA_TRANSFER, Tool.STUNNEL);
+            case MONGODB -> Stream.of(Tool.MONGOD, Tool.MONGOSH);
+        };
         return System.getenv("PATH")
                 + tools.map(tool -> ":" + Path.of(tool.path()).getParent()).collect(Collectors.joining());
     }

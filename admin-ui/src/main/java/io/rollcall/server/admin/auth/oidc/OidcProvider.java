@@ -37,6 +37,7 @@ import io.rollcall.server.access.token.KeySetReader;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URL;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -194,7 +195,7 @@ final class OidcProvider {
         if (!subject.equals(claims.get("sub"))) { // OpenID Connect Core §5.3.2
             throw new OidcSignInException("the userinfo response and the ID token have different sub claims");
         }
-        return claims;
+        return Collections.unmodifiableMap(claims);
     }
 
     /**

@@ -30,9 +30,10 @@ public record OidcUser(String subject, String displayName, Groups groups, Option
         if (subject.length() > MAX_SUBJECT_LENGTH) { // OpenID Connect Core §2
             throw new OidcSignInException("the sub claim is longer than " + MAX_SUBJECT_LENGTH + " characters");
         }
-        String encoded = UNUSUAL_IN_SUBJECT.matcher(subject).replaceAll(match -> HexFormat.of()
-                .withPrefix("%")
-                .formatHex(match.group().getBytes(StandardCharsets.UTF_8)));
+        String encoded = UNUSUAL_IN_SUBJECT
+                .matcher(subject)
+                .replaceAll(match ->
+                        HexFormat.of().withPrefix("%").formatHex(match.group().getBytes(StandardCharsets.UTF_8)));
         String name = Stream.of("preferred_username", "email", "name")
                 .map(claim -> claims.get(claim) instanceof String text ? text : "")
                 .filter(text -> !text.isBlank())

@@ -188,7 +188,7 @@ public record AuditEvents(
         return Stream.<Enum<?>>concat(Stream.of(Refusal.values()), Stream.of(HandshakeFailure.Reason.values()))
                 .map(reason -> new RefusalCount(reason.name(), audit.refusals(reason), RefusalAdvice.of(reason.name())))
                 .filter(refused -> refused.count() > 0)
-                .sorted(Comparator.comparing(RefusalCount::count).reversed())
+                .sorted(Comparator.comparingLong(RefusalCount::count).reversed())
                 .toList();
     }
 }

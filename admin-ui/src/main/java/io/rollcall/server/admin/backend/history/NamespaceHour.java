@@ -76,8 +76,9 @@ final class NamespaceHour {
         NodeId node = change instanceof Change.NodeRemoved removal
                 ? removal.node()
                 : ((Change.NodeChanged) change).node().id();
-        return state.endedSessions().of(node).stream().anyMatch(end -> end.incarnation()
-                .equals(change.ended().orElseThrow().incarnation()));
+        return state.endedSessions().of(node).stream()
+                .anyMatch(end ->
+                        end.incarnation().equals(change.ended().orElseThrow().incarnation()));
     }
 
     private void addLeaders(List<LogEntry> entries) {

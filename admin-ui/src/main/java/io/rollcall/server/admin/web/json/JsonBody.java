@@ -58,7 +58,7 @@ public final class JsonBody {
 
     /** Refuses a body that has any field. */
     public static void requireEmpty(Context ctx) {
-        Request unused = of(ctx, Request.Empty.class);
+        Request _ = of(ctx, Request.Empty.class);
     }
 
     private static JsonNode parse(Context ctx) {

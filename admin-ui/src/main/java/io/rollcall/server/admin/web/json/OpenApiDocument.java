@@ -14,7 +14,8 @@ public final class OpenApiDocument {
     }
 
     public void register(RoutesConfig routes) {
-        routes.get("/api/v1/openapi.yaml", ctx -> ctx.contentType("application/yaml")
-                .result(content));
+        routes.get(
+                "/api/v1/openapi.yaml",
+                ctx -> ctx.contentType("application/yaml").result(content));
     }
 }

@@ -133,8 +133,9 @@ class LastHourTest {
             change(i, i, i % 2 == 0 ? i : -i);
         }
         List<NamespaceHistory.LeaderSpan> spans = hour.of(ALPHA).orElseThrow().leaders();
-        assertThat(spans).hasSize(LeaderSpans.MAX_SPANS).isSortedAccordingTo((a, b) -> a.since()
-                .compareTo(b.since()));
+        assertThat(spans)
+                .hasSize(LeaderSpans.MAX_SPANS)
+                .isSortedAccordingTo((a, b) -> a.since().compareTo(b.since()));
         assertThat(spans.get(spans.size() - 1).term()).isEqualTo(1_000);
     }
 

@@ -108,8 +108,9 @@ class OpenApiReferenceTest {
         if (isRequest) {
             schema.put("additionalProperties", false);
         }
-        Field.of(record).stream().filter(Field::isRequired).forEach(field -> schema.withArray("required")
-                .add(field.name()));
+        Field.of(record).stream()
+                .filter(Field::isRequired)
+                .forEach(field -> schema.withArray("required").add(field.name()));
         for (Field field : Field.of(record)) {
             RecordComponent component = field.component();
             ObjectNode value = schemaOf(component.getGenericType(), field.schema());
@@ -147,8 +148,9 @@ class OpenApiReferenceTest {
             return simple == Long.class ? number.put("format", "int64") : number;
         }
         ObjectNode text = withBounds(object().put("type", "string"), details, "minLength", "maxLength");
-        details.stream().flatMap(schema -> Stream.of(schema.values())).forEach(value -> text.withArray("enum")
-                .add(value));
+        details.stream()
+                .flatMap(schema -> Stream.of(schema.values()))
+                .forEach(value -> text.withArray("enum").add(value));
         details.map(Schema::pattern)
                 .filter(pattern -> !pattern.isEmpty())
                 .ifPresent(pattern -> text.put("pattern", pattern));

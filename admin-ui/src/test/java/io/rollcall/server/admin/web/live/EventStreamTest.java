@@ -18,8 +18,8 @@ class EventStreamTest {
         stream.offer("older\n");
         stream.offer("newer\n");
 
-        Javalin server = Javalin.create(
-                        config -> config.routes.get("/", ctx -> ctx.future(() -> EventStreams.start(stream, ctx))))
+        Javalin server = Javalin.create(config ->
+                        config.routes.get("/", ctx -> ctx.future(() -> EventStreams.start(stream, ctx))))
                 .start("127.0.0.1", 0);
         URLConnection connection =
                 URI.create("http://127.0.0.1:" + server.port()).toURL().openConnection();

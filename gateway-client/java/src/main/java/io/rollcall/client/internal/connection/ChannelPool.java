@@ -109,7 +109,6 @@ public final class ChannelPool implements AutoCloseable {
         return search;
     }
 
-    /** Returns a value that changes whenever a credential file changes. */
     /** @throws IllegalStateException if the pool is closed */
     public synchronized void requireOpen() {
         if (closed) {
@@ -117,6 +116,7 @@ public final class ChannelPool implements AutoCloseable {
         }
     }
 
+    /** Returns a value that changes whenever a credential file changes. */
     List<String> stamps() {
         return stamps.get();
     }
@@ -135,7 +135,7 @@ public final class ChannelPool implements AutoCloseable {
     synchronized ServerChannel preferred() {
         requireOpen();
         Dialer dialer = dialers.get();
-        if (dialer != current) {
+        if (!Objects.equals(dialer, current)) {
             List<ServerChannel> previous = List.copyOf(channels.values());
             channels.clear();
             current = dialer;

@@ -11,6 +11,7 @@ import io.grpc.StatusRuntimeException;
 import io.rollcall.client.GatewayException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -131,7 +132,7 @@ public final class ServerChannel {
      */
     private void reconnect(ManagedChannel failed) {
         synchronized (this) {
-            if (channel != failed || isRetired) {
+            if (!Objects.equals(channel, failed) || isRetired) {
                 return;
             }
             replaced.removeIf(ManagedChannel::isTerminated);
@@ -192,7 +193,7 @@ public final class ServerChannel {
             reconnect(current);
         } else if (current.getState(false) == ConnectivityState.CONNECTING) {
             current.notifyWhenStateChanged(ConnectivityState.CONNECTING, () -> {
-                if (current == channel) {
+                if (Objects.equals(current, channel)) {
                     missedDeadlines.set(0); // Timeouts during the handshake do not count against the connection.
                 }
                 reconnectIfFailed(current); // Otherwise gRPC would keep connecting, even after a failover.
@@ -247,7 +248,9 @@ public final class ServerChannel {
     void moveWatchesTo(ServerChannel destination) {
         watches.forEach((canceler, used) -> {
             ManagedChannel next = destination.channel;
-            if (used != next && next.getState(false) == ConnectivityState.READY && watches.remove(canceler, used)) {
+            if (!Objects.equals(used, next)
+                    && next.getState(false) == ConnectivityState.READY
+                    && watches.remove(canceler, used)) {
                 canceler.run();
             }
         });

@@ -93,7 +93,7 @@ public final class DefaultDirectories {
             Runtime.getRuntime().addShutdownHook(new Thread(DefaultDirectories::deleteAfterShutdownHooks));
             hasShutdownHook = true;
         }
-        return temporary.computeIfAbsent(token, unused -> {
+        return temporary.computeIfAbsent(token, _ -> {
             try {
                 return EnrollmentDirectory.absolute(Files.createTempDirectory("rollcall-node-")); // Mode 0700.
             } catch (IOException e) {

@@ -188,14 +188,12 @@ public final class Enrollment {
         } catch (EnrollmentException e) {
             // The gateway's messages for these two refusals assume a directory that has been enrolled before. This
             // directory is new, so explain instead why the requested node ID is not available.
-            String cause =
-                    switch (e.reason()) {
-                        case "key_in_use" ->
-                            "the join token does not permit that ID"
-                                    + (options.hasDisk() ? " for a member with a disk" : "");
-                        case "identity_in_use" -> "another key has that ID";
-                        default -> throw e;
-                    };
+            String cause = switch (e.reason()) {
+                case "key_in_use" ->
+                    "the join token does not permit that ID" + (options.hasDisk() ? " for a member with a disk" : "");
+                case "identity_in_use" -> "another key has that ID";
+                default -> throw e;
+            };
             String message = "cannot enroll as node " + nodeId + ", because " + cause + "; use another node ID, or a"
                     + " token from 'rollcall join-token create " + token.namespace() + " --node-id " + nodeId
                     + "', which locks out any previous holder";
@@ -319,8 +317,7 @@ public final class Enrollment {
             return withRetries(Integer.MAX_VALUE, remaining -> {
                 EnrollmentRequest request = EnrollmentRequest.enrollment(directory.signingKey(), token, options, claim);
                 return ports.send(token.addresses(), List.of(), remaining, (port, share) -> {
-                    X509Certificate ca =
-                            cas.computeIfAbsent(port.address(), unused -> port.fetchCa(token.pin(), share));
+                    X509Certificate ca = cas.computeIfAbsent(port.address(), _ -> port.fetchCa(token.pin(), share));
                     return port.send(request, List.of(ca), "the join token", share);
                 });
             });

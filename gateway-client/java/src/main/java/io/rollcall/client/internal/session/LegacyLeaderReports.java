@@ -217,24 +217,23 @@ public final class LegacyLeaderReports implements ReplyObserver {
     }
 
     private static Stream<LeaderState> leadersIn(Message reply) {
-        if (reply instanceof GetLeaderResponse it) {
-            return leader(it.getTerm(), it.hasLeader(), it.getLeader().getNodeId());
-        } else if (reply instanceof RegisterNodeResponse it) {
-            return leader(it.getTerm(), it.hasLeader(), it.getLeader().getNodeId());
-        } else if (reply instanceof UpdateLeaderResponse it) {
-            return leader(it.getTerm(), it.hasLeaderNodeId(), it.getLeaderNodeId());
-        } else if (reply instanceof GetStatsResponse it) {
-            return leader(it.getTerm(), it.hasLeaderNodeId(), it.getLeaderNodeId());
-        } else if (reply instanceof WatchNodesResponse it) {
-            return it.getSnapshot().getComplete()
-                    ? Stream.of(it.getSnapshot().getLeader())
-                    : it.getChanges().getChangesList().stream()
-                            .filter(WatchChange::hasLeader)
-                            .map(WatchChange::getLeader)
-                            .reduce((earlier, later) -> later)
-                            .stream();
-        }
-        return Stream.empty();
+        return switch (reply) {
+            case GetLeaderResponse it ->
+                leader(it.getTerm(), it.hasLeader(), it.getLeader().getNodeId());
+            case RegisterNodeResponse it ->
+                leader(it.getTerm(), it.hasLeader(), it.getLeader().getNodeId());
+            case UpdateLeaderResponse it -> leader(it.getTerm(), it.hasLeaderNodeId(), it.getLeaderNodeId());
+            case GetStatsResponse it -> leader(it.getTerm(), it.hasLeaderNodeId(), it.getLeaderNodeId());
+            case WatchNodesResponse it
+            when it.getSnapshot().getComplete() -> Stream.of(it.getSnapshot().getLeader());
+            case WatchNodesResponse it ->
+                it.getChanges().getChangesList().stream()
+                        .filter(WatchChange::hasLeader)
+                        .map(WatchChange::getLeader)
+                        .reduce((_, later) -> later)
+                        .stream();
+            default -> Stream.empty();
+        };
     }
 
     private static Stream<LeaderState> leader(long term, boolean hasLeader, int id) {

@@ -102,9 +102,10 @@ class UpdateCheckTest {
     private Answer answerTo(String version, ByteString revocationsSha256) {
         return new Answer(
                 version.equals(current) ? List.of() : List.of("new:8091"),
-                Optional.of(revocations).filter(text -> !ByteString.copyFrom(
-                                RevocationList.parse(text).sha256())
-                        .equals(revocationsSha256)));
+                Optional.of(revocations)
+                        .filter(text -> !ByteString.copyFrom(
+                                        RevocationList.parse(text).sha256())
+                                .equals(revocationsSha256)));
     }
 
     private void renew(List<String> addresses) {

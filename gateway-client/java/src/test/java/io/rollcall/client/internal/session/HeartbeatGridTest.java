@@ -31,10 +31,11 @@ class HeartbeatGridTest {
                 .limit(200)
                 .collect(Collectors.toSet());
 
-        assertThat(delays).allSatisfy(delay -> assertThat(delay)
-                .isBetween(
-                        interval.multipliedBy(9).dividedBy(10),
-                        interval.multipliedBy(11).dividedBy(10)));
+        assertThat(delays)
+                .allSatisfy(delay -> assertThat(delay)
+                        .isBetween(
+                                interval.multipliedBy(9).dividedBy(10),
+                                interval.multipliedBy(11).dividedBy(10)));
         if (expected.equals("any")) {
             assertThat(delays).hasSizeGreaterThan(100);
         } else {

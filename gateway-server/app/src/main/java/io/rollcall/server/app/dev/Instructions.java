@@ -16,7 +16,8 @@ record Instructions(DevDirectory directory, GatewayConfig config) {
     /** The system property in which the launcher names the directory that contains the program {@code rollcall}. */
     private static final String PROGRAMS_PROPERTY = "rollcall.bin";
 
-    private static final String TEMPLATE = """
+    String format(String consoleUrl, int nodePort) throws IOException {
+        return """
 
             Rollcall is running in development mode. Stop it with Ctrl-C.
 
@@ -32,15 +33,12 @@ record Instructions(DevDirectory directory, GatewayConfig config) {
             To start a node, run one of these commands. The first needs the Python client.
               %s
 
-            """;
-
-    String format(String consoleUrl, int nodePort) throws IOException {
-        return TEMPLATE.formatted(
-                consoleUrl,
-                InitialPassword.of(config).map(InitialPassword::text).orElse("in the data directory"),
-                directory.dir(),
-                String.join("\n  ", adminCommands()),
-                String.join("\n  ", nodeCommands(config.publicAddress().host(), nodePort)));
+            """.formatted(
+                        consoleUrl,
+                        InitialPassword.of(config).map(InitialPassword::text).orElse("in the data directory"),
+                        directory.dir(),
+                        String.join("\n  ", adminCommands()),
+                        String.join("\n  ", nodeCommands(config.publicAddress().host(), nodePort)));
     }
 
     private List<String> adminCommands() {

@@ -49,40 +49,6 @@ public record Installation(Path directory, List<String> hosts, Ports ports, Stri
 
     private static final Pattern TOKEN_LINE = Pattern.compile("(?m)^admin-token-sha256:.*");
 
-    private static final String TEMPLATE = """
-            # The configuration of a Rollcall gateway. After a change, run "rollcall-gateway check-config".
-            # Relative paths are resolved against this file's directory. "rollcall-gateway serve --help" lists all settings.
-
-            # The address to listen on.
-            host: 0.0.0.0
-
-            # The ports that nodes use.
-            port: %s
-            enroll-port: %s
-
-            # The port for administrators, probes and Prometheus. After a change, run "rollcall-gateway reset-admin-token".
-            console-port: %s
-
-            # The comma-separated names at which nodes reach the gateways. The gateway's certificate includes them.
-            public-addresses: %s
-
-            # The directory for the registry, the accounts and the audit log. It must be on a local disk.
-            data-dir: %s
-
-            # The trust domain in every node's SPIFFE ID. Changing it invalidates all certificates.
-            trust-domain: %s
-
-            # The CA with which the gateway issues and renews its own certificates.
-            tls-ca: %s
-            tls-ca-key-file: %s
-
-            # The key that encrypts the CAs of the namespaces. Backups do not contain it, so keep a copy elsewhere.
-            master-key-file: %s
-
-            # The hash of the API token in %s. "rollcall-gateway reset-admin-token" replaces both.
-            admin-token-sha256: %s
-            """;
-
     /**
      * Writes all files, or none of them.
      *
@@ -198,18 +164,50 @@ public record Installation(Path directory, List<String> hosts, Ports ports, Stri
         String addresses = hosts.stream()
                 .map(host -> host.contains(":") ? "[" + host + "]" : host)
                 .collect(Collectors.joining(", "));
-        return TEMPLATE.formatted(
-                ports.node(),
-                ports.enroll(),
-                ports.console(),
-                quoted(addresses),
-                quoted(dataDir.toString()),
-                quoted(trustDomain),
-                CA,
-                CA_KEY,
-                MASTER_KEY,
-                ADMIN,
-                quoted(token.sha256()));
+        return """
+            # The configuration of a Rollcall gateway. After a change, run "rollcall-gateway check-config".
+            # Relative paths are resolved against this file's directory. "rollcall-gateway serve --help" lists all settings.
+
+            # The address to listen on.
+            host: 0.0.0.0
+
+            # The ports that nodes use.
+            port: %s
+            enroll-port: %s
+
+            # The port for administrators, probes and Prometheus. After a change, run "rollcall-gateway reset-admin-token".
+            console-port: %s
+
+            # The comma-separated names at which nodes reach the gateways. The gateway's certificate includes them.
+            public-addresses: %s
+
+            # The directory for the registry, the accounts and the audit log. It must be on a local disk.
+            data-dir: %s
+
+            # The trust domain in every node's SPIFFE ID. Changing it invalidates all certificates.
+            trust-domain: %s
+
+            # The CA with which the gateway issues and renews its own certificates.
+            tls-ca: %s
+            tls-ca-key-file: %s
+
+            # The key that encrypts the CAs of the namespaces. Backups do not contain it, so keep a copy elsewhere.
+            master-key-file: %s
+
+            # The hash of the API token in %s. "rollcall-gateway reset-admin-token" replaces both.
+            admin-token-sha256: %s
+            """.formatted(
+                        ports.node(),
+                        ports.enroll(),
+                        ports.console(),
+                        quoted(addresses),
+                        quoted(dataDir.toString()),
+                        quoted(trustDomain),
+                        CA,
+                        CA_KEY,
+                        MASTER_KEY,
+                        ADMIN,
+                        quoted(token.sha256()));
     }
 
     /**

@@ -57,7 +57,7 @@ public final class CertificateStrength {
     private static String hashOfPss(X509Certificate certificate) {
         byte[] encoded = certificate.getSigAlgParams();
         if (encoded == null) {
-            return PSSParameterSpec.DEFAULT.getDigestAlgorithm();
+            return "SHA-1";
         }
         try {
             AlgorithmParameters parameters = AlgorithmParameters.getInstance("RSASSA-PSS");

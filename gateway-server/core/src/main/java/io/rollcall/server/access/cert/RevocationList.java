@@ -239,8 +239,9 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
         List<ParsedCrl> enforced = crls.stream()
                 .filter(crl -> crl.issuer().equals(active.issuer()) && (acceptsNamesakes || !crl.isNamesake()))
                 .toList();
-        return active.serials().stream().anyMatch(serial -> enforced.stream()
-                .noneMatch(crl -> crl.serials().contains(serial)));
+        return active.serials().stream()
+                .anyMatch(serial ->
+                        enforced.stream().noneMatch(crl -> crl.serials().contains(serial)));
     }
 
     private static boolean isSignedBy(X509Certificate ca, X509CRL crl) {

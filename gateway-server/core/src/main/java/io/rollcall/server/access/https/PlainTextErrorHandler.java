@@ -23,8 +23,9 @@ final class PlainTextErrorHandler implements Request.Handler {
 
     @Override
     public boolean handle(Request request, Response response, Callback callback) {
-        SecurityHeaders.forEach(Request.getServerName(request), (name, value) -> response.getHeaders()
-                .put(new HttpField(name, value)));
+        SecurityHeaders.forEach(
+                Request.getServerName(request),
+                (name, value) -> response.getHeaders().put(new HttpField(name, value)));
         closeAfterConnect(request, response);
         int status = response.getStatus();
         if (HttpStatus.hasNoBody(status)) {

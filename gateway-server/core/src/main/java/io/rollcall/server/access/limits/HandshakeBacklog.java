@@ -165,7 +165,7 @@ public final class HandshakeBacklog<N, S> {
         sockets.values().removeIf(Deque::isEmpty);
         turns.removeIf(turn -> turn.queue().isEmpty());
         moveUpRetryingNetworks(now);
-        return expired;
+        return List.copyOf(expired);
     }
 
     /**

@@ -52,11 +52,9 @@ public final class EventLoops implements AutoCloseable {
         IoHandlerFactory io = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         acceptor = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(name + "-accept", true), io);
         workers = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory(name + "-net", true), io) {
-            /**
-             * Queues an accepted socket instead of registering it with an event loop at once. gRPC sets up TLS and
-             * HTTP/2 as soon as a socket is registered, so this delay lets the {@link HandshakeQueue} decide when each
-             * handshake begins.
-             */
+            // Queues an accepted socket instead of registering it with an event loop at once. gRPC sets up TLS and
+            // HTTP/2 as soon as a socket is registered, so this delay lets the {@link HandshakeQueue} decide when each
+            // handshake begins.
             @Override
             public ChannelFuture register(Channel socket) {
                 return PendingHandshake.of(socket).registerInTurn();

@@ -130,7 +130,7 @@ public final class TrustPolicyLoader {
             return true;
         }
         CompletableFuture<Optional<String>> probe =
-                probes.get(remote.endpoint(), (same, unused) -> CompletableFuture.supplyAsync(remote::probe, fetchers));
+                probes.get(remote.endpoint(), (same, _) -> CompletableFuture.supplyAsync(remote::probe, fetchers));
         if (!mayWait && !probe.isDone()) {
             return false;
         }
@@ -203,8 +203,9 @@ public final class TrustPolicyLoader {
      *     but still have stored data
      */
     public synchronized void updateAlarms(Set<NamespaceName> configured) {
-        policies.external().forEach(policy -> new TrustAlarms(alarms, Optional.of(policy.namespace()))
-                .update(policy.material(), clock.instant()));
+        policies.external()
+                .forEach(policy -> new TrustAlarms(alarms, Optional.of(policy.namespace()))
+                        .update(policy.material(), clock.instant()));
         Set<NamespaceName> unserved = new TreeSet<>();
         if (policies.isEmpty()) {
             unserved.addAll(configured);

@@ -42,7 +42,7 @@ final class ClusterMetrics {
                 .register(meters);
         Map<String, Timer> etcdTimers = new ConcurrentHashMap<>();
         cluster.timeEtcdRequests(method -> {
-            Timer timer = etcdTimers.computeIfAbsent(method, unused -> etcdTimer(meters, method));
+            Timer timer = etcdTimers.computeIfAbsent(method, _ -> etcdTimer(meters, method));
             Timer.Sample sample = Timer.start(meters);
             return () -> sample.stop(timer);
         });

@@ -132,8 +132,9 @@ public final class GatewayMetrics implements AutoCloseable {
                                 0, Duration.between(since, clock.instant()).toSeconds()))
                         .orElse(0L));
         addNamespaceGauge(
-                "rollcall.connections", "Number of open connections to this gateway.", namespace -> access.connections()
-                        .count(namespace.name()));
+                "rollcall.connections",
+                "Number of open connections to this gateway.",
+                namespace -> access.connections().count(namespace.name()));
         addNamespaceGauge(
                 "rollcall.token.keys",
                 "Number of usable keys in the namespace's key set.",
@@ -151,8 +152,10 @@ public final class GatewayMetrics implements AutoCloseable {
                 "Current epoch of the namespace. It increases with each reset, when an unconfirmed bootstrap node is"
                         + " lost, and when the policy when-empty starts a new cluster.",
                 state -> state.bootstrap().epoch());
-        addStateGauge("rollcall.term", "Highest term reported in the current epoch.", state -> state.leader()
-                .term());
+        addStateGauge(
+                "rollcall.term",
+                "Highest term reported in the current epoch.",
+                state -> state.leader().term());
         addStateGauge(
                 "rollcall.leader.id",
                 "Node id of the namespace's current leader, or -1 if there is no leader.",

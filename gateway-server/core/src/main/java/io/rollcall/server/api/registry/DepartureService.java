@@ -75,8 +75,9 @@ public final class DepartureService {
                 ? applyLastUpdate(id, request.getIncarnation(), request.getLastUpdate())
                 : CompletableFuture.completedFuture(null);
         Replies.send(
-                reply, submitAfter(updated, command), state -> envelope.stamp(ReportExitResponse.newBuilder(), state)
-                        .build());
+                reply,
+                submitAfter(updated, command),
+                state -> envelope.stamp(ReportExitResponse.newBuilder(), state).build());
     }
 
     /** The future never fails, because a refused update must not prevent the report of the failure. */

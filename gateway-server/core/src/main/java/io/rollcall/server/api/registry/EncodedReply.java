@@ -90,7 +90,7 @@ public final class EncodedReply extends InputStream implements Drainable, KnownL
             return reply;
         }
 
-        /** Wraps a reply from another gateway, so that the reply can be forwarded unchanged. */
+        // Wraps a reply from another gateway, so that the reply can be forwarded unchanged.
         @Override
         public EncodedReply parse(InputStream stream) {
             try {

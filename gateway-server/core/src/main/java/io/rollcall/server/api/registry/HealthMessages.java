@@ -25,13 +25,15 @@ final class HealthMessages {
                 .setSoftware(cluster.software())
                 .putAllNodes(cluster.counts());
         cluster.since().map(Instant::toString).ifPresent(message::setSince);
-        cluster.notReady().limit(MAX_NODES).forEach(node -> message.addNotReadyBuilder()
-                .setNodeId(node.id())
-                .setState(node.state().label())
-                .setReason(node.reason().code())
-                .setSince(node.since().toString())
-                .setAddress(node.address())
-                .setMessage(node.message()));
+        cluster.notReady()
+                .limit(MAX_NODES)
+                .forEach(node -> message.addNotReadyBuilder()
+                        .setNodeId(node.id())
+                        .setState(node.state().label())
+                        .setReason(node.reason().code())
+                        .setSince(node.since().toString())
+                        .setAddress(node.address())
+                        .setMessage(node.message()));
         issues.forEach(issue -> message.addIssuesBuilder()
                 .setSeverity(issue.severity().name().toLowerCase(Locale.ROOT))
                 .setCause(issue.cause())

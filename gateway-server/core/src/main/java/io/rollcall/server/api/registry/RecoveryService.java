@@ -40,8 +40,11 @@ public final class RecoveryService {
         var command = new RecoverCluster(
                 caller.node(), request.getAttempt(), memberOfEpoch, request.getEpoch(), clock.instant());
         var recovered = registry.of(caller.namespace()).submit(CurrentCall.identity(), command);
-        Replies.send(reply, recovered, state -> envelope.stamp(RecoverClusterResponse.newBuilder(), state)
-                .build());
+        Replies.send(
+                reply,
+                recovered,
+                state -> envelope.stamp(RecoverClusterResponse.newBuilder(), state)
+                        .build());
     }
 
     /**

@@ -57,12 +57,13 @@ public record RegistryMessages(Leases leases, Clock clock) {
 
     static Optional<LeaderConflict> conflict(LeaderRegister leader) {
         NodeId incumbent = leader.incumbent();
-        return Optional.ofNullable(leader.conflict()).map(conflict -> LeaderConflict.newBuilder()
-                .setTerm(conflict.term())
-                .setLeaderId(incumbent == null ? 0 : incumbent.value())
-                .setClaimantId(conflict.claimant().value())
-                .setReportedBy(conflict.reporter().value())
-                .build());
+        return Optional.ofNullable(leader.conflict())
+                .map(conflict -> LeaderConflict.newBuilder()
+                        .setTerm(conflict.term())
+                        .setLeaderId(incumbent == null ? 0 : incumbent.value())
+                        .setClaimantId(conflict.claimant().value())
+                        .setReportedBy(conflict.reporter().value())
+                        .build());
     }
 
     /** Converts a namespace's leader, term and leader conflict, if there is one, to a protobuf message. */
@@ -89,16 +90,11 @@ public record RegistryMessages(Leases leases, Clock clock) {
      */
     public WatchChange change(NamespaceName namespace, Change change) {
         WatchChange.Builder message = WatchChange.newBuilder().setRevision(change.revision());
-        if (change instanceof Change.NodeChanged changed) {
-            message.setNode(node(namespace, changed.node()));
-        } else if (change instanceof Change.NodeRemoved removal) {
-            message.setRemovedNodeId(removal.node().value());
-        } else if (change instanceof Change.LeaderChanged changed) {
-            message.setLeader(leader(changed.leader()));
-        } else if (change instanceof Change.BootstrapChanged changed) {
-            message.setBootstrap(bootstrap(changed.bootstrap()));
-        } else {
-            throw new IllegalStateException("no protobuf mapping for change " + change);
+        switch (change) {
+            case Change.NodeChanged it -> message.setNode(node(namespace, it.node()));
+            case Change.NodeRemoved it -> message.setRemovedNodeId(it.node().value());
+            case Change.LeaderChanged it -> message.setLeader(leader(it.leader()));
+            case Change.BootstrapChanged it -> message.setBootstrap(bootstrap(it.bootstrap()));
         }
         return message.build();
     }

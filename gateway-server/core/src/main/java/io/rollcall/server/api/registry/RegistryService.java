@@ -225,11 +225,14 @@ public record RegistryService(
                 state -> false);
         NamespaceRegistry served = registry.of(caller.namespace());
         NamespaceState before = served.state();
-        CompletableFuture<NamespaceState> reported = submit(command).thenCompose(after -> relaunches
-                .afterChange(served, before, after, caller.node())
-                .thenApply(done -> after));
-        Replies.send(reply, reported, state -> envelope.stamp(ReportReadyResponse.newBuilder(), state)
-                .build());
+        CompletableFuture<NamespaceState> reported = submit(command)
+                .thenCompose(after -> relaunches
+                        .afterChange(served, before, after, caller.node())
+                        .thenApply(done -> after));
+        Replies.send(
+                reply,
+                reported,
+                state -> envelope.stamp(ReportReadyResponse.newBuilder(), state).build());
     }
 
     public void requestEpoch(RequestEpochRequest request, StreamObserver<RequestEpochResponse> reply) {

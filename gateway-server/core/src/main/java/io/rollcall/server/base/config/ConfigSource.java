@@ -33,8 +33,9 @@ public record ConfigSource(@Nullable Path file, Map<String, String> options, boo
     public Optional<String> logFormat() {
         String name = Setting.LOG_FORMAT.name();
         try {
-            return Optional.ofNullable(options.get(name)).or(() -> Optional.ofNullable(file)
-                    .map(path -> ConfigFile.read(path).root().path(name).textValue()));
+            return Optional.ofNullable(options.get(name))
+                    .or(() -> Optional.ofNullable(file)
+                            .map(path -> ConfigFile.read(path).root().path(name).textValue()));
         } catch (ConfigException unreadable) {
             return Optional.empty(); // read() reports this error.
         }

@@ -42,12 +42,11 @@ public record SpiffeId(String trustDomain, Caller caller) {
                 !isDotSegment(matcher.group(1)) && !isDotSegment(last),
                 "a SPIFFE ID must not contain a '.' or '..' segment");
         NamespaceName namespace = new NamespaceName(matcher.group(2));
-        Caller caller =
-                switch (matcher.group(3)) {
-                    case "node" -> new NodeCaller(namespace, NodeId.parse(last));
-                    case "operator" -> new OperatorCaller(namespace, last);
-                    default -> new ReaderCaller(namespace, last);
-                };
+        Caller caller = switch (matcher.group(3)) {
+            case "node" -> new NodeCaller(namespace, NodeId.parse(last));
+            case "operator" -> new OperatorCaller(namespace, last);
+            default -> new ReaderCaller(namespace, last);
+        };
         return new SpiffeId(matcher.group(1), caller);
     }
 

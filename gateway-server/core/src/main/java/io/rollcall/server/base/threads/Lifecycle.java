@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +48,7 @@ public final class Lifecycle implements AutoCloseable {
                 OutOfMemory.exitIfOutOfMemory(e);
                 if (first == null) {
                     first = e;
-                } else if (first != e) {
+                } else if (!Objects.equals(first, e)) {
                     first.addSuppressed(e);
                 }
             }
@@ -70,7 +71,7 @@ public final class Lifecycle implements AutoCloseable {
             close();
         } catch (IOException | RuntimeException | Error e) {
             OutOfMemory.exitIfOutOfMemory(e);
-            if (e != failure) {
+            if (!Objects.equals(e, failure)) {
                 failure.addSuppressed(e);
             }
         }

@@ -66,8 +66,9 @@ public final class OutOfMemory {
      * such errors. Intended to be called from {@code main}.
      */
     public static void arm() {
-        arm(new OutOfMemory(new FileOutputStream(FileDescriptor.err), code -> Runtime.getRuntime()
-                .halt(code)));
+        arm(new OutOfMemory(
+                new FileOutputStream(FileDescriptor.err),
+                code -> Runtime.getRuntime().halt(code)));
         Thread.setDefaultUncaughtExceptionHandler((thread, thrown) -> {
             exitIfOutOfMemory(thrown);
             log.error("thread {} terminated with an uncaught exception", thread.getName(), thrown);

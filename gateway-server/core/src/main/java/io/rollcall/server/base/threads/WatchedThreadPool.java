@@ -17,8 +17,13 @@ public final class WatchedThreadPool extends ThreadPoolExecutor {
      * @param watchdog the watchdog that monitors the threads
      */
     public WatchedThreadPool(String name, int threads, Watchdog watchdog) {
-        super(threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> SharedExecutors.daemon(name)
-                .newThread(() -> runMonitored(name, watchdog, work)));
+        super(
+                threads,
+                threads,
+                0,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                work -> SharedExecutors.daemon(name).newThread(() -> runMonitored(name, watchdog, work)));
     }
 
     private static void runMonitored(String name, Watchdog watchdog, Runnable work) {

@@ -148,20 +148,19 @@ public record ClusterIssues(
         String subject = Issue.naming(ids);
         NodeAdvice advice = adviceFor(ids);
         String inRun = advice.run().map(" in run "::concat).orElse("");
-        String summary =
-                switch (reason) {
-                    case REPORTED_FAILURE -> subject + " reported a failure" + inRun;
-                    case NO_HEARTBEATS -> subject + " stopped sending heartbeats" + inRun;
-                    case CLUSTER_RESET -> "a reset has stopped " + subject;
-                    case STOPPED -> subject + " went offline";
-                    case CANNOT_START -> subject + " cannot start the server";
-                    case CANNOT_SERVE -> subject + " cannot serve";
-                    case NO_READY_MEMBER -> subject + " cannot find a ready member to join";
-                    default ->
-                        subject
-                                + (ids.size() == 1 ? " is" : " are")
-                                + (reason == Reason.REJOINING ? " rejoining" : " still joining");
-                };
+        String summary = switch (reason) {
+            case REPORTED_FAILURE -> subject + " reported a failure" + inRun;
+            case NO_HEARTBEATS -> subject + " stopped sending heartbeats" + inRun;
+            case CLUSTER_RESET -> "a reset has stopped " + subject;
+            case STOPPED -> subject + " went offline";
+            case CANNOT_START -> subject + " cannot start the server";
+            case CANNOT_SERVE -> subject + " cannot serve";
+            case NO_READY_MEMBER -> subject + " cannot find a ready member to join";
+            default ->
+                subject
+                        + (ids.size() == 1 ? " is" : " are")
+                        + (reason == Reason.REJOINING ? " rejoining" : " still joining");
+        };
         // One crash often makes the other nodes fail too, so the first failure is the most likely to name the cause.
         List<NodeHealth> cited = reason == Reason.REPORTED_FAILURE
                 ? nodes.stream().sorted(Comparator.comparing(NodeHealth::since)).toList()
@@ -200,8 +199,9 @@ public record ClusterIssues(
     /** Returns the named run to which all of the nodes belong. It may have ended before the current one began. */
     private Optional<String> commonRun(List<Integer> ids) {
         List<Optional<String>> runs = ids.stream()
-                .map(id -> cluster.state().node(NodeId.of(id)).map(node -> node.details()
-                        .run()))
+                .map(id -> cluster.state()
+                        .node(NodeId.of(id))
+                        .map(node -> node.details().run()))
                 .distinct()
                 .limit(2)
                 .toList();

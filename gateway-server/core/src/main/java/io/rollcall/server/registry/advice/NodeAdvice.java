@@ -91,14 +91,13 @@ record NodeAdvice(
 
     /** Returns what an operator can do if a cluster with disks is down and the usual remedy does not help. */
     String forOutage() {
-        String withoutMajority =
-                switch (kind) {
-                    case SELF_RECOVERING -> "the cluster starts from its most advanced member once all are back";
-                    case SUPERVISED ->
-                        "if a majority of the disks is lost, read 'rollcall volume recover --help',"
-                                + " which gives up the writes that the chosen member lacks";
-                    default -> "if a majority of the disks is lost, restore the program's data from a backup";
-                };
+        String withoutMajority = switch (kind) {
+            case SELF_RECOVERING -> "the cluster starts from its most advanced member once all are back";
+            case SUPERVISED ->
+                "if a majority of the disks is lost, read 'rollcall volume recover --help',"
+                        + " which gives up the writes that the chosen member lacks";
+            default -> "if a majority of the disks is lost, restore the program's data from a backup";
+        };
         return "do not reset the cluster, which would give up its data; " + replaceMember() + "; " + withoutMajority;
     }
 

@@ -322,7 +322,7 @@ public final class ClusterHealth {
                 .map(node -> NodeHealth.of(node, state, true));
         return notReady.isEmpty()
                 ? ready
-                : Stream.concat(ready, notReady()).sorted(Comparator.comparing(NodeHealth::id));
+                : Stream.concat(ready, notReady()).sorted(Comparator.comparingInt(NodeHealth::id));
     }
 
     /** Returns the nodes that are not ready, including the missing members, ordered by ID. */

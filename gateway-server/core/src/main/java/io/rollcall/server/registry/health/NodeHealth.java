@@ -104,13 +104,12 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
 
     /** Describes a node that holds no lease. */
     static NodeHealth of(NodeId id, Departure departure) {
-        Reason reason =
-                switch (departure.kind()) {
-                    case FAILED -> Reason.REPORTED_FAILURE;
-                    case SILENT -> Reason.NO_HEARTBEATS;
-                    case RESET -> Reason.CLUSTER_RESET;
-                    case STOPPED, RETIRED -> Reason.STOPPED;
-                };
+        Reason reason = switch (departure.kind()) {
+            case FAILED -> Reason.REPORTED_FAILURE;
+            case SILENT -> Reason.NO_HEARTBEATS;
+            case RESET -> Reason.CLUSTER_RESET;
+            case STOPPED, RETIRED -> Reason.STOPPED;
+        };
         NodeState state =
                 reason == Reason.STOPPED || reason == Reason.CLUSTER_RESET ? NodeState.OFFLINE : NodeState.FAILED;
         return new NodeHealth(id.value(), state, reason, departure.since(), departure.address(), departure.failure());

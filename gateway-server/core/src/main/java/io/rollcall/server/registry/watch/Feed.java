@@ -151,8 +151,9 @@ public final class Feed implements RegistryListener, AutoCloseable {
 
     private void notifyProgress(long minIdleNanos) {
         long now = threads.ticker().read();
-        histories.values().forEach(history -> history.watchers()
-                .forEach(watcher -> watcher.notifyProgress(now, minIdleNanos)));
+        histories
+                .values()
+                .forEach(history -> history.watchers().forEach(watcher -> watcher.notifyProgress(now, minIdleNanos)));
     }
 
     /** Closes all streams with {@link Refusal#SHUTTING_DOWN} and refuses new watchers. Does not block. */

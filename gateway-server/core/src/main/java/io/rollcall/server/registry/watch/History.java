@@ -201,10 +201,11 @@ final class History {
 
     private void runOne(Watcher watcher) {
         // Catch everything, so that the remaining watchers of the group still run.
-        CatchAll.failureOf(watcher::run).ifPresent(e -> log.atError()
-                .addKeyValue("namespace", namespace)
-                .setCause(e)
-                .log("failed to send to a watcher"));
+        CatchAll.failureOf(watcher::run)
+                .ifPresent(e -> log.atError()
+                        .addKeyValue("namespace", namespace)
+                        .setCause(e)
+                        .log("failed to send to a watcher"));
     }
 
     /** Returns the namespace's state as of the latest change in the history. */

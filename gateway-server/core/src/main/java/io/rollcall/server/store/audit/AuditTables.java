@@ -12,6 +12,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -70,7 +71,7 @@ final class AuditTables {
     record Position(long id, ChainHead head) {}
 
     boolean uses(Connection other) {
-        return connection == other;
+        return Objects.equals(connection, other);
     }
 
     long lastId() {

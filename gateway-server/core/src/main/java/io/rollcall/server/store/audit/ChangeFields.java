@@ -36,19 +36,14 @@ public final class ChangeFields {
         fields.put("revision", entry.revision());
         fields.put("epoch", entry.epoch());
         Change change = entry.change();
-        if (change instanceof Change.NodeChanged changed) {
-            fields.node(changed.node());
-
-        } else if (change instanceof Change.NodeRemoved removal) {
-            fields.put("node", removal.node().value());
-            fields.put("status", "removed");
-
-        } else if (change instanceof Change.LeaderChanged changed) {
-            fields.leader(changed.leader());
-        } else if (change instanceof Change.BootstrapChanged changed) {
-            fields.bootstrap(changed.bootstrap());
-        } else {
-            throw new IllegalStateException("unknown change " + change.getClass());
+        switch (change) {
+            case Change.NodeChanged it -> fields.node(it.node());
+            case Change.NodeRemoved it -> {
+                fields.put("node", it.node().value());
+                fields.put("status", "removed");
+            }
+            case Change.LeaderChanged it -> fields.leader(it.leader());
+            case Change.BootstrapChanged it -> fields.bootstrap(it.bootstrap());
         }
         change.ended().ifPresent(fields::ended);
         return fields.fields;

@@ -85,7 +85,7 @@ final class EtcdChannels implements AutoCloseable {
      * a backoff, the connection stays in use, so calls report its real error, and succeed as soon as it recovers.
      */
     synchronized void failOver(ManagedChannel failed) {
-        if (open == failed && mayLeave(failed)) {
+        if (Objects.equals(open, failed) && mayLeave(failed)) {
             open = null;
             endpoints.failed(Objects.requireNonNull(member));
             failed.shutdown(); // lets other threads' in-flight calls finish

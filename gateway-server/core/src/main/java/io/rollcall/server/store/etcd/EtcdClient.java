@@ -37,6 +37,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -142,12 +143,11 @@ public final class EtcdClient implements Etcd {
         endpoints.resolve();
         EndpointSurvey survey = checkEndpoints();
         survey.requireOneCluster();
-        boolean isConfirmed =
-                switch (survey.support()) {
-                    case MAJORITY -> true;
-                    case HALF -> exists(keys.meta());
-                    case MINORITY -> false;
-                };
+        boolean isConfirmed = switch (survey.support()) {
+            case MAJORITY -> true;
+            case HALF -> exists(keys.meta());
+            case MINORITY -> false;
+        };
         if (!isConfirmed) {
             throw survey.unconfirmed();
         }
@@ -299,7 +299,8 @@ public final class EtcdClient implements Etcd {
                 .build();
         var request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
         return call(
-                method, member -> ClientCalls.blockingServerStreamingCall(member, method, within(callTimeout), request)
+                method,
+                member -> ClientCalls.blockingServerStreamingCall(member, method, within(callTimeout), request)
                         .next()
                         .getTTL());
     }
@@ -377,7 +378,7 @@ public final class EtcdClient implements Etcd {
         try {
             // Check the cluster ID again if the channel is not ready. Such a channel is about to reconnect, and a
             // member of a different etcd cluster may now be listening at the same address.
-            if (member != checked || member.getState(false) != ConnectivityState.READY) {
+            if (!Objects.equals(member, checked) || member.getState(false) != ConnectivityState.READY) {
                 checked = null;
                 memberList(member, callTimeout);
                 checked = member;

@@ -138,7 +138,7 @@ public final class ReplicaFreshness implements Freshness {
      * the state counts as current only up to the revision that all cursors, including a new one, have reached.
      */
     synchronized Cursor cursor(ByteString prefix) {
-        return cursors.computeIfAbsent(prefix.toStringUtf8(), unused -> new Cursor());
+        return cursors.computeIfAbsent(prefix.toStringUtf8(), _ -> new Cursor());
     }
 
     /** Reads etcd's current revision. Must be called from one thread, and blocks for up to two seconds. */

@@ -240,7 +240,7 @@ public final class SqliteStore implements RegistryStore {
     }
 
     private SqliteSession session(Connection connection) throws SQLException {
-        if (session.connection() != connection) {
+        if (!Objects.equals(session.connection(), connection)) {
             session = new SqliteSession(connection);
         }
         return session;

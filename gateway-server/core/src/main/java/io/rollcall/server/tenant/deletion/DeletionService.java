@@ -261,8 +261,9 @@ public final class DeletionService implements Reloadable, AutoCloseable {
     }
 
     private boolean havePeersPublished(String id) {
-        return cluster.status().stream().flatMap(ClusterStatus::peers).allMatch(peer -> peer.deletions()
-                .contains(id));
+        return cluster.status().stream()
+                .flatMap(ClusterStatus::peers)
+                .allMatch(peer -> peer.deletions().contains(id));
     }
 
     private void complete(NamespaceName name, List<NamespaceRecords> records)

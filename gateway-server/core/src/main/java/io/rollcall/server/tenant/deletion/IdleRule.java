@@ -133,8 +133,9 @@ public final class IdleRule {
 
         /** Returns the certificates of the nodes that may still be running, although they no longer hold a lease. */
         private Stream<Certificate> silentCertificates() {
-            return certificates.stream().filter(certificate -> certificate.identity().nodeId().stream()
-                    .anyMatch(node -> silentSession(NodeId.of(node)).isPresent()));
+            return certificates.stream()
+                    .filter(certificate -> certificate.identity().nodeId().stream()
+                            .anyMatch(node -> silentSession(NodeId.of(node)).isPresent()));
         }
 
         private Instant silentUntil() {
@@ -231,25 +232,24 @@ public final class IdleRule {
      * gateway may produce it, and only the namespace's owner has the idle timer.
      */
     private static String explain(Observation seen, Duration idleTime) {
-        String state =
-                switch (decide(seen, Elapsed.ZERO, idleTime)) {
-                    case UNKNOWN -> "Its health is unknown at this gateway.";
-                    case IN_USE -> "It is in use.";
-                    case EXPECTS_MEMBERS ->
-                        "It stays because its cluster still expects "
-                                + Issue.naming(seen.cluster().membersWithDisks())
-                                + ", whose data may be on disk. If that data is no longer needed, remove each expected"
-                                + " node, or delete the namespace.";
-                    case REFUSES_NODES ->
-                        "It stays because the restored gateway has refused " + Issue.naming(seen.refusedIds())
-                                + ", where a cluster may be running. If none is, reset or delete the namespace.";
-                    case SILENT ->
-                        "It stays at least until " + seen.silentUntil().truncatedTo(ChronoUnit.SECONDS)
-                                + ", when the certificates of its silent nodes expire, and for "
-                                + Durations.format(seen.gracePeriod())
-                                + " after their leases have expired. They may only have lost the gateway.";
-                    case WAITING, DELETE -> "It is idle now.";
-                };
+        String state = switch (decide(seen, Elapsed.ZERO, idleTime)) {
+            case UNKNOWN -> "Its health is unknown at this gateway.";
+            case IN_USE -> "It is in use.";
+            case EXPECTS_MEMBERS ->
+                "It stays because its cluster still expects "
+                        + Issue.naming(seen.cluster().membersWithDisks())
+                        + ", whose data may be on disk. If that data is no longer needed, remove each expected"
+                        + " node, or delete the namespace.";
+            case REFUSES_NODES ->
+                "It stays because the restored gateway has refused " + Issue.naming(seen.refusedIds())
+                        + ", where a cluster may be running. If none is, reset or delete the namespace.";
+            case SILENT ->
+                "It stays at least until " + seen.silentUntil().truncatedTo(ChronoUnit.SECONDS)
+                        + ", when the certificates of its silent nodes expire, and for "
+                        + Durations.format(seen.gracePeriod())
+                        + " after their leases have expired. They may only have lost the gateway.";
+            case WAITING, DELETE -> "It is idle now.";
+        };
         return "This namespace is deleted after " + Durations.format(idleTime)
                 + " without a lease, enrollment, renewal or new join token. " + state;
     }

@@ -41,9 +41,12 @@ public final class HistoryLogs<T extends HistoryLog<T>> {
             Namespaces namespaces,
             GatewayBudget budget)
             throws IOException {
-        this.records = new StoredRecords<>(store, kind, type, (log, before, after) -> NamespaceName.parse(
-                        log.namespace().name())
-                .ifPresent(onChange));
+        this.records = new StoredRecords<>(
+                store,
+                kind,
+                type,
+                (log, before, after) ->
+                        NamespaceName.parse(log.namespace().name()).ifPresent(onChange));
         this.empty = empty;
         this.namespaces = namespaces;
         this.budget = budget;

@@ -35,9 +35,11 @@ public final class Mutes {
     public Mutes(RecordStore store, Namespaces namespaces, Consumer<NamespaceName> onChange, Clock clock)
             throws IOException {
         this.records = new StoredRecords<>(
-                store, RecordStore.Kind.MUTE, Mute.class, (mute, before, after) -> NamespaceName.parse(
-                                mute.namespace().name())
-                        .ifPresent(onChange));
+                store,
+                RecordStore.Kind.MUTE,
+                Mute.class,
+                (mute, before, after) ->
+                        NamespaceName.parse(mute.namespace().name()).ifPresent(onChange));
         this.namespaces = namespaces;
         this.clock = clock;
     }

@@ -73,9 +73,11 @@ public final class CarryOver {
     public boolean wasDeleted(String namespace) {
         return isLater
                 && restored.find(Kind.NAMESPACE, namespace, NamespaceRecord.class)
-                        .filter(record ->
-                                wasDeleted(Kind.NAMESPACE, namespace, NamespaceRecord.class, later -> later.id()
-                                        .equals(record.id())))
+                        .filter(record -> wasDeleted(
+                                Kind.NAMESPACE,
+                                namespace,
+                                NamespaceRecord.class,
+                                later -> later.id().equals(record.id())))
                         .isPresent();
     }
 

@@ -90,9 +90,11 @@ record RemovedTrust(CarryOver carryOver) {
                         stored.files().get(CRL), later.external().files().get(CRL))) {
             trust = withNewerCrl(trust, laterTrust);
         }
-        return StoredTrust.of(trust, (key, content) -> carryOver
-                .restored()
-                .put(Kind.TRUST_CHUNK, key, new Chunk(backedUp.name(), content, carryOver.now())));
+        return StoredTrust.of(
+                trust,
+                (key, content) -> carryOver
+                        .restored()
+                        .put(Kind.TRUST_CHUNK, key, new Chunk(backedUp.name(), content, carryOver.now())));
     }
 
     private ExternalTrust withoutRemovedCas(ExternalTrust trust, ExternalTrust later) {

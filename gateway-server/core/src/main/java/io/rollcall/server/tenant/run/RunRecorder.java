@@ -84,8 +84,10 @@ public final class RunRecorder implements RegistryListener, AutoCloseable {
     }
 
     private void record(NamespaceName name, Ref namespace, Run run) {
-        unsaved.compute(name, (same, earlier) -> merge(new RunLog(namespace, List.of()), earlier)
-                .with(List.of(run)));
+        unsaved.compute(
+                name,
+                (same, earlier) ->
+                        merge(new RunLog(namespace, List.of()), earlier).with(List.of(run)));
     }
 
     @Override

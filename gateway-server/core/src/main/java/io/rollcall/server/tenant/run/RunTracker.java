@@ -92,12 +92,11 @@ final class RunTracker {
 
     synchronized void committed(NamespaceState after, List<LogEntry> entries, Instant now) {
         for (LogEntry entry : entries) {
-            if (entry.change() instanceof Change.NodeChanged changed) {
-                applyToNode(changed.node().id(), changed, now);
-            } else if (entry.change() instanceof Change.NodeRemoved removed) {
-                applyToNode(removed.node(), removed, now);
-            } else if (entry.change() instanceof Change.BootstrapChanged changed) {
-                applyToBootstrap(changed, now);
+            switch (entry.change()) {
+                case Change.NodeChanged it -> applyToNode(it.node().id(), it, now);
+                case Change.NodeRemoved it -> applyToNode(it.node(), it, now);
+                case Change.BootstrapChanged it -> applyToBootstrap(it, now);
+                case Change.LeaderChanged _ -> {}
             }
         }
         state = after;

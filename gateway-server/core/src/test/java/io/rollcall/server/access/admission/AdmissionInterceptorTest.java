@@ -236,8 +236,9 @@ class AdmissionInterceptorTest {
                             alpha.run(() -> admission.interceptCall(new TestCall(), new Metadata(), (call, headers) -> {
                                 throw Refusal.BAD_FIELD.because("no");
                             })))
-                    .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                            .isEqualTo(Refusal.BAD_FIELD));
+                    .isInstanceOfSatisfying(
+                            RefusedException.class,
+                            refused -> assertThat(refused.refusal()).isEqualTo(Refusal.BAD_FIELD));
         }
     }
 
@@ -419,8 +420,9 @@ class AdmissionInterceptorTest {
                 });
         TestCall large = new TestCall().begin(headers(MAX_CALL_BYTES - 2 * OpenCalls.CALL_BYTES));
         assertThatThrownBy(() -> new TestCall().begin())
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(Refusal.TOO_MUCH_CALL_MEMORY));
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(Refusal.TOO_MUCH_CALL_MEMORY));
         large.cancel();
         new TestCall().begin();
     }
@@ -438,8 +440,9 @@ class AdmissionInterceptorTest {
 
     private void assertRateExceeded() {
         assertThatThrownBy(() -> new TestCall().begin())
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(Refusal.RATE_EXCEEDED));
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(Refusal.RATE_EXCEEDED));
     }
 
     private void write() {
@@ -492,7 +495,8 @@ class AdmissionInterceptorTest {
                 .reply(NamespaceRateLimiter.BURST_SECONDS * READ_RATE * ReadCost.BYTES_PER_READ)
                 .complete();
         assertThatThrownBy(() -> new TestCall().begin())
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(Refusal.RATE_EXCEEDED));
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(Refusal.RATE_EXCEEDED));
     }
 }

@@ -233,8 +233,9 @@ class CountedStreamTest {
         assertThat(calls.usage().heldBytes()).isEqualTo(fixed + 2_000);
         long tooMuch = QUOTAS.callMemory();
         assertThatThrownBy(() -> stream.setRetainedBytes(tooMuch))
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(Refusal.TOO_MUCH_CALL_MEMORY));
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(Refusal.TOO_MUCH_CALL_MEMORY));
         assertThat(calls.usage().heldBytes())
                 .as("retained bytes after the refusal")
                 .isEqualTo(fixed + 2_000);

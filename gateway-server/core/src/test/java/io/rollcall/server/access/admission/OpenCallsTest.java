@@ -29,8 +29,9 @@ class OpenCallsTest {
 
     private static void assertRefused(Refusal reason, ThrowingCallable request) {
         assertThatThrownBy(request)
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(reason));
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(reason));
     }
 
     @Test

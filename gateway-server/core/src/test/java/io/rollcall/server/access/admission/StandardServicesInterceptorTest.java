@@ -75,8 +75,9 @@ class StandardServicesInterceptorTest {
     @MethodSource("withOverlongNames")
     void overlongNames_areRefused_namingTheField(Message request) {
         assertThatThrownBy(() -> intercept(request))
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(Refusal.BAD_FIELD))
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(Refusal.BAD_FIELD))
                 .hasMessageMatching(
                         "(service|host|file_by_filename|file_containing_symbol|all_extension_numbers_of_type|containing_type):"
                                 + " 201 characters \\(expected: at most 200\\)");

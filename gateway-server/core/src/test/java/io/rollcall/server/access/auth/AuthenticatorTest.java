@@ -100,8 +100,9 @@ class AuthenticatorTest {
 
     private static void assertRefused(Refusal expected, Runnable call) {
         assertThatThrownBy(call::run)
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(expected));
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(expected));
     }
 
     @Test
@@ -153,8 +154,9 @@ class AuthenticatorTest {
     void aMissingOrInvalidCertificate_isReported_andYieldsNoIdentity() {
         assertThat(open()).isNull();
         assertThat(open(alpha.issuer().authority())).isNull();
-        assertThat(listener.events()).hasSize(2).allSatisfy(event -> assertThat(event)
-                .startsWith("handshake CERTIFICATE_"));
+        assertThat(listener.events())
+                .hasSize(2)
+                .allSatisfy(event -> assertThat(event).startsWith("handshake CERTIFICATE_"));
         assertThat(connections.size()).isZero();
         assertRefused(Refusal.CERTIFICATE_REQUIRED, () -> authenticator.identify(null));
     }

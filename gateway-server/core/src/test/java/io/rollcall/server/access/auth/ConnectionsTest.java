@@ -98,8 +98,9 @@ class ConnectionsTest {
 
     private void assertRefused(Refusal expected, Connection connection) {
         assertThatThrownBy(() -> connections.requireValid(connection, connections.now()))
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(expected));
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(expected));
     }
 
     private void assertValid(Connection connection) {

@@ -129,9 +129,11 @@ class ClientChainTest {
     private static void assertRefused(
             Reason reason, String message, ClientTrustManager trust, X509Certificate... sent) {
         assertThatThrownBy(() -> trust.validate(sent))
-                .isInstanceOfSatisfying(CertificateRefusedException.class, refused -> assertThat(refused.reason())
-                        .as(refused.getMessage())
-                        .isEqualTo(reason))
+                .isInstanceOfSatisfying(
+                        CertificateRefusedException.class,
+                        refused -> assertThat(refused.reason())
+                                .as(refused.getMessage())
+                                .isEqualTo(reason))
                 .hasMessageContaining(message);
     }
 

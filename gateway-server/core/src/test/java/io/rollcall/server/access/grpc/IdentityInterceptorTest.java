@@ -167,8 +167,9 @@ class IdentityInterceptorTest {
         }) {
             Attributes ready = identifier.transportReady(attributes);
             assertThatThrownBy(() -> callOn(ready))
-                    .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                            .isEqualTo(Refusal.CERTIFICATE_REQUIRED));
+                    .isInstanceOfSatisfying(
+                            RefusedException.class,
+                            refused -> assertThat(refused.refusal()).isEqualTo(Refusal.CERTIFICATE_REQUIRED));
         }
     }
 

@@ -42,7 +42,8 @@ class RefusalLogTest {
 
         assertThat(appender.list)
                 .extracting(ILoggingEvent::getFormattedMessage)
-                .satisfiesExactly(line -> assertThat(line).contains("from first", "(1 such"), line -> assertThat(line)
-                        .contains("from third", "(3 such"));
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("from first", "(1 such"),
+                        line -> assertThat(line).contains("from third", "(3 such"));
     }
 }

@@ -32,28 +32,25 @@ class PermissionCheckTest {
     @ParameterizedTest
     @EnumSource(Permission.class)
     void aMethod_permitsOnlyTheDeclaredKindOfCaller(Permission permission) {
-        String reason =
-                switch (permission) {
-                    case PERMISSION_OPERATOR -> " (only an operator may call this method)";
-                    case PERMISSION_NODE_ITSELF_OR_OPERATOR -> " (only a node or an operator may call this method)";
-                    case PERMISSION_NODE_ITSELF, PERMISSION_ANY_NODE -> " (only a node may call this method)";
-                    default -> " (no caller may call this method)";
-                };
+        String reason = switch (permission) {
+            case PERMISSION_OPERATOR -> " (only an operator may call this method)";
+            case PERMISSION_NODE_ITSELF_OR_OPERATOR -> " (only a node or an operator may call this method)";
+            case PERMISSION_NODE_ITSELF, PERMISSION_ANY_NODE -> " (only a node may call this method)";
+            default -> " (no caller may call this method)";
+        };
         String forNode = "NOT_PERMITTED M: not permitted for alpha/node/3" + reason;
         String forOperator = "NOT_PERMITTED M: not permitted for alpha/operator/admin" + reason;
         String forReader = "NOT_PERMITTED M: not permitted for alpha/reader/prometheus" + reason;
         boolean reader = permission == Permission.PERMISSION_ANY_IDENTITY
                 || permission == Permission.PERMISSION_CERTIFICATE_HOLDER;
-        boolean node =
-                switch (permission) {
-                    case PERMISSION_OPERATOR, PERMISSION_UNSPECIFIED, UNRECOGNIZED -> false;
-                    default -> true;
-                };
-        boolean operator =
-                switch (permission) {
-                    case PERMISSION_NODE_ITSELF, PERMISSION_ANY_NODE, PERMISSION_UNSPECIFIED, UNRECOGNIZED -> false;
-                    default -> true;
-                };
+        boolean node = switch (permission) {
+            case PERMISSION_OPERATOR, PERMISSION_UNSPECIFIED, UNRECOGNIZED -> false;
+            default -> true;
+        };
+        boolean operator = switch (permission) {
+            case PERMISSION_NODE_ITSELF, PERMISSION_ANY_NODE, PERMISSION_UNSPECIFIED, UNRECOGNIZED -> false;
+            default -> true;
+        };
         assertThat(outcome(() -> PermissionCheck.requireMayCall(permission, NODE_3, "M")))
                 .isEqualTo(node ? "passes" : forNode);
         assertThat(outcome(() -> PermissionCheck.requireMayCall(permission, OPERATOR, "M")))

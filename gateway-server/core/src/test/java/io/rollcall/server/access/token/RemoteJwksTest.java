@@ -96,8 +96,9 @@ class RemoteJwksTest {
 
     private void assertUnavailable() {
         assertThatThrownBy(keys::keys)
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(Refusal.KEYS_UNAVAILABLE));
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(Refusal.KEYS_UNAVAILABLE));
     }
 
     @AfterEach

@@ -107,8 +107,9 @@ class TokenVerifierTest {
 
     private void assertRefused(Refusal expected, String message, TokenSpec spec, Instant now) {
         assertThatThrownBy(() -> verify(spec, now))
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(expected))
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(expected))
                 .hasMessageContaining(message);
     }
 
@@ -124,8 +125,9 @@ class TokenVerifierTest {
                 String header = bad.authorization().get(0);
                 assertThatThrownBy(() -> tokens.verify(node3, policy, header, null, NOW.toEpochMilli()))
                         .as(bad.description())
-                        .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                                .isEqualTo(bad.expected()))
+                        .isInstanceOfSatisfying(
+                                RefusedException.class,
+                                refused -> assertThat(refused.refusal()).isEqualTo(bad.expected()))
                         .satisfies(refused -> bad.assertNothingSecretIn(refused.getMessage()));
             }
         }

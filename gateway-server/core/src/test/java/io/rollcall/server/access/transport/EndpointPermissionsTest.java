@@ -182,8 +182,9 @@ class EndpointPermissionsTest extends EndpointTestBase {
                         .getListServicesResponse()
                         .getServiceCount())
                 .isPositive();
-        assertRefused(Refusal.TOKEN_MISSING, () -> ClientCalls.blockingServerStreamingCall(
-                        channel, method, CallOptions.DEFAULT, list)
-                .next());
+        assertRefused(
+                Refusal.TOKEN_MISSING,
+                () -> ClientCalls.blockingServerStreamingCall(channel, method, CallOptions.DEFAULT, list)
+                        .next());
     }
 }

@@ -32,8 +32,9 @@ class EndpointTokenCacheTest extends EndpointTestBase {
         assertThat(endpoint.tokens.verifications()).isEqualTo(1);
 
         Credential renewed = alpha.issuer().certificate(alpha.nodeSpec(3));
-        assertRefused(Refusal.TOKEN_UNBOUND, () -> endpoint.stub(renewed, node.token())
-                .heartbeat(HEARTBEAT));
+        assertRefused(
+                Refusal.TOKEN_UNBOUND,
+                () -> endpoint.stub(renewed, node.token()).heartbeat(HEARTBEAT));
         assertThat(endpoint.tokens.verifications()).isEqualTo(2);
     }
 
@@ -49,8 +50,9 @@ class EndpointTokenCacheTest extends EndpointTestBase {
         clock.advance(Duration.ofSeconds(1));
 
         assertRefused(Refusal.TOKEN_EXPIRED, () -> stub.heartbeat(HEARTBEAT));
-        assertRefused(Refusal.TOKEN_EXPIRED, () -> endpoint.stub(node.credential(), token)
-                .heartbeat(HEARTBEAT));
+        assertRefused(
+                Refusal.TOKEN_EXPIRED,
+                () -> endpoint.stub(node.credential(), token).heartbeat(HEARTBEAT));
     }
 
     @Test
@@ -60,7 +62,8 @@ class EndpointTokenCacheTest extends EndpointTestBase {
 
         assertRefused(Refusal.TOKEN_MISSING, () -> stub.heartbeat(HEARTBEAT));
         String foreign = beta.node(3).token();
-        assertRefused(Refusal.TOKEN_INVALID, () -> stub.withCallCredentials(TestNodePort.bearer(foreign))
-                .heartbeat(HEARTBEAT));
+        assertRefused(
+                Refusal.TOKEN_INVALID,
+                () -> stub.withCallCredentials(TestNodePort.bearer(foreign)).heartbeat(HEARTBEAT));
     }
 }

@@ -232,7 +232,8 @@ class EndpointTokensTest extends EndpointTestBase {
 
         assertThat(endpoint.stub(credential, plain).heartbeat(HEARTBEAT).getStatus())
                 .isEqualTo("loose/node/3");
-        assertRefused(Refusal.TOKEN_UNBOUND, () -> endpoint.stub(credential, boundElsewhere)
-                .heartbeat(HEARTBEAT));
+        assertRefused(
+                Refusal.TOKEN_UNBOUND,
+                () -> endpoint.stub(credential, boundElsewhere).heartbeat(HEARTBEAT));
     }
 }

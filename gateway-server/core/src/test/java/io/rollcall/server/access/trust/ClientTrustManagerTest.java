@@ -190,14 +190,17 @@ class ClientTrustManagerTest {
         X509Certificate rewritten = withNegatedSignature(stolen);
         check(rewritten);
         String serial = stolen.getSerialNumber().toString(16);
-        TrustPolicies policies =
-                TestTrustPolicies.of(config, clock, (holder, serialNumber) -> (holder + "/" + serialNumber)
-                        .equals("alpha/node/1/" + serial));
+        TrustPolicies policies = TestTrustPolicies.of(
+                config,
+                clock,
+                (holder, serialNumber) -> (holder + "/" + serialNumber).equals("alpha/node/1/" + serial));
         ClientTrustManager blocking = new ClientTrustManager(policies, clock);
         for (X509Certificate presented : List.of(stolen, rewritten)) {
             assertThatThrownBy(() -> blocking.validate(new X509Certificate[] {presented}))
-                    .isInstanceOfSatisfying(CertificateRefusedException.class, refused -> assertThat(refused.reason())
-                            .isEqualTo(HandshakeFailure.Reason.CERTIFICATE_BLOCKED))
+                    .isInstanceOfSatisfying(
+                            CertificateRefusedException.class,
+                            refused ->
+                                    assertThat(refused.reason()).isEqualTo(HandshakeFailure.Reason.CERTIFICATE_BLOCKED))
                     .hasMessageContaining("blocked by an administrator");
         }
         X509Certificate renewed = issuedByAlpha(alpha.nodeSpec(1));

@@ -218,8 +218,9 @@ class KeepAliveServiceTest {
         sealed.end();
         assertThat(client.responses).as("no reply is sent on the writer thread").isEmpty();
         runDeferredTasks();
-        assertThat(client.responses).singleElement().satisfies(response -> assertThat(response.getStatus())
-                .isEqualTo("not_found"));
+        assertThat(client.responses)
+                .singleElement()
+                .satisfies(response -> assertThat(response.getStatus()).isEqualTo("not_found"));
         assertThat(client.isCompleted).isTrue();
     }
 
@@ -232,8 +233,9 @@ class KeepAliveServiceTest {
         lease().unseal();
         runDeferredTasks();
         assertThat(lease().heartbeatAge()).isZero();
-        assertThat(client.responses).singleElement().satisfies(response -> assertThat(response.getStatus())
-                .isEqualTo("acknowledged"));
+        assertThat(client.responses)
+                .singleElement()
+                .satisfies(response -> assertThat(response.getStatus()).isEqualTo("acknowledged"));
         assertThat(client.requested)
                 .as("no heartbeat is requested until the client reads")
                 .isEqualTo(1);

@@ -96,8 +96,9 @@ class LeaderServiceTest {
     void aNodesLatestReport_isRecorded_evenIfRefused() {
         report(1, UpdateLeaderRequest.newBuilder().setLeaderId(1).setTerm(7));
         report(2, UpdateLeaderRequest.newBuilder().setLeaderId(1).setTerm(7));
-        assertThat(claim(2)).hasValueSatisfying(claim -> assertThat(claim.agreesWith(leader()))
-                .isTrue());
+        assertThat(claim(2))
+                .hasValueSatisfying(
+                        claim -> assertThat(claim.agreesWith(leader())).isTrue());
         report(2, UpdateLeaderRequest.newBuilder().setLeaderId(2).setTerm(6));
         assertThat(claim(2)).hasValueSatisfying(claim -> {
             assertThat(claim.leader()).isEqualTo(NodeId.of(2));
@@ -116,8 +117,9 @@ class LeaderServiceTest {
         Registrations.register(alpha.namespace(), 3, 3);
         report(3, UpdateLeaderRequest.newBuilder().setLeaderId(2).setTerm(8));
         Registrations.remove(alpha.namespace(), 2);
-        assertThat(claim(3)).hasValueSatisfying(claim -> assertThat(claim.agreesWith(leader()))
-                .isTrue());
+        assertThat(claim(3))
+                .hasValueSatisfying(
+                        claim -> assertThat(claim.agreesWith(leader())).isTrue());
     }
 
     @Test
@@ -151,8 +153,9 @@ class LeaderServiceTest {
 
     private void assertRefused(UpdateLeaderRequest.Builder request, String message) {
         assertThatThrownBy(() -> report(1, request))
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(Refusal.BAD_FIELD))
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(Refusal.BAD_FIELD))
                 .hasMessage(message);
     }
 

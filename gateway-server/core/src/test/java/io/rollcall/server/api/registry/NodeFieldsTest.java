@@ -228,8 +228,9 @@ class NodeFieldsTest {
 
     private static void assertRefused(ThrowingCallable call, String message) {
         assertThatThrownBy(call)
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(Refusal.BAD_FIELD))
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(Refusal.BAD_FIELD))
                 .hasMessage(message);
     }
 }

@@ -84,8 +84,9 @@ class RegistryServiceTest {
                 NamespaceState.empty(Instant.EPOCH),
                 List.of(new LogEntry(new Change.NodeRemoved(9, NodeId.of(1), Optional.empty()), 1)));
         assertThatThrownBy(() -> register(1))
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(Refusal.SESSION_ENDED));
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(Refusal.SESSION_ENDED));
     }
 
     @Test

@@ -106,8 +106,9 @@ class WatchStreamTest {
     @Test
     void aNegativeRevision_isRefused_andHoldsNoQuota() {
         assertThatThrownBy(() -> watch(after(-1)))
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(Refusal.BAD_FIELD))
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(Refusal.BAD_FIELD))
                 .hasMessage("after_revision: -1 (expected: 0 or more)");
         watch(fromSnapshot());
         assertThat(events()).containsExactly(EventCase.SNAPSHOT);
@@ -211,8 +212,9 @@ class WatchStreamTest {
                     .toList();
             assertThat(sizes.get(0)).isBetween(SMALL_MESSAGE / 2, SMALL_MESSAGE + OVERHEAD_BYTES);
             assertThat(sizes.get(1)).isBetween(FULL_MESSAGE - SMALL_MESSAGE, FULL_MESSAGE + OVERHEAD_BYTES);
-            assertThat(sizes).hasSizeGreaterThan(3).allSatisfy(size -> assertThat(size)
-                    .isLessThan(FULL_MESSAGE + OVERHEAD_BYTES));
+            assertThat(sizes)
+                    .hasSizeGreaterThan(3)
+                    .allSatisfy(size -> assertThat(size).isLessThan(FULL_MESSAGE + OVERHEAD_BYTES));
             client.cancel();
         }
     }
@@ -235,8 +237,9 @@ class WatchStreamTest {
         pool.runAll();
         assertThat(client.failures)
                 .singleElement()
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(Refusal.SHUTTING_DOWN));
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(Refusal.SHUTTING_DOWN));
     }
 
     private static WatchNodesRequest.Builder fromSnapshot() {

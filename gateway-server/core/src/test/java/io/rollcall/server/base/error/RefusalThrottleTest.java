@@ -85,8 +85,9 @@ class RefusalThrottleTest {
         refuse(ALPHA, 7 * RefusalThrottle.BURST); // enough to delay the next refusal by ten seconds
         delaysMillis.clear();
         refuseWithin(Duration.ofSeconds(8));
-        assertThat(delaysMillis).singleElement().satisfies(wait -> assertThat(wait)
-                .isBetween(1L, 7_900L));
+        assertThat(delaysMillis)
+                .singleElement()
+                .satisfies(wait -> assertThat(wait).isBetween(1L, 7_900L));
     }
 
     /** Verifies that a client cannot evade the throttle by setting very short deadlines. */
@@ -95,8 +96,9 @@ class RefusalThrottleTest {
         refuse(ALPHA, 4 * RefusalThrottle.BURST);
         delaysMillis.clear();
         refuseWithin(Duration.ofMillis(50));
-        assertThat(delaysMillis).singleElement().satisfies(wait -> assertThat(wait)
-                .isGreaterThan(4_000L));
+        assertThat(delaysMillis)
+                .singleElement()
+                .satisfies(wait -> assertThat(wait).isGreaterThan(4_000L));
     }
 
     private void refuseWithin(Duration deadline) {

@@ -171,8 +171,9 @@ class ReloaderTest {
 
         clock.advance(Duration.ofMinutes(1));
         check();
-        assertThat(alarms.all()).singleElement().satisfies(alarm -> assertThat(alarm.since())
-                .isEqualTo(NOW));
+        assertThat(alarms.all())
+                .singleElement()
+                .satisfies(alarm -> assertThat(alarm.since()).isEqualTo(NOW));
         assertThat(listener.events)
                 .as("the failure is reported only once")
                 .containsExactly("TRUST_POLICY refused: alpha.pem is damaged");

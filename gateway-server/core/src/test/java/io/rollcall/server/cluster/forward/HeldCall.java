@@ -23,18 +23,20 @@ public final class HeldCall<R> extends ServerCall<HeartbeatRequest, HeartbeatRes
     public static <R> CompletableFuture<R> through(
             AwaitOwnerInterceptor interceptor, Supplier<CompletableFuture<R>> service) {
         HeldCall<R> call = new HeldCall<>();
-        Context.current().withValue(CurrentCall.KEY, CallIdentity.GATEWAY).run(() -> interceptor
-                .interceptCall(call, new Metadata(), (attempt, headers) -> {
-                    service.get().whenComplete((value, failure) -> {
-                        if (failure == null) {
-                            call.result.complete(value);
-                        } else {
-                            attempt.close(Status.UNKNOWN.withCause(failure), new Metadata());
-                        }
-                    });
-                    return new ServerCall.Listener<>() {};
-                })
-                .onHalfClose());
+        Context.current()
+                .withValue(CurrentCall.KEY, CallIdentity.GATEWAY)
+                .run(() -> interceptor
+                        .interceptCall(call, new Metadata(), (attempt, headers) -> {
+                            service.get().whenComplete((value, failure) -> {
+                                if (failure == null) {
+                                    call.result.complete(value);
+                                } else {
+                                    attempt.close(Status.UNKNOWN.withCause(failure), new Metadata());
+                                }
+                            });
+                            return new ServerCall.Listener<>() {};
+                        })
+                        .onHalfClose());
         return call.result;
     }
 

@@ -36,8 +36,9 @@ class ServedNamespaceInterceptorTest {
                         .interceptCall(null, new Metadata(), (call, headers) -> service));
 
         assertThatThrownBy(write::call)
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(Refusal.NOT_OWNER));
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(Refusal.NOT_OWNER));
         registry.serve(new NamespaceName("alpha"));
         assertThat(write.call()).isSameAs(service);
     }

@@ -476,13 +476,14 @@ final class ClusterSimulation {
             void exchangeDigests() {
                 digestsInFlight.forEach(reply -> ForwardedHeartbeatService.storeHeartbeatAges(reply, leases));
                 ManualCall<HeartbeatAgesReply, HeartbeatAgesReply> call = new ManualCall<>(reply -> reply);
-                owner().filter(owner -> owner != this).ifPresent(owner -> new ForwardedHeartbeatService(
-                                owner.registry.registry(),
-                                owner.leases,
-                                TestLease.renewer(owner.leases),
-                                () -> false,
-                                Runnable::run)
-                        .heartbeatAges(HeartbeatAgesRequest.getDefaultInstance(), call));
+                owner().filter(owner -> owner != this)
+                        .ifPresent(owner -> new ForwardedHeartbeatService(
+                                        owner.registry.registry(),
+                                        owner.leases,
+                                        TestLease.renewer(owner.leases),
+                                        () -> false,
+                                        Runnable::run)
+                                .heartbeatAges(HeartbeatAgesRequest.getDefaultInstance(), call));
                 digestsInFlight = call.responses;
                 registry.registry().of(ALPHA).state().nodes().values().forEach(this::requireRenewedByItsNode);
             }

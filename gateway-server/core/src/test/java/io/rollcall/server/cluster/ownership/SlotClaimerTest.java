@@ -248,9 +248,11 @@ class SlotClaimerTest {
         Set<Integer> ownedSlots = new HashSet<>(second.owned.keySet());
         ownedSlots.addAll(third.owned.keySet());
         assertThat(ownedSlots).hasSize(RULES.slots());
-        share("a", List.of("a", "b", "c")).forEach(slot -> assertThat(
-                        second.owned.getOrDefault(slot, third.owned.get(slot)).credit())
-                .isEqualTo(CREDIT));
+        share("a", List.of("a", "b", "c"))
+                .forEach(slot -> assertThat(second.owned
+                                .getOrDefault(slot, third.owned.get(slot))
+                                .credit())
+                        .isEqualTo(CREDIT));
     }
 
     @Test

@@ -316,8 +316,9 @@ class PeerEndpointTest {
         PeerTrust restarted = new PeerTrust(config, Clock.systemUTC());
         Alarms alarms = new Alarms(Clock.systemUTC(), namespace -> {});
         restarted.updateAlarms(alarms);
-        assertThat(alarms.all()).singleElement().satisfies(alarm -> assertThat(alarm.problem())
-                .endsWith("is not signed by a CA in peer-ca"));
+        assertThat(alarms.all())
+                .singleElement()
+                .satisfies(alarm -> assertThat(alarm.problem()).endsWith("is not signed by a CA in peer-ca"));
         X509Certificate[] retired = {
             certs.serverIssuer().certificate(DevCerts.peer("dev")).certificate()
         };

@@ -502,8 +502,9 @@ class FeedTest {
         watch(ResumePoint.snapshot());
         watch(ResumePoint.snapshot());
         assertThatThrownBy(() -> watch(ResumePoint.snapshot()))
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(Refusal.TOO_MANY_WATCHERS));
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(Refusal.TOO_MANY_WATCHERS));
         assertThat(feed.watchers(FeedNamespaceFixture.NAME)).isEqualTo(3);
         first.stop();
         assertThat(feed.watchers(FeedNamespaceFixture.NAME)).isEqualTo(2);
@@ -568,8 +569,9 @@ class FeedTest {
         assertThat(sink.messages).endsWith("refused CREDENTIAL_REVOKED");
         assertThat(feed.watchers(FeedNamespaceFixture.NAME)).isZero();
         assertThatThrownBy(() -> watch(ResumePoint.snapshot()))
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(Refusal.NOT_READY));
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(Refusal.NOT_READY));
         FeedNamespaceFixture recreated = new FeedNamespaceFixture(feed);
         assertThat(recreated.revision()).isZero();
         assertThat(watch(ResumePoint.snapshot()).messages).hasSize(1);
@@ -585,8 +587,9 @@ class FeedTest {
         pool.runAll();
         assertThat(sink.messages).containsExactly("snapshot at 0: 0 nodes, complete", "refused SHUTTING_DOWN");
         assertThatThrownBy(() -> watch(ResumePoint.snapshot()))
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(Refusal.SHUTTING_DOWN));
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(Refusal.SHUTTING_DOWN));
     }
 
     @Test

@@ -86,9 +86,10 @@ public final class Replay {
 
     private void applySnapshotPart(WatchNodesResponse message) {
         assertThat(awaitsSnapshot).as("a snapshot was announced").isTrue();
-        message.getSnapshot().getNodesList().forEach(node -> assertThat(
-                        parts.put(node.getNodeId(), withoutLastSeen(node)))
-                .isNull());
+        message.getSnapshot()
+                .getNodesList()
+                .forEach(node -> assertThat(parts.put(node.getNodeId(), withoutLastSeen(node)))
+                        .isNull());
         if (message.getSnapshot().getComplete()) {
             nodes = new TreeMap<>(parts);
             leader = message.getSnapshot().getLeader();

@@ -64,8 +64,9 @@ class AuditRateLimiterTest {
     void shutdown_drainsAllPendingSummaries() {
         lines(15, ALPHA, "NOT_PERMITTED");
         assertThat(limiter.drainDue()).isEmpty();
-        assertThat(limiter.drainAll()).singleElement().satisfies(summary -> assertThat(summary.fields())
-                .containsEntry("count", 5L));
+        assertThat(limiter.drainAll())
+                .singleElement()
+                .satisfies(summary -> assertThat(summary.fields()).containsEntry("count", 5L));
         assertThat(limiter.drainAll()).isEmpty();
     }
 

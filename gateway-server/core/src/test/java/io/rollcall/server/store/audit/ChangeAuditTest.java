@@ -75,9 +75,11 @@ class ChangeAuditTest extends AuditTrailFixture {
     }
 
     private static void assertRefused(Refusal expected, Runnable change) {
-        assertThatThrownBy(change::run).cause().isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(
-                        refused.refusal())
-                .isEqualTo(expected));
+        assertThatThrownBy(change::run)
+                .cause()
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(expected));
     }
 
     @Test
@@ -142,8 +144,9 @@ class ChangeAuditTest extends AuditTrailFixture {
         // unwritable.
         assertThat(Registrations.register(registry.of(ALPHA), NODE_1, 1, 11)).isTrue();
         assertThat(Registrations.report(registry.of(ALPHA), 3, 33, 1)).isFalse();
-        assertThat(registry.storeHealth().failure()).hasValueSatisfying(failure -> assertThat(failure.reason())
-                .contains("audit.db", "restart the gateway"));
+        assertThat(registry.storeHealth().failure())
+                .hasValueSatisfying(
+                        failure -> assertThat(failure.reason()).contains("audit.db", "restart the gateway"));
 
         log.makeWritable();
         await().until(() -> registry.storeHealth().isWritable()); // the registry detects the recovery on its own

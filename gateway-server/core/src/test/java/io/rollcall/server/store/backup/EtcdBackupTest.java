@@ -156,9 +156,11 @@ class EtcdBackupTest {
 
     @Test
     void d3_aRestoreWhoseKeysAnUnfinishedRestoreHasDeleted_cannotClearTheMarker() {
-        Etcd overtaken = before("txn", TRANSACTIONS, () -> assertThatThrownBy(
-                        () -> new EtcdRestore(failingAt(2), keys).run(OLD.store(), "other"))
-                .isInstanceOf(UnfinishedException.class));
+        Etcd overtaken = before(
+                "txn",
+                TRANSACTIONS,
+                () -> assertThatThrownBy(() -> new EtcdRestore(failingAt(2), keys).run(OLD.store(), "other"))
+                        .isInstanceOf(UnfinishedException.class));
         assertThatThrownBy(() -> restore(overtaken, NEW)).hasMessageContaining("another restore");
         assertThatThrownBy(() -> start(etcd)).hasMessageContaining("has not finished");
     }

@@ -320,8 +320,9 @@ class EtcdSharingTest {
         NamespaceChanges successor = alpha.register(2, 21).take();
         restarted.store.commit(List.of(successor));
         await().until(() -> !standby.received.isEmpty());
-        assertThat(standby.reloads).singleElement().satisfies(erased -> assertThat(erased)
-                .containsOnlyKeys(alpha.name()));
+        assertThat(standby.reloads)
+                .singleElement()
+                .satisfies(erased -> assertThat(erased).containsOnlyKeys(alpha.name()));
         assertStateMatches(stored());
         assertThat(stored().history()).isEqualTo(successor.entries());
         standby.store.rollbackDetector().check();

@@ -67,8 +67,10 @@ class LateWatchTest {
     }
 
     static Stream<Arguments> delays() {
-        return IntStream.rangeClosed(0, COMMITS).boxed().flatMap(before -> IntStream.rangeClosed(0, EVENTS - before)
-                .mapToObj(after -> Arguments.of(before, after)));
+        return IntStream.rangeClosed(0, COMMITS)
+                .boxed()
+                .flatMap(before ->
+                        IntStream.rangeClosed(0, EVENTS - before).mapToObj(after -> Arguments.of(before, after)));
     }
 
     @ParameterizedTest(name = "{0} events arrive before the namespace is forgotten, and {1} before its name is reused")

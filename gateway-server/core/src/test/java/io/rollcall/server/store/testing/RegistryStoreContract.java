@@ -186,11 +186,15 @@ public abstract class RegistryStoreContract {
         reopen();
         StoredNamespace loaded = loaded(alpha);
         assertThat(loaded.history().get(1).change())
-                .isInstanceOfSatisfying(Change.NodeChanged.class, second -> assertThat(second.node())
-                        .isSameAs(loaded.state().nodes().get(NodeId.of(2))));
+                .isInstanceOfSatisfying(
+                        Change.NodeChanged.class,
+                        second -> assertThat(second.node())
+                                .isSameAs(loaded.state().nodes().get(NodeId.of(2))));
         assertThat(loaded.history().get(0).change())
-                .isInstanceOfSatisfying(Change.NodeChanged.class, first -> assertThat(first.node())
-                        .isNotEqualTo(loaded.state().nodes().get(NodeId.of(1))));
+                .isInstanceOfSatisfying(
+                        Change.NodeChanged.class,
+                        first -> assertThat(first.node())
+                                .isNotEqualTo(loaded.state().nodes().get(NodeId.of(1))));
     }
 
     @Test

@@ -354,7 +354,8 @@ class IdleCollectorTest extends AuditTrailFixture {
     private void assertRefusesRegistrations() {
         assertThatThrownBy(() -> Registrations.register(nodes, 1, 11))
                 .cause()
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
-                        .isEqualTo(Refusal.NAMESPACE_CLOSING));
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.refusal()).isEqualTo(Refusal.NAMESPACE_CLOSING));
     }
 }

@@ -458,9 +458,11 @@ class NamespaceImportTest {
         restart();
         assertThat(drainPolicyEvents()).containsExactly("serve alpha");
 
-        store.rows.row(Kind.NAMESPACE).replaceAll((key, json) -> new RawRecord("NAMESPACE", key, json)
-                .forGatewayCluster()
-                .json());
+        store.rows
+                .row(Kind.NAMESPACE)
+                .replaceAll((key, json) -> new RawRecord("NAMESPACE", key, json)
+                        .forGatewayCluster()
+                        .json());
         Files.writeString(yaml, validContents.get(yaml).replaceAll("(?s)\nnamespaces:.*", "\nnamespaces: {}"));
         restart();
         assertThat(policies.served()).containsExactly(ALPHA);

@@ -193,9 +193,10 @@ class KubernetesEnrollmentIT {
         assertRefused("former", "belongs to a deleted pod");
 
         administer(block("Enroll the pods of a Deployment or a Job", 0));
-        await("both workers").pollInterval(Pod.POLL_INTERVAL.multipliedBy(5)).untilAsserted(() -> assertThat(
-                        administer("rollcall node list workers"))
-                .containsPattern("(?s)\n1 +workers-.*\n2 +workers-"));
+        await("both workers")
+                .pollInterval(Pod.POLL_INTERVAL.multipliedBy(5))
+                .untilAsserted(() -> assertThat(administer("rollcall node list workers"))
+                        .containsPattern("(?s)\n1 +workers-.*\n2 +workers-"));
         assertThat(gateways)
                 .flatMap(Pod::log)
                 .noneMatch(line -> line.contains("kubernetes_keys") || line.contains("ERROR"));

@@ -23,13 +23,15 @@ import java.util.function.Function;
 /** A tenant's node. Each call opens a new connection to the Service's name, which is routed to the given pod. */
 record Node(int id, Credential credential, String token, Path gatewayCa) {
     String register(Pod pod) throws IOException {
-        return call(pod, gateway -> gateway.registerNode(RegisterNodeRequest.newBuilder()
-                        .setNodeId(id)
-                        .setIpAddress(NodeCalls.address(id))
-                        .setPort(5000)
-                        .setIncarnation(1)
-                        .build())
-                .getStatus());
+        return call(
+                pod,
+                gateway -> gateway.registerNode(RegisterNodeRequest.newBuilder()
+                                .setNodeId(id)
+                                .setIpAddress(NodeCalls.address(id))
+                                .setPort(5000)
+                                .setIncarnation(1)
+                                .build())
+                        .getStatus());
     }
 
     /** Returns whether the gateway accepts a heartbeat for the session that {@link #register} started. */
@@ -40,9 +42,11 @@ record Node(int id, Credential credential, String token, Path gatewayCa) {
     }
 
     List<Integer> list(Pod pod) throws IOException {
-        return call(pod, gateway -> gateway.getNodes(GetNodesRequest.getDefaultInstance()).getNodesList().stream()
-                .map(NodeInfo::getNodeId)
-                .toList());
+        return call(
+                pod,
+                gateway -> gateway.getNodes(GetNodesRequest.getDefaultInstance()).getNodesList().stream()
+                        .map(NodeInfo::getNodeId)
+                        .toList());
     }
 
     boolean isAdmitted(Pod pod) throws IOException {

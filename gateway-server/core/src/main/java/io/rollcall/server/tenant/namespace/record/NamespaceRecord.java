@@ -80,9 +80,11 @@ public record NamespaceRecord(
      */
     public ExternalTrust trustIn(RecordSet records) throws IOException {
         return Objects.requireNonNull(external)
-                .load(new NamespaceName(name), key -> records.find(Kind.TRUST_CHUNK, key, Namespaces.Chunk.class)
-                        .orElseThrow(() -> new IOException("a part of the trust of " + name + " is missing"))
-                        .content());
+                .load(
+                        new NamespaceName(name),
+                        key -> records.find(Kind.TRUST_CHUNK, key, Namespaces.Chunk.class)
+                                .orElseThrow(() -> new IOException("a part of the trust of " + name + " is missing"))
+                                .content());
     }
 
     public NamespaceRecord with(NamespaceSettings changed) {

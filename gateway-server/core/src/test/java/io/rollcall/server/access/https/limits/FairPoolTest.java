@@ -140,8 +140,9 @@ class FairPoolTest {
 
     private void assertRefused(Requester caller, int status, String message) {
         assertThatThrownBy(() -> pool.acquire(caller, 1))
-                .isInstanceOfSatisfying(LimitExceededException.class, e -> assertThat(e.getStatus())
-                        .isEqualTo(status))
+                .isInstanceOfSatisfying(
+                        LimitExceededException.class,
+                        e -> assertThat(e.getStatus()).isEqualTo(status))
                 .hasMessage(message);
     }
 }
