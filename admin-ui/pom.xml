@@ -54,6 +54,11 @@
       <artifactId>caffeine</artifactId>
     </dependency>
     <dependency>
+      <!-- Parses the times of audit records many times faster than the JDK. -->
+      <groupId>com.ethlo.time</groupId>
+      <artifactId>itu</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.bucket4j</groupId>
       <artifactId>bucket4j_jdk17-core</artifactId>
     </dependency>

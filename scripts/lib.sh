@@ -20,8 +20,8 @@ GATEWAY=gateway-server/app
 PROGRAMS=$GATEWAY,gateway-server/xds,certs-dev,gateway-client/cli,gateway-client/examples/demo
 # Debian packages of servers such as etcd are unpacked here, because installing them would start system services.
 TOOLS=$ROOT/target/tools
-# JVM options for short-lived programs. The first two speed up startup. The last two suppress the warnings that JDK 24
-# and later print about Netty and protobuf.
+# JVM options for short-lived programs. The first two speed up startup. The last two suppress the warnings that the JVM
+# prints about Netty and protobuf.
 SHORT_JVM=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED
   --sun-misc-unsafe-memory-access=allow)
 

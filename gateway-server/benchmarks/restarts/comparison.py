@@ -12,6 +12,10 @@ from deployment import CLIENT_CORES, Deployment, configure_network
 from restarts import summarize
 
 MEMBER_CORES = CLIENT_CORES[:1]
+Builds = list[tuple[str, Path]]
+"""The name and the checkout of each build."""
+Phase = tuple[str, dict[str, float]]
+"""The name and the figures of one part of a run."""
 
 
 class Results:
@@ -33,7 +37,7 @@ class Results:
             if "baseline" in builds:
                 ratios = [ours / theirs for ours, theirs in zip(builds["gateway"], builds["baseline"])]
                 cells.append(f"gateway / baseline {summarize(ratios)}")
-            print(f"  {metric:36}", *(f"{cell:34}" for cell in cells))
+            print(f"  {metric:56}", *(f"{cell:34}" for cell in cells))
 
 
 def alternate(directory, builds, results, pairs, run, **sizes):

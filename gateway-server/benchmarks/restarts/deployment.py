@@ -1,16 +1,16 @@
-"""The gateways and the nodes of one build, for restarts.py, crowd.py and quiet.py."""
+"""The gateways and the nodes of one build, for the benchmarks that are written in Python."""
 
 import contextlib
-import json
 import os
+import resource
 import signal
-import ssl
 import subprocess
 import sys
 import threading
 import time
-import urllib.request
 from pathlib import Path
+
+from console import Console
 
 HERE = Path(__file__).resolve().parent
 NAMESPACES, NODES_EACH = 50, 20  # More nodes can saturate their own core, which would delay their handshakes.
@@ -130,7 +130,9 @@ class Deployment(contextlib.ExitStack):
             "PATH": os.environ["PATH"],
             "PYTHONPATH": f"{checkout}/gateway-client/python/src",
             "PYTHONDONTWRITEBYTECODE": "1",
+            "JAVA_OPTS": os.environ.get("JAVA_OPTS", ""),
         }
+        self.cli_cpu_seconds = 0.0
 
     def start_gateways(self, *options):
         """Starts the gateways without a CPU limit. The first call installs the gateways and enrolls the nodes."""
@@ -146,7 +148,7 @@ class Deployment(contextlib.ExitStack):
             self._enroll()
         return gateways
 
-    def start_gateway(self, number=0, options=()):
+    def start_gateway(self, number=0, options=(), cores=(GATEWAY_CORE,)):
         """Starts the gateway with the given number, and returns when it is ready."""
         port = node_port(number)
         command = [self._release / "bin/rollcall-gateway", "serve", f"--config={self._config}/gateway.yaml"]
@@ -157,7 +159,7 @@ class Deployment(contextlib.ExitStack):
             command += ["--store=etcd", "--etcd-endpoints=localhost:2379", f"--etcd-ca={self._config}/etcd.pem"]
             command += [f"--peer-port={port + 2}", "--advertise-host=localhost", f"--public-addresses={addresses}"]
             command += [f"--enroll-addresses=localhost:{node_port(0) + 1}"]
-        gateway = self.start(Process, f"gateway-{number}", command, [GATEWAY_CORE])
+        gateway = self.start(Process, f"gateway-{number}", command, cores)
         while not gateway.read_line().startswith("Gateway ready"):
             pass
         return gateway
@@ -174,24 +176,33 @@ class Deployment(contextlib.ExitStack):
         self.start(Process, "etcd", command, [GATEWAY_CORE])
 
     def _enroll(self):
-        tokens = []
+        console, tokens = self.console(), []
         for number in range(self._namespaces):
             name = f"tenant-{number}"
-            self._post("namespaces", {"name": name})
-            request = {"node_ids": f"1-{self._nodes_each}", "max_uses": self._nodes_each}
-            tokens += [self._post(f"namespaces/{name}/join-tokens", request)["token"]] * self._nodes_each
+            console.api("/namespaces", {"name": name})
+            token = console.join_token(name, node_ids=f"1-{self._nodes_each}", max_uses=self._nodes_each)
+            tokens += [token] * self._nodes_each
         file = self.directory / "enroll.txt"
         file.write_text("".join(f"{token} {node}\n" for token, node in zip(tokens, self.nodes)))
         self._run(sys.executable, HERE / "fleet.py", "enroll", file)
 
-    def _post(self, path, body):
-        secret = json.loads((self._config / "admin.json").read_text())["token"]
-        headers = {"Authorization": f"Bearer {secret}", "Content-Type": "application/json"}
-        url = f"https://localhost:{8443 + self._gateways[0]}/api/v1/{path}"
-        request = urllib.request.Request(url, json.dumps(body).encode(), headers)
-        tls = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=self._config / "ca.pem"))
-        with urllib.request.build_opener(urllib.request.ProxyHandler({}), tls).open(request) as response:
-            return json.load(response)
+    def console(self) -> Console:
+        return Console(self._config, 8443 + self._gateways[0])
+
+    def rollcall(self, *arguments: object) -> None:
+        """Runs a command as the administrator, and adds its CPU time to ``cli_cpu_seconds``."""
+        variables = [f"ROLLCALL_ADMIN={self._config}/admin.json", f"XDG_CACHE_HOME={self.directory}"]
+        cores = ",".join(map(str, CLIENT_CORES))
+        before = resource.getrusage(resource.RUSAGE_CHILDREN)
+        self._run("taskset", "-c", cores, "env", *variables, self._release / "bin/rollcall", *arguments)
+        after = resource.getrusage(resource.RUSAGE_CHILDREN)
+        self.cli_cpu_seconds += after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+
+    def fill_class_cache(self) -> None:
+        """Runs a first command, and waits for the class-data archive that the CLI then creates in the background."""
+        self.rollcall("namespace", "list")
+        while list(self.directory.glob("rollcall/*/list")):
+            time.sleep(0.1)
 
     def start_fleet(self, kind, numbers):
         """Starts the nodes with the given numbers. ``kind`` is java, python or legacy."""
@@ -218,4 +229,6 @@ class Deployment(contextlib.ExitStack):
         return self.enter_context(kind(command, cores, self.directory / f"{name}.log", self._environment))
 
     def _run(self, *command):
-        subprocess.run(list(map(str, command)), env=self._environment, stdout=subprocess.DEVNULL, check=True)
+        result = subprocess.run(list(map(str, command)), env=self._environment, capture_output=True, text=True)
+        if result.returncode:
+            raise RuntimeError(f"a command exited with {result.returncode}: {result.stderr}")

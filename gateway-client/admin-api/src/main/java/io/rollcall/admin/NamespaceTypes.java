@@ -143,6 +143,14 @@ public final class NamespaceTypes {
     /** @param name 1 to 63 lowercase letters, digits and hyphens. */
     public record NewNamespace(String name, @JsonUnwrapped NamespaceChange change) implements Request {}
 
+    public record NamespaceComparison(List<DeclaredNamespace> namespaces) implements Request {}
+
+    public record DeclaredNamespace(
+            String name, @Schema(ref = "NamespaceDocument") JsonNode document) implements Request {}
+
+    /** @param unchanged The names of the namespaces for which applying the document would have no effect. */
+    public record ComparisonResult(List<String> unchanged) {}
+
     /**
      * @param files The content of each file of an external CA in base64, by its path as the document writes it.
      * @param reason The reason for the audit log.

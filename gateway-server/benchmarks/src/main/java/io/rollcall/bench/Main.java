@@ -96,7 +96,6 @@ public final class Main {
                 new FailoverBenchmark(testbed.builds().get(0), testbed.certs(), testbed.scratch()).measure();
             case "floods" -> new FloodBenchmark(testbed).measure();
             case "renewals" -> new RenewalBenchmark(testbed).measure();
-            case "commands" -> new CommandBenchmark(testbed).measure();
             case "namespaces" -> new NamespaceBenchmark(testbed).measure();
             default -> throw new IllegalArgumentException("unknown benchmark " + name);
         }

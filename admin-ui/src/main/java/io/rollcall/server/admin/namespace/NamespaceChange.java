@@ -59,6 +59,21 @@ public final class NamespaceChange {
     }
 
     /**
+     * Returns whether the request would certainly succeed without any effect. A request that would fail does not count,
+     * so the caller learns the reason when it makes that request. Nor does one that would restart an idle time.
+     */
+    boolean hasNoEffect(Actor actor) {
+        try {
+            return seen != null
+                    && !seen.isThrowaway()
+                    && permission.isGranted()
+                    && apply(actor, Step.COMPARE).changes().isEmpty();
+        } catch (ChangeRefusedException | IOException _) {
+            return false;
+        }
+    }
+
+    /**
      * Restarts the idle time if the request would create a throwaway namespace that already exists (E7). Call this
      * before {@link #apply}, so that a namespace that is reported to exist is not deleted a moment later.
      */

@@ -9,8 +9,10 @@ import io.javalin.http.HttpStatus;
 import io.rollcall.admin.ClusterTypes.ClusterReset;
 import io.rollcall.admin.NamespaceTypes;
 import io.rollcall.admin.NamespaceTypes.CaRotation;
+import io.rollcall.admin.NamespaceTypes.ComparisonResult;
 import io.rollcall.admin.NamespaceTypes.DeletionResult;
 import io.rollcall.admin.NamespaceTypes.NamespaceChangeResult;
+import io.rollcall.admin.NamespaceTypes.NamespaceComparison;
 import io.rollcall.admin.NamespaceTypes.NamespaceConfiguration;
 import io.rollcall.admin.NamespaceTypes.NamespaceDeletion;
 import io.rollcall.admin.NamespaceTypes.NewNamespace;
@@ -44,6 +46,7 @@ public record NamespaceChangeApi(AuditedActions actions, Clock clock) {
     public void register(RoutesConfig routes) {
         routes.post("/api/v1/namespaces", this::create);
         routes.put("/api/v1/namespaces/{name}", LargeBodies.ifLarge(this::apply));
+        routes.post("/api/v1/compare-namespaces", this::compare);
         routes.patch("/api/v1/namespaces/{name}", this::update);
         routes.delete("/api/v1/namespaces/{name}", this::delete);
         routes.post("/api/v1/namespaces/{name}/rotate-ca", this::rotateCa);
@@ -73,10 +76,24 @@ public record NamespaceChangeApi(AuditedActions actions, Clock clock) {
         perform(ctx, seen.name(), body, namespaces(ctx).update(seen, document(seen.name(), body)));
     }
 
-    private void apply(Context ctx) throws ChangeRefusedException {
+    private void compare(Context ctx) {
+        requireMayApply(ctx);
+        List<String> unchanged = JsonBody.of(ctx, NamespaceComparison.class).namespaces().stream()
+                .map(it -> document(it.name(), new NamespaceTypes.NamespaceChange(it.document(), null, null)))
+                .filter(document -> namespaces(ctx).change(document, Mode.APPLY).hasNoEffect(Viewer.actor(ctx)))
+                .map(document -> document.name().value())
+                .toList();
+        ctx.json(new ComparisonResult(unchanged));
+    }
+
+    private void requireMayApply(Context ctx) {
         if (!Viewer.of(ctx).access().canCreateNamespaces()) {
             actions.requireGatewayAdministrator(ctx, "apply namespaces");
         }
+    }
+
+    private void apply(Context ctx) throws ChangeRefusedException {
+        requireMayApply(ctx);
         requireOnlyFlags(ctx, "dry_run", "trust_only");
         String name = ctx.pathParam("name");
         NamespaceTypes.NamespaceChange body = JsonBody.of(ctx, NamespaceTypes.NamespaceChange.class);

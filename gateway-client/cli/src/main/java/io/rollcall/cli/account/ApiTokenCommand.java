@@ -113,13 +113,18 @@ public final class ApiTokenCommand {
                 // This first use also tells the gateway that a renewed token has arrived.
                 AdminFile gateway = api.file();
                 String token = AdminFile.readFirst(List.of(file)).token();
-                connect(new AdminFile(file, gateway.url(), gateway.authorities(), gateway.ca(), token))
-                        .get("/namespaces", NamespaceList.class);
+                tryOut(new AdminFile(file, gateway.url(), gateway.authorities(), gateway.ca(), token));
             }
             String result = old == null ? " written to " + file : " renewed in " + file;
             output.print(
                     Map.of("name", name, "changed", isWritten),
                     "API token " + name + (isWritten ? result : " unchanged"));
+        }
+
+        private void tryOut(AdminFile credentials) {
+            try (AdminClient api = connect(credentials)) {
+                api.get("/namespaces", NamespaceList.class);
+            }
         }
 
         /**
@@ -131,7 +136,7 @@ public final class ApiTokenCommand {
                 return;
             }
             try {
-                connect(old).get("/namespaces", NamespaceList.class);
+                tryOut(old);
             } catch (AdminException e) {
                 if (e.reason().equals("unauthorized")) {
                     return;

@@ -7,13 +7,15 @@ import io.rollcall.cli.output.AdminException;
 import io.rollcall.cli.output.ExitCode;
 import io.rollcall.cli.output.Json;
 import io.rollcall.cli.output.Output;
-import io.rollcall.client.internal.https.HttpsCall;
-import io.rollcall.client.internal.https.HttpsCall.Response;
+import io.rollcall.client.internal.https.HttpsConnection;
+import io.rollcall.client.internal.https.HttpsConnection.Response;
 import io.rollcall.net.HostPort;
 import io.rollcall.net.Route;
 import io.rollcall.process.Version;
 import io.rollcall.tls.ServerTrust;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
@@ -38,8 +40,8 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
-/** Calls the administration API. Every failure is an {@link AdminException}. */
-public final class AdminClient {
+/** Calls the administration API. Every failure is an {@link AdminException}. Not thread-safe. */
+public final class AdminClient implements AutoCloseable {
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(250);
     private static final int ATTEMPTS_BEFORE_NOTICE = 4;
@@ -47,6 +49,12 @@ public final class AdminClient {
 
     /** The time that an attempt gets even if the timeout ends sooner, so that the last one can still succeed. */
     private static final Duration MIN_ATTEMPT_TIME = Duration.ofSeconds(1);
+
+    /**
+     * How long a connection is kept for the next request. This is shorter than any proxy's idle timeout, because a
+     * change that is sent on a connection that the server has just closed has an unknown outcome.
+     */
+    private static final Duration MAX_IDLE_TIME = Duration.ofMillis(500);
 
     private static final int NO_CONTENT = 204;
     private static final int MAX_RESPONSE_BYTES = 64 << 20;
@@ -72,6 +80,8 @@ public final class AdminClient {
     private final SSLContext tls;
     private final Route route;
     private final Output warnings;
+    private @Nullable HttpsConnection connection;
+    private long idleSince;
     private boolean hasWarned;
     private Duration age = Duration.ZERO;
 
@@ -144,32 +154,38 @@ public final class AdminClient {
         return new Reply<>(call(request("POST", path, body), false), type).value();
     }
 
-    private HttpsCall.Request request(String method, String path, @Nullable Request body) {
+    private HttpsConnection.Request request(String method, String path, @Nullable Request body) {
         Map<String, String> headers = new HashMap<>(Map.of("Authorization", "Bearer " + file.token()));
         if (body != null) {
             headers.put("Content-Type", "application/json");
         }
-        return new HttpsCall.Request(method, "/api/v1" + path, headers, body == null ? null : Json.line(body));
+        return new HttpsConnection.Request(method, "/api/v1" + path, headers, body == null ? null : Json.line(body));
     }
 
     /**
-     * Sends a request. So that a change is never applied twice, the request is repeated only if no connection was
+     * Sends a request. So that a change is never applied twice, it is repeated only if no connection was
      * established, or if a rate limit refused it. The retries are limited by time instead of by count, because each
      * attempt can take seconds to fail.
      */
-    private JsonNode call(HttpsCall.Request request, boolean isChange) {
+    private JsonNode call(HttpsConnection.Request request, boolean isChange) {
         long deadline = nanoTime.getAsLong() + timeout.toNanos();
         int failedConnections = 0;
         while (true) {
             Response response;
+            if (nanoTime.getAsLong() - idleSince > MAX_IDLE_TIME.toNanos()) {
+                close();
+            }
+            boolean isReused = connection != null;
             boolean isConnected = false;
-            try (HttpsCall call = new HttpsCall(route)) {
-                call.connect(
-                        tls, List.of("http/1.1"), Collections.min(List.of(CONNECT_TIMEOUT, attemptTime(deadline))));
+            try {
+                HttpsConnection open = connect(deadline);
                 isConnected = true;
-                response = call.send(request, MAX_RESPONSE_BYTES, attemptTime(deadline));
+                response = open.send(request, MAX_RESPONSE_BYTES, attemptTime(deadline));
             } catch (IOException e) {
-                if (isConnected) {
+                close();
+                if (isReused && !isChange && !(e instanceof InterruptedIOException)) {
+                    continue; // The gateway may have restarted since the last request.
+                } else if (isConnected) {
                     throw noResponse(isChange, e instanceof SocketTimeoutException ? timedOut() : innermostMessage(e));
                 } else if (!isUnavailable(e) || nanoTime.getAsLong() - deadline >= 0) {
                     throw explain(e);
@@ -179,6 +195,10 @@ public final class AdminClient {
                 await(RETRY_DELAY);
                 continue;
             }
+            idleSince = nanoTime.getAsLong();
+            if (!response.allowsNextRequest()) {
+                close();
+            }
             Optional<Duration> delay = retryAfter(response);
             if (delay.isEmpty() || delay.get().compareTo(Duration.ofNanos(deadline - nanoTime.getAsLong())) > 0) {
                 return body(response, isChange);
@@ -186,6 +206,29 @@ public final class AdminClient {
             warnings.note("A rate limit of the gateway has been reached. Trying again in "
                     + delay.get().toSeconds() + " s...");
             await(delay.get());
+        }
+    }
+
+    private HttpsConnection connect(long deadline) throws IOException {
+        if (connection == null) {
+            connection = new HttpsConnection(route);
+            connection.connect(
+                    tls, List.of("http/1.1"), Collections.min(List.of(CONNECT_TIMEOUT, attemptTime(deadline))));
+        }
+        return connection;
+    }
+
+    /** Closes the connection, if there is one. The next request opens another. */
+    @Override
+    public void close() {
+        HttpsConnection open = connection;
+        connection = null;
+        try {
+            if (open != null) {
+                open.close();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -46,7 +46,9 @@ public abstract class AdminCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        run(client());
+        try (AdminClient api = client()) {
+            run(api);
+        }
         ClassCache.markLoaded("admin");
         return exitCode;
     }
@@ -62,6 +64,9 @@ public abstract class AdminCommand implements Callable<Integer> {
         }
         AdminFile file = AdminFile.readFirst(isNamed ? List.of(admin) : AdminFile.defaultPaths(System.getenv()));
         if (client == null || !client.file().equals(file)) {
+            if (client != null) {
+                client.close();
+            }
             client = connect(file);
         }
         return client;

@@ -13,6 +13,8 @@ import io.rollcall.text.ActionWarnings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -49,21 +51,33 @@ final class ApplyCommand extends AdminCommand {
 
     @Override
     protected void run(AdminClient api) {
-        NamespaceFile.read(file).forEachRequest(this::apply, this::invalid);
+        NamespaceFile namespaces = NamespaceFile.read(file);
+        // The JSON output has each namespace's configuration, which only its own request returns.
+        Set<String> unchanged = output.isJson() ? Set.of() : UnchangedNamespaces.among(namespaces.withoutFiles(), api);
+        namespaces.forEachRequest(
+                (name, request) -> {
+                    if (unchanged.contains(name)) {
+                        output.line(describe(name, "unchanged"));
+                    } else {
+                        apply(() -> api, name, request);
+                    }
+                },
+                this::invalid);
     }
 
     private int watch() throws InterruptedException {
-        TrustWatch watch = new TrustWatch(this::apply, this::invalid);
+        TrustWatch watch = new TrustWatch((name, request) -> apply(this::client, name, request), this::invalid);
         while (true) {
             watch.poll(file);
             Thread.sleep(TrustWatch.POLL_PERIOD.toMillis());
         }
     }
 
-    private int apply(String name, NamespaceChange request) {
+    private int apply(Supplier<AdminClient> api, String name, NamespaceChange request) {
         String query = "?dry_run=" + isDryRun + "&trust_only=" + isWatching;
         try {
-            Reply<NamespaceChangeResult> reply = client().send(
+            Reply<NamespaceChangeResult> reply = api.get()
+                    .send(
                             "PUT",
                             "/namespaces/" + NamespacedCommand.segment(name) + query,
                             request,
@@ -71,7 +85,7 @@ final class ApplyCommand extends AdminCommand {
             List<String> changes = reply.value().changes();
             String result = reply.value().result();
             String summary = result.equals("updated") ? "updated: " + String.join(", ", changes) : result;
-            output.print(reply, "namespace " + name + " " + summary + (isDryRun ? " (dry run)" : ""));
+            output.print(reply, describe(name, summary));
             if (result.equals("updated") && changes.contains("kubernetes")) {
                 output.warn(ActionWarnings.OF_CHANGING_A_KUBERNETES_RULE, Map.of("namespace", name));
             }
@@ -82,6 +96,10 @@ final class ApplyCommand extends AdminCommand {
             }
             return fail("namespace " + name + ": " + e.getMessage(), e.exitCode(), e.reason());
         }
+    }
+
+    private String describe(String name, String outcome) {
+        return "namespace " + name + " " + outcome + (isDryRun ? " (dry run)" : "");
     }
 
     private void invalid(String message) {

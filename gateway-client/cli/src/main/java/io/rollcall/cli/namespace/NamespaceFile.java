@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.rollcall.admin.NamespaceTypes.DeclaredNamespace;
 import io.rollcall.admin.NamespaceTypes.NamespaceChange;
 import io.rollcall.file.InputLimit;
 import io.rollcall.pem.Pem;
@@ -70,6 +71,15 @@ record NamespaceFile(Path path, Map<String, JsonNode> sections) {
         Map<String, JsonNode> byName = new LinkedHashMap<>();
         sections.forEachEntry(byName::put);
         return new NamespaceFile(path, byName);
+    }
+
+    /** Returns the sections that are complete documents, because they name no file. */
+    List<DeclaredNamespace> withoutFiles() {
+        return sections.entrySet().stream()
+                .map(section -> new DeclaredNamespace(section.getKey(), section.getValue()))
+                .filter(it -> it.document().isObject()
+                        && FILE_KEYS.stream().allMatch(key -> it.document().findValue(key) == null))
+                .toList();
     }
 
     /**

@@ -3,6 +3,7 @@ package io.rollcall.cli.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.admin.NamespaceTypes.ComparisonResult;
 import io.rollcall.admin.NamespaceTypes.NamespaceList;
 import io.rollcall.admin.Request;
 import io.rollcall.cli.Main;
@@ -31,6 +32,7 @@ import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -132,6 +134,62 @@ class AdminClientTest {
                 .isInstanceOf(AdminException.class)
                 .hasMessageContaining("may have been applied");
         assertThat(pauses).hasValue(3);
+    }
+
+    /** Each connection answers two requests, and is then closed without notice, as by a gateway that is killed. */
+    @ParameterizedTest
+    @CsvSource({
+        "GET,  0,   keep-alive, 1 1 2",
+        "POST, 0,   keep-alive, 1 1 outcome_unknown",
+        "POST, 600, keep-alive, 1 2 3",
+        "POST, 0,   close,      1 2 3"
+    })
+    void aConnection_isReusedBriefly_andOnlyAReadIsRepeatedIfItHasClosed(
+            String method, long pauseMillis, String header, String expected) throws Exception {
+        CertificateAuthority ca =
+                CertificateAuthority.selfSigned(CertificateSpec.authority("CN=CA"), Clock.systemUTC());
+        AtomicLong nanos = new AtomicLong();
+        try (ServerSocket server = tlsServer(ca.certificate(CertificateSpec.server("CN=gateway")))
+                        .createServerSocket(0, 5, InetAddress.getByName("127.0.0.1"));
+                AdminClient client = new AdminClient(
+                        new AdminFile(
+                                Path.of("admin.json"),
+                                "https://127.0.0.1:" + server.getLocalPort(),
+                                List.of(ca.credential().certificate()),
+                                null,
+                                "token"),
+                        TIMEOUT,
+                        _ -> {},
+                        nanos::get,
+                        output())) {
+            Thread.startVirtualThread(new FutureTask<>(() -> answerWithConnectionNumbers(server, header)));
+            List<String> answers = new ArrayList<>();
+            for (int i = 0; i < 3; i++) {
+                try {
+                    Reply<ComparisonResult> reply = method.equals("GET")
+                            ? client.get("/", ComparisonResult.class)
+                            : client.send(method, "/", new Request.Empty(), ComparisonResult.class);
+                    answers.addAll(reply.value().unchanged());
+                } catch (AdminException e) {
+                    answers.add(e.reason());
+                }
+                nanos.addAndGet(Duration.ofMillis(pauseMillis).toNanos());
+            }
+            assertThat(String.join(" ", answers)).isEqualTo(expected);
+        }
+    }
+
+    private static Void answerWithConnectionNumbers(ServerSocket server, String header) throws IOException {
+        for (int number = 1; ; number++) {
+            String body = "{\"unchanged\": [\"" + number + "\"]}";
+            String response = "HTTP/1.1 200 OK\r\nConnection: %s\r\nContent-Length: %d\r\n\r\n%s"
+                    .formatted(header, body.length(), body);
+            try (Socket connection = server.accept()) {
+                for (int i = 0; i < 2 && connection.getInputStream().read(new byte[4096]) > 0; i++) {
+                    connection.getOutputStream().write(response.getBytes(StandardCharsets.UTF_8));
+                }
+            }
+        }
     }
 
     @Test

@@ -216,6 +216,7 @@ class OpenApiIT {
                 "PUT /namespaces/applied",
                 "{'document': {'trust-bundle': 'ca', 'jwks': 'keys', 'issuer': 'a'}, 'files': {'ca': '" + ca
                         + "', 'keys': '" + keys + "'}}");
+        api.ok("POST /compare-namespaces", "{'namespaces': [{'name': 'applied', 'document': {}}]}");
         api.ok("POST /namespaces/alpha/evict-nodes", "{'nodes': ['2'], 'reason': 'a test'}");
         TestEnrollment enrollment = new TestEnrollment(fixture);
         enrollment.enroll(enrollment.addToken("old", "token0000001", 1, Duration.ZERO), "node/1", Duration.ZERO);

@@ -13,6 +13,7 @@ import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.NodeIdRange;
 import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
+import io.rollcall.systemtests.admin.ApiClient;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.EnrollingGateway;
@@ -28,6 +29,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -103,6 +106,43 @@ class DeclaredNamespacesIT {
                 cli.ok("namespace show --json " + name).json().get(0).findPath("settings");
         return settings.path("heartbeat-interval").asText() + " "
                 + settings.path("node-timeout").asText();
+    }
+
+    @Test
+    void inALongFile_onlyTheNamespacesThatDiffer_areChangedOrRefused() throws IOException {
+        // These names are so long that the file needs two comparisons.
+        List<String> names =
+                IntStream.range(100, 250).mapToObj(i -> "n".repeat(60) + i).toList();
+        String same = names.stream().map(name -> name + ": {managed: true}, ").collect(Collectors.joining());
+        cli.ok(apply(same + "changed: {managed: true}"));
+
+        AdminCli.Result result = cli.run(
+                apply(
+                        same
+                                + "changed: {node-timeout: 3m}, added: {managed: true}, missing: {}, own: {managed: true}, issued: {}"));
+
+        assertThat(result.out().lines())
+                .containsExactlyElementsOf(Stream.concat(
+                                names.stream().map(name -> name + " unchanged"),
+                                Stream.of("changed updated: node-timeout", "added created", "issued unchanged"))
+                        .map("namespace "::concat)
+                        .toList());
+        assertThat(result.err()).contains("namespace missing: ", "namespace own: ");
+    }
+
+    @Test
+    void i1_aComparison_namesOnlyWhatTheCallerCouldApplyWithoutEffect() throws Exception {
+        team.ok("namespace create ml-kept");
+        team.ok("namespace create ml-idle --delete-when-idle 1h");
+        String documents = Stream.of("ml-kept", "ml-idle", "ml-none", "issued", "own")
+                .map(name -> "{'name': '" + name + "', 'document': {}}")
+                .collect(Collectors.joining(",", "{'namespaces': [", "]}"));
+
+        String token = JSON.readTree(team.adminFile().toFile()).get("token").asText();
+        ApiClient api = new ApiClient(ConsoleHttp.client(gateway), gateway.consoleUrl(), token);
+
+        assertThat(api.ok("POST /compare-namespaces", documents).get("unchanged"))
+                .hasToString("[\"ml-kept\"]");
     }
 
     @Test

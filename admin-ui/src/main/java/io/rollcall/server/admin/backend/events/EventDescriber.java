@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.backend.events;
 
+import com.ethlo.time.ITU;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Strings;
@@ -85,12 +86,16 @@ final class EventDescriber {
         String reason = describer.text("reason");
         String cause = describer.textOr("cause", "reason");
         Optional<ChangeDescriber> changes = describer.changes();
-        Instant at = time.isEmpty() ? Instant.ofEpochMilli(record.number() / 1_000) : Instant.parse(time);
+        Instant at = time.isEmpty()
+                ? Instant.ofEpochMilli(record.number() / 1_000)
+                : ITU.parseDateTime(time).toInstant();
         // Add machine names to the node IDs, except in the record of an enrollment or renewal request. That record
         // already names the machine that sent the request, which may differ from the machine that is enrolled with this
         // ID.
         UnaryOperator<String> named =
                 text -> describer.fields.containsKey("key") ? text : names.addTo(text, describer.namespace, at);
+        List<String> descriptions =
+                changes.map(ChangeDescriber::descriptions).orElseGet(() -> List.of(describer.sentence()));
         return new GatewayEvent(
                 new EventId(record.scope(), record.number()),
                 OptionalLong.of(record.seq()),
@@ -98,10 +103,8 @@ final class EventDescriber {
                 kind(record.category()),
                 describer.namespace,
                 named.apply(describer.capitalized(
-                        changes.map(all -> all.summary(focus)).orElseGet(describer::sentence))),
-                changes.map(ChangeDescriber::descriptions).orElseGet(() -> List.of(describer.sentence())).stream()
-                        .map(named)
-                        .toList(),
+                        changes.map(all -> all.summary(focus)).orElseGet(descriptions::getFirst))),
+                descriptions.stream().map(named).toList(),
                 describer.caller(),
                 describer.text("from"),
                 describer.text("serial"),

@@ -38,6 +38,9 @@ public record MachineNames(BiFunction<String, IdentityName, Optional<EnrolledIde
      * its ID belonged to another machine when the event happened.
      */
     String addTo(String text, String namespace, Instant time) {
+        if (!text.contains("ode")) {
+            return text; // Much faster than the pattern, which a list of events applies thousands of times.
+        }
         return NODES.matcher(text)
                 .replaceAll(match -> match.group().startsWith("\"")
                         ? Matcher.quoteReplacement(match.group())

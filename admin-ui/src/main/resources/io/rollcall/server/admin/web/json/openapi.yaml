@@ -55,6 +55,20 @@ paths:
         "201": {$ref: "#/components/responses/NamespaceChangeResult"}
         default: {$ref: "#/components/responses/Error"}
 
+  /compare-namespaces:
+    post:
+      operationId: compareNamespaces
+      tags: [namespaces]
+      summary: Find the namespaces that already match their documents
+      description: >-
+        Changes nothing. A client that applies many documents can skip the PUT request for each namespace in the
+        response. Throwaway namespaces are never included, because applying one restarts its idle time. The documents
+        cannot name files. Requires the same roles as PUT.
+      requestBody: {$ref: "#/components/requestBodies/NamespaceComparison"}
+      responses:
+        "200": {$ref: "#/components/responses/ComparisonResult"}
+        default: {$ref: "#/components/responses/Error"}
+
   /namespaces/{name}:
     parameters: [{$ref: "#/components/parameters/namespace"}]
     get:
@@ -759,6 +773,7 @@ components:
     AccountList: {description: Success, content: {application/json: {schema: {$ref: "#/components/schemas/AccountList"}}}}
     ApiTokenList: {description: Success, content: {application/json: {schema: {$ref: "#/components/schemas/ApiTokenList"}}}}
     ChangedNodes: {description: Success, content: {application/json: {schema: {$ref: "#/components/schemas/ChangedNodes"}}}}
+    ComparisonResult: {description: Success, content: {application/json: {schema: {$ref: "#/components/schemas/ComparisonResult"}}}}
     CreatedJoinToken: {description: Success, content: {application/json: {schema: {$ref: "#/components/schemas/CreatedJoinToken"}}}}
     Event: {description: Success, content: {application/json: {schema: {$ref: "#/components/schemas/Event"}}}}
     EventList: {description: Success, content: {application/json: {schema: {$ref: "#/components/schemas/EventList"}}}}
@@ -794,6 +809,7 @@ components:
     CertificateRequest: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/CertificateRequest"}}}}
     ClusterReset: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ClusterReset"}}}}
     NamespaceChange: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/NamespaceChange"}}}}
+    NamespaceComparison: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/NamespaceComparison"}}}}
     NamespaceDeletion: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/NamespaceDeletion"}}}}
     NewAccess: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/NewAccess"}}}}
     NewAccount: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/NewAccount"}}}}
@@ -1232,6 +1248,16 @@ components:
           type: string
           minLength: 1
           maxLength: 200
+    ComparisonResult:
+      type: object
+      required:
+      - unchanged
+      properties:
+        unchanged:
+          type: array
+          items:
+            type: string
+          description: The names of the namespaces for which applying the document would have no effect.
     Connection:
       type: object
       required:
@@ -1310,6 +1336,17 @@ components:
         token:
           type: string
           description: "The argument for `rollcall enroll`, which cannot be retrieved again."
+    DeclaredNamespace:
+      type: object
+      additionalProperties: false
+      required:
+      - name
+      - document
+      properties:
+        name:
+          type: string
+        document:
+          $ref: "#/components/schemas/NamespaceDocument"
     DeletedNamespace:
       type: object
       required:
@@ -2063,6 +2100,14 @@ components:
           - $ref: "#/components/schemas/NamespaceEnrollment"
           - type: "null"
           description: Null unless the namespace is managed.
+    NamespaceComparison:
+      type: object
+      additionalProperties: false
+      properties:
+        namespaces:
+          type: array
+          items:
+            $ref: "#/components/schemas/DeclaredNamespace"
     NamespaceConfiguration:
       type: object
       required:

@@ -6,7 +6,7 @@ import io.rollcall.client.EnrollmentException;
 import io.rollcall.client.internal.connection.ConnectionFault;
 import io.rollcall.client.internal.credentials.GatewayTrustManager;
 import io.rollcall.client.internal.credentials.JsonFields;
-import io.rollcall.client.internal.https.HttpsCall;
+import io.rollcall.client.internal.https.HttpsConnection;
 import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import io.rollcall.net.Route;
@@ -56,10 +56,10 @@ record EnrollmentPort(HostPort address, Clock clock) {
      */
     X509Certificate fetchCa(String pin, Duration timeout) {
         long start = System.nanoTime();
-        try (HttpsCall call = new HttpsCall(Route.to(address))) {
-            call.connectToAnyName(tls(new TrustAnyServer()), timeout);
-            HttpsCall.Request get = new HttpsCall.Request("GET", "/v1/ca", Map.of(), null);
-            HttpsCall.Response response = call.send(get, MAX_RESPONSE_BYTES, remaining(timeout, start));
+        try (HttpsConnection connection = new HttpsConnection(Route.to(address))) {
+            connection.connectToAnyName(tls(new TrustAnyServer()), timeout);
+            HttpsConnection.Request get = new HttpsConnection.Request("GET", "/v1/ca", Map.of(), null);
+            HttpsConnection.Response response = connection.send(get, MAX_RESPONSE_BYTES, remaining(timeout, start));
             return Pem.certificates(bodyOf(response, false)).stream()
                     .filter(ca -> KeyFingerprint.of(ca.getPublicKey()).equals(pin))
                     .findFirst()
@@ -81,11 +81,11 @@ record EnrollmentPort(HostPort address, Clock clock) {
      */
     EnrollmentReply send(EnrollmentRequest request, List<X509Certificate> cas, String source, Duration timeout) {
         long start = System.nanoTime();
-        try (HttpsCall call = new HttpsCall(Route.to(address))) {
-            call.connect(tls(GatewayTrustManager.of(cas)), List.of(), timeout);
-            HttpsCall.Request post = new HttpsCall.Request(
+        try (HttpsConnection connection = new HttpsConnection(Route.to(address))) {
+            connection.connect(tls(GatewayTrustManager.of(cas)), List.of(), timeout);
+            HttpsConnection.Request post = new HttpsConnection.Request(
                     "POST", "/v1/enroll", Map.of("Content-Type", "application/jose"), request.sign(clock.instant()));
-            HttpsCall.Response response = call.send(post, MAX_RESPONSE_BYTES, remaining(timeout, start));
+            HttpsConnection.Response response = connection.send(post, MAX_RESPONSE_BYTES, remaining(timeout, start));
             return EnrollmentReply.parse(bodyOf(response, true), address, request, clock.instant());
         } catch (IOException e) {
             throw describe(e, source);
@@ -112,7 +112,7 @@ record EnrollmentPort(HostPort address, Clock clock) {
      * @param isAuthenticated whether TLS has proved that the server is the gateway. Only then are its error code and
      *     message passed on, because an impostor could give harmful advice.
      */
-    private byte[] bodyOf(HttpsCall.Response response, boolean isAuthenticated) {
+    private byte[] bodyOf(HttpsConnection.Response response, boolean isAuthenticated) {
         if (response.status() == 200) {
             return response.body();
         }
@@ -142,7 +142,7 @@ record EnrollmentPort(HostPort address, Clock clock) {
     }
 
     private EnrollmentException describe(IOException failure, String caSource) {
-        if (failure instanceof HttpsCall.WrongHostNameException) {
+        if (failure instanceof HttpsConnection.WrongHostNameException) {
             return permanent(
                     EnrollmentFailures.WRONG_HOST_NAME,
                     "the certificate of gateway " + address + " is not valid for the name " + address.host()

@@ -12,6 +12,7 @@ import io.rollcall.server.base.logging.LogFormat;
 import io.rollcall.server.base.logging.LogLevel;
 import io.rollcall.server.base.logging.LogQueue;
 import io.rollcall.server.base.reload.HangUpSignal;
+import io.rollcall.server.base.system.HeapTrimmer;
 import io.rollcall.server.base.threads.Lifecycle;
 import io.rollcall.server.base.threads.OutOfMemory;
 import io.rollcall.server.base.threads.SharedExecutors;
@@ -175,6 +176,7 @@ final class ServeCommand extends Subcommand {
             gateway.findMemoryShortage().ifPresent(log::warn);
             gateway.watchConfig(source, hangUp);
             onExit.set(() -> shutDown(gateway));
+            HeapTrimmer.start();
             LogQueue.STDERR.drain(); // On a terminal, the startup log must appear before the announcement.
             announcer.announce(gateway, config);
         } catch (IOException | RuntimeException | Error e) {

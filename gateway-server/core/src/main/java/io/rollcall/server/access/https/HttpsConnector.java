@@ -43,6 +43,12 @@ public final class HttpsConnector {
     private static final int RECEIVE_WINDOW_BYTES = 65_535;
 
     /**
+     * Few clients other than browsers resume a TLS session. By default, the JDK keeps 20,480 sessions for a
+     * day, including those of every enrollment and every script.
+     */
+    private static final int MAX_CACHED_SESSIONS = 128;
+
+    /**
      * The enabled cipher suites, all of which provide forward secrecy and authenticated encryption (RFC 9325 §4.2).
      * Jetty's defaults are not used because they include CBC and DHE suites.
      */
@@ -90,6 +96,7 @@ public final class HttpsConnector {
         tls.setKeyStorePassword(PemIdentity.KEY_STORE_PASSWORD);
         tls.setIncludeProtocols("TLSv1.3", "TLSv1.2");
         tls.setIncludeCipherSuites(CIPHERS);
+        tls.setSslSessionCacheSize(MAX_CACHED_SESSIONS);
         return tls;
     }
 

@@ -5,6 +5,7 @@ import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.text.Durations;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -78,7 +79,7 @@ public record Settings(Map<Setting<?>, Object> values) {
      * override and whose gateway-wide values can change without a restart.
      */
     Settings perNamespace() {
-        return new Settings(Maps.filterKeys(
-                values, setting -> NamespaceKey.overriddenSettings().contains(setting) && setting.isReloadable()));
+        List<Setting<?>> overridden = NamespaceKey.overriddenSettings();
+        return new Settings(Maps.filterKeys(values, setting -> setting.isReloadable() && overridden.contains(setting)));
     }
 }

@@ -88,19 +88,28 @@ public record ManagedNamespaces(
      */
     public NamespaceRecord draft(Administrator by, NamespaceName name, NamespaceSettings settings)
             throws ChangeRefusedException {
-        Authorities keys = requireMasterKey();
-        Collection<ManagedNamespace> existing = all();
-        // Refuse if this gateway's master key decrypts none of the existing namespaces. The other gateways then have a
-        // different master key, and could not decrypt a CA that was created here.
-        if (!existing.isEmpty() && existing.stream().noneMatch(this::canIssue)) {
-            throw new ChangeRefusedException("this gateway's master key does not decrypt the existing namespaces; give"
-                    + " it the master key with which they were created");
-        }
+        Authorities keys = requireKeyForNewNamespace();
         Instant now = clock.instant();
         Ref ref = new Ref(name.value(), RandomIds.next(random));
         List<Authority> first = List.of(keys.create(ref, 1, trustDomain.get(), now));
         Issuance issued = new Issuance(by.name(), now, first, now, null, null, by.displayName());
         return new NamespaceRecord(ref.name(), ref.id(), 0, null, Source.API, settings, issued, null);
+    }
+
+    /** @throws ChangeRefusedException if the master key is missing or wrong */
+    public Authorities requireKeyForNewNamespace() throws ChangeRefusedException {
+        Authorities keys = requireMasterKey();
+        Collection<NamespaceRecord> existing = records.all();
+        // Refuse if this gateway's master key decrypts none of the existing namespaces. The other gateways then have a
+        // different master key, and could not decrypt a CA that was created here.
+        if (existing.stream().anyMatch(record -> record.issued() != null)
+                && existing.stream()
+                        .flatMap(record -> Stream.ofNullable(record.managed()))
+                        .noneMatch(this::canIssue)) {
+            throw new ChangeRefusedException("this gateway's master key does not decrypt the existing namespaces; give"
+                    + " it the master key with which they were created");
+        }
+        return keys;
     }
 
     /**

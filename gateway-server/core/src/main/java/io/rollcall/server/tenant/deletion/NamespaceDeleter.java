@@ -135,7 +135,7 @@ public final class NamespaceDeleter {
             remove(by, name, namespace.get().team(), namespace.get(), previous);
             return;
         }
-        if (!withData().containsKey(name) && !deletions.pending().contains(name)) {
+        if (!hasData(name) && !deletions.pending().contains(name)) {
             throw new ChangeRefusedException("the namespace " + name + " has no data to delete");
         }
         // The namespace has data, but its own record is missing. That happens if the record was damaged, and delete()
@@ -216,7 +216,7 @@ public final class NamespaceDeleter {
                     + " records have expired, or ask the gateway's administrator to raise its memory limit");
         }
         List<Change> conditions = List.of(deletions.change(name, last, last));
-        if (kind == NamespaceKind.MANAGED && withData().containsKey(name)) {
+        if (kind == NamespaceKind.MANAGED && hasData(name)) {
             throw new ChangeRefusedException(
                     "an earlier namespace named " + name + " still has data; choose another name, or"
                             + " delete that data with 'rollcall namespace delete " + name + "'");
@@ -251,6 +251,14 @@ public final class NamespaceDeleter {
                 .forEach((name, state) -> nodes.put(name, state.nodes().size()));
         registry.damaged().keySet().forEach(name -> nodes.put(name, 0));
         return nodes;
+    }
+
+    /** Returns whether {@link #withData} has the name, without listing all namespaces. */
+    private boolean hasData(NamespaceName name) {
+        return namespaces.find(name.value()).isPresent()
+                || blocklist.namespaces().anyMatch(name.value()::equals)
+                || registry.withData().containsKey(name)
+                || registry.damaged().containsKey(name);
     }
 
     /**

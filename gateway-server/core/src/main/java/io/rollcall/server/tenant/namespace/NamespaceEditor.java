@@ -174,10 +174,17 @@ public final class NamespaceEditor {
             if (existing != null && !request.covers().test(existing)) {
                 throw new WriteConflictException();
             }
+            if (existing == null && (request.mode() == Mode.UPDATE || request.mode() == Mode.WATCH)) {
+                throw new ChangeRefusedException(
+                        ChangeRefusedException.NOT_FOUND, "the namespace " + name + " does not exist");
+            } else if (existing == null && document.trust() == null && last == Step.COMPARE) {
+                return describeManagedCreation(request.mode(), document);
+            }
             Draft draft = existing == null
                     ? draftCreation(request, document, previous)
                     : draftUpdate(request.mode(), document, existing);
-            Result result = compare(existing, draft.next());
+            Result result = describe(
+                    existing, draft.next().changesSince(existing), draft.next().settings());
             if (request.audited() != null && !result.changes().isEmpty() && !result.equals(request.audited())) {
                 throw new WriteConflictException();
             }
@@ -198,10 +205,6 @@ public final class NamespaceEditor {
     private Draft draftCreation(Request request, NamespaceDocument document, @Nullable NamespaceRecord retired)
             throws ChangeRefusedException {
         NamespaceName name = document.name();
-        if (request.mode() == Mode.UPDATE || request.mode() == Mode.WATCH) {
-            throw new ChangeRefusedException(
-                    ChangeRefusedException.NOT_FOUND, "the namespace " + name + " does not exist");
-        }
         if (document.trust() != null) {
             NamespaceSettings kept = retired == null ? NamespaceSettings.NONE : retired.settings();
             return draftExternal(
@@ -210,14 +213,25 @@ public final class NamespaceEditor {
                     document.trust(),
                     document.appliedTo(kept).completed(kept, gatewaySettings()));
         }
+        return new Draft(null, managed.draft(request.by(), name, initialSettings(request.mode(), document)), Map.of());
+    }
+
+    /** Needs no draft, because generating a CA is the most expensive step of a creation. */
+    private Result describeManagedCreation(Mode mode, NamespaceDocument document) throws ChangeRefusedException {
+        NamespaceSettings settings = initialSettings(mode, document);
+        managed.requireKeyForNewNamespace();
+        return describe(
+                null, settings.keys().stream().map(NamespaceKey::name).sorted().toList(), settings);
+    }
+
+    private NamespaceSettings initialSettings(Mode mode, NamespaceDocument document) {
         checkArgument(
-                document.kind() != null || request.mode() == Mode.CREATE,
+                document.kind() != null || mode == Mode.CREATE,
                 "the namespace %s does not exist; to create it, add 'managed: true', or the trust-bundle, jwks and issuer of an external CA",
-                name);
-        NamespaceSettings settings = document.settings()
+                document.name());
+        return document.settings()
                 .withInitialTimeouts(explicitTimeouts)
                 .completed(NamespaceSettings.NONE, gatewaySettings());
-        return new Draft(null, managed.draft(request.by(), name, settings), Map.of());
     }
 
     private Draft draftUpdate(Mode mode, NamespaceDocument document, NamespaceRecord existing)
@@ -282,15 +296,14 @@ public final class NamespaceEditor {
                                 : " has an external CA, and cannot become a managed namespace; define it with its trust-bundle, or choose another name"));
     }
 
-    private static Result compare(@Nullable NamespaceRecord existing, NamespaceRecord next) {
-        List<String> changes = next.changesSince(existing);
+    private static Result describe(@Nullable NamespaceRecord existing, List<String> changes, NamespaceSettings next) {
         StringJoiner description = new StringJoiner(", ");
         for (NamespaceKey<?> key : NamespaceKey.all()) {
             if (changes.contains(key.name())) {
                 String was =
                         existing == null ? "" : " (was " + existing.settings().text(key) + ")";
                 boolean isSetting = NamespaceKey.settings().contains(key);
-                description.add(isSetting ? key + " " + next.settings().text(key) + was : key.name());
+                description.add(isSetting ? key + " " + next.text(key) + was : key.name());
             }
         }
         return new Result(existing == null, changes, description.toString());

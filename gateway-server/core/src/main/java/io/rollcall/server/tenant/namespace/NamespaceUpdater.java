@@ -3,17 +3,17 @@ package io.rollcall.server.tenant.namespace;
 import io.rollcall.server.access.token.RemoteJwks.RefreshPolicy;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.KubernetesRule;
+import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.reload.Reloadable;
 import io.rollcall.server.base.threads.SharedTimer;
 import io.rollcall.server.base.threads.Watchdog;
 import io.rollcall.server.tenant.authority.ManagedNamespaces;
 import io.rollcall.server.tenant.kubernetes.KubernetesKeys;
-import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
+import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -61,8 +61,8 @@ public final class NamespaceUpdater implements Reloadable, AutoCloseable {
         served.update();
         if (managed.authorities().isPresent()) {
             Map<String, KubernetesRule> rules = new HashMap<>();
-            for (ManagedNamespace namespace : managed.all()) {
-                Optional.ofNullable(namespace.kubernetes()).ifPresent(rule -> rules.put(namespace.name(), rule));
+            for (NamespaceRecord record : managed.records().all()) {
+                record.settings().find(NamespaceKey.KUBERNETES).ifPresent(rule -> rules.put(record.name(), rule));
             }
             kubernetesKeys.update(
                     rules,

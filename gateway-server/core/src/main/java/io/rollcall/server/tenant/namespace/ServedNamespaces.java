@@ -1,7 +1,6 @@
 package io.rollcall.server.tenant.namespace;
 
 import com.google.common.base.Suppliers;
-import com.google.common.collect.Sets;
 import io.rollcall.issuer.PemText;
 import io.rollcall.server.access.cert.TrustMaterial;
 import io.rollcall.server.access.limits.NamespaceBudget;
@@ -168,10 +167,25 @@ public final class ServedNamespaces {
      * reads or parses a large CRL.
      */
     public void update() {
-        Set<String> names = new TreeSet<>(Sets.union(applied.keySet(), failing));
-        records.all().forEach(record -> names.add(record.name()));
-        names.forEach(name -> update(new NamespaceName(name)));
+        Set<String> names = new HashSet<>(applied.keySet());
+        for (NamespaceRecord record : records.all()) {
+            // This method runs after every change, so creating many namespaces would otherwise take quadratic time.
+            if (isInEffect(record)) {
+                names.remove(record.name());
+            } else {
+                names.add(record.name());
+            }
+        }
+        names.addAll(failing);
+        names.stream().sorted().forEach(name -> update(new NamespaceName(name)));
+        updateUnsettled();
         checkMasterKey(config.get());
+    }
+
+    @SuppressWarnings("ReferenceEquality") // A false result only costs an update, which compares the contents.
+    private boolean isInEffect(NamespaceRecord record) {
+        Applied current = applied.get(record.name());
+        return current != null && current.namespace() == record && current.config() == config.get();
     }
 
     /**
@@ -248,6 +262,7 @@ public final class ServedNamespaces {
         Applied wanted =
                 new Applied(record, issued == null ? List.of() : issued.trusted(clock.instant()), config.get());
         if (wanted.equals(before)) {
+            applied.put(name.value(), wanted); // Lets isInEffect recognize these instances.
             return;
         }
         quotas.replace(Map.of(name, record.settings().over(wanted.config().namespaceDefaults())));

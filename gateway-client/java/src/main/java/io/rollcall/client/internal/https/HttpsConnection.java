@@ -11,6 +11,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseDecoder;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 import io.rollcall.client.internal.concurrent.SharedThreads;
@@ -48,16 +49,16 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One HTTP/1.1 request on its own TLS connection, with limits on the time and on the size of the response. Call one of
- * the methods that connect, then {@link #send}, and then {@link #close}, all on one thread. The request is never
- * repeated or redirected, so the server cannot have received it unless {@code send} was called.
+ * A TLS connection for HTTP/1.1 requests, with limits on the time and on the size of each response. Call one of the
+ * methods that connect, then {@link #send}, and then {@link #close}, all on one thread. A request is never repeated or
+ * redirected, so the server cannot have received it unless {@code send} was called.
  *
  * <p>The JDK's two HTTP clients are unsuitable, because they connect only to the first IP address of a host name.
  *
  * <p>The blocking methods throw {@link SocketTimeoutException} when their timeout expires, and
  * {@link InterruptedIOException} if the thread is interrupted.
  */
-public final class HttpsCall implements Closeable {
+public final class HttpsConnection implements Closeable {
     private static final int MAX_HEADER_BYTES = 64 << 10;
     private static final Pattern SINGLE_LABEL = Pattern.compile("[a-z]([a-z0-9-]{0,61}[a-z0-9])?");
 
@@ -88,7 +89,7 @@ public final class HttpsCall implements Closeable {
     }
 
     @SuppressWarnings("ArrayRecordComponent") // Responses are never compared.
-    public record Response(int status, HttpHeaders headers, byte[] body) {
+    public record Response(int status, HttpHeaders headers, byte[] body, boolean allowsNextRequest) {
         public Optional<String> header(String name) {
             return Optional.ofNullable(headers.get(name));
         }
@@ -101,7 +102,7 @@ public final class HttpsCall implements Closeable {
         }
     }
 
-    public HttpsCall(Route route) {
+    public HttpsConnection(Route route) {
         this.route = route;
     }
 
@@ -157,19 +158,17 @@ public final class HttpsCall implements Closeable {
     }
 
     /**
-     * Sends the request, and returns the response.
+     * Sends the request, and returns the response. May be called again if {@link Response#allowsNextRequest} is true.
      *
      * @param maxBytes the maximum size of the response, including its headers
      * @throws ProtocolException if the response is too large, or is not HTTP
      */
     public Response send(Request request, int maxBytes, Duration timeout) throws IOException {
-        SSLSocket tls = Objects.requireNonNull(connection, "the call is not connected");
+        SSLSocket tls = Objects.requireNonNull(connection, "not connected");
         return await(
                 () -> {
-                    try (tls) {
-                        tls.getOutputStream().write(encode(request));
-                        return read(tls.getInputStream(), maxBytes);
-                    }
+                    tls.getOutputStream().write(encode(request));
+                    return read(tls.getInputStream(), maxBytes);
                 },
                 timeout);
     }
@@ -177,7 +176,7 @@ public final class HttpsCall implements Closeable {
     private byte[] encode(Request request) {
         StringBuilder text = new StringBuilder(request.method() + " " + request.path() + " HTTP/1.1\r\n");
         text.append("Host: " + route.server().toString().replaceFirst(":443$", "") + "\r\n");
-        text.append("User-Agent: rollcall\r\nConnection: close\r\n");
+        text.append("User-Agent: rollcall\r\n");
         request.headers().forEach((name, value) -> text.append(name + ": " + value + "\r\n"));
         String body = request.body();
         if (body != null) {
@@ -207,7 +206,7 @@ public final class HttpsCall implements Closeable {
                     parser.writeInbound(Unpooled.copiedBuffer(buffer, 0, count));
                 }
                 for (HttpObject part = parser.readInbound(); part != null; part = parser.readInbound()) {
-                    Response response = parts.add(part);
+                    Response response = parts.add(part, parser.isOpen());
                     if (response != null) {
                         return response;
                     }
@@ -230,7 +229,7 @@ public final class HttpsCall implements Closeable {
 
         /** Releases the part, and returns the response if it is now complete. Skips interim (1xx) responses. */
         @Nullable
-        Response add(HttpObject part) throws IOException {
+        Response add(HttpObject part, boolean isOpen) throws IOException {
             try {
                 if (part.decoderResult().isFailure()) {
                     // Omit the parser's message, which quotes the server.
@@ -247,7 +246,11 @@ public final class HttpsCall implements Closeable {
                 return part instanceof LastHttpContent
                                 && head != null
                                 && head.status().code() >= 200
-                        ? new Response(head.status().code(), head.headers(), body.toByteArray())
+                        ? new Response(
+                                head.status().code(),
+                                head.headers(),
+                                body.toByteArray(),
+                                isOpen && HttpUtil.isKeepAlive(head))
                         : null;
             } finally {
                 ReferenceCountUtil.release(part);
