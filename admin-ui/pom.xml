@@ -73,6 +73,20 @@
     </dependency>
   </dependencies>
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <!-- The page "Connect a node" shows these programs. -->
+        <directory>../gateway-client/examples</directory>
+        <includes>
+          <include>JoinCluster.java</include>
+          <include>join.py</include>
+        </includes>
+        <targetPath>io/rollcall/server/admin/jointoken/connect</targetPath>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>gg.jte</groupId>
@@ -105,7 +119,7 @@
             <configuration>
               <excludes>
                 <!-- In the system tests, this file would override the gateway's own logging configuration. -->
-                <exclude>logback-test.xml</exclude>
+                <exclude>**/logback-test.xml</exclude>
               </excludes>
             </configuration>
           </execution>

@@ -219,7 +219,8 @@ is_built() {
     [[ -d $module/target/lib ]] || return 1
   done
   [[ -z $(find . \( -name target -o -name .git -o -name node_modules -o -path '*/src/test' \) -prune -o \
-    \( -name pom.xml -o -path './.mvn/*' -o -path '*/src/main' -o -path '*/src/main/*' \) -newer "$STAMP" -print) ]]
+    \( -name pom.xml -o -path './.mvn/*' -o -path '*/src/main' -o -path '*/src/main/*' -o -name JoinCluster.java \
+    -o -name join.py \) -newer "$STAMP" -print) ]]
 }
 
 # stamped_build MAVEN_OPTION...: runs "mvn package", and records a successful build in the file $STAMP.

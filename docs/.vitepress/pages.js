@@ -7,9 +7,6 @@ import MarkdownIt from "markdown-it";
 
 export const INDEX = "docs/README.md";
 
-// This section of the index suggests reading orders, so it repeats pages that the other sections list.
-const READING_PATHS = "Choose your path";
-
 export const inCheckout = (file) => path.join(process.env.ROOT, file);
 
 export const filesInDocs = fs
@@ -74,7 +71,7 @@ function readIndex() {
   tokens.forEach((token, i) => {
     if (token.type === "heading_open" && token.tag === "h2") section = textOf(tokens[i + 1].children);
     if (token.type.startsWith("bullet_list_")) listDepth += token.nesting;
-    if (token.type !== "inline" || listDepth === 0 || !section || section === READING_PATHS) return;
+    if (token.type !== "inline" || listDepth === 0 || !section) return;
 
     for (const link of linksOf(token.children)) {
       const target = resolve(INDEX, link.href);

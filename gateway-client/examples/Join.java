@@ -5,7 +5,7 @@ import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import java.nio.file.Path;
 
-/** The node of docs/getting-started.md. Its arguments are a credentials directory and the port to advertise. */
+/** Like JoinCluster.java, but takes a credentials directory and the port to advertise as arguments. */
 public class Join {
     public static void main(String[] args) throws InterruptedException {
         Thread.setDefaultUncaughtExceptionHandler(GatewayClient::exitWithFailure);

@@ -146,7 +146,9 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
             token = with_addresses(self.server.token, *addresses)
             self.assertTrue(self.assert_attempt_fails("only loopback addresses", token).is_transient)
         mixed = with_addresses(self.server.token, "localhost:1", "0.0.0.0:1")
-        self.assertNotIn("loopback", str(self.assert_attempt_fails("0.0.0.0:1", mixed)))
+        message = str(self.assert_attempt_fails("0.0.0.0:1", mixed))
+        self.assertNotIn("loopback", message)
+        self.assertIn("public-addresses", message)
         self.server.refuse(503, "wrong_master_key")
         self.assertNotIn("loopback", str(self.assert_attempt_fails("wrong_master_key")))
         self.server.served_ca = "another program"

@@ -529,6 +529,22 @@ class SharedCasesTest(unittest.TestCase):
         client.stats()
         self.assertEqual((True, False), (moved.set.called, first.is_retired))
 
+    def test_a_watch_that_returns_to_its_first_gateway_reports_no_outage(self):
+        client = self.client_of_gateways("behind, 2@0")
+        client.leader()
+        listener = mock.Mock(spec=WatchListener)
+        watch = client.watch(listener=listener)
+        watch.wait_for_view(lambda view: view.revision.number == 2, timeout=TIMEOUT)
+        self.gateways[0].recover()
+        self.gateways[0].state = {"registry_id": "a", "revision": 3, "state_age_ms": 0}
+
+        client._connections._failback_timer.cancel()
+        with mock.patch("rollcall._internal.connection.calls._HEALTH_CHECK_TIMEOUT", TIMEOUT):
+            client._connections._try_failback()
+
+        watch.wait_for_view(lambda view: view.revision.number == 3, timeout=TIMEOUT)
+        listener.outage.assert_not_called()
+
     def test_failback_does_not_keep_checking_a_failed_connection(self):
         client = self.client_of_gateways("1@0 ~ 3@0, 2@0")
         _refuse(self.gateways[0], "UNAVAILABLE", "NOT_OWNER")

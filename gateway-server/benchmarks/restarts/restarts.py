@@ -27,7 +27,7 @@ JAVA = [("java", range(NODES))]
 # other. They would also starve Java nodes on the same core, so this mix has none.
 MIXED = [*(("python", range(first, first + 50)) for first in range(0, 200, 50)), ("legacy", range(200, 400))]
 
-Result = collections.namedtuple("Result", "seconds cpu_seconds")
+Result = collections.namedtuple("Result", "seconds cpu_seconds mebibytes")
 
 
 def accepted_connections():
@@ -80,14 +80,16 @@ class Run:
     def _measure(self, title, since, accepted, certificates):
         start, cpu = time.monotonic(), self._cpu_seconds()
         missing = self._await_nodes(since)
-        result = Result(time.monotonic() - start, self._cpu_seconds() - cpu)
+        mebibytes = sum(gateway.resident_mebibytes() for gateway in self._gateways)
+        result = Result(time.monotonic() - start, self._cpu_seconds() - cpu, mebibytes)
         connections = (accepted_connections() - accepted) / self._size
         time.sleep(SETTLING_TIME)  # Late renewals count too, and missed checks must not carry over to the next restart.
         expired = sum(fleet.count(since)[1] for fleet in self._fleets)
         renewed = len(self._deployment.certificates() - certificates)
         print(
             f"{self._deployment.directory.name}, {title}: {result.seconds:.1f} s, {result.cpu_seconds:.1f} s of CPU,"
-            f" {connections:.1f} connections per node; {renewed} nodes renewed, {expired} expired, {missing} not back",
+            f" {mebibytes:.0f} MiB, {connections:.1f} connections per node;"
+            f" {renewed} nodes renewed, {expired} expired, {missing} not back",
             flush=True,
         )
         if (missing or expired) and self._deployment.directory.name != "baseline":
@@ -126,7 +128,8 @@ def restarts(directory, checkouts):
             pairs = list(zip(results["gateway", limit], results["baseline", limit]))
             seconds = summarize([ours.seconds / theirs.seconds for ours, theirs in pairs])
             cpu = summarize([ours.cpu_seconds / theirs.cpu_seconds for ours, theirs in pairs])
-            print(f"gateway / baseline at {limit:.0%} of a core: time {seconds}, CPU {cpu}")
+            memory = summarize([ours.mebibytes / theirs.mebibytes for ours, theirs in pairs])
+            print(f"gateway / baseline at {limit:.0%} of a core: time {seconds}, CPU {cpu}, resident memory {memory}")
 
 
 def summarize(ratios):

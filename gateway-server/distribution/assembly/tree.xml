@@ -66,6 +66,24 @@
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>
+      <!-- A development gateway prints the commands that run these programs. -->
+      <directory>../../gateway-client/examples</directory>
+      <outputDirectory>share/examples</outputDirectory>
+      <includes>
+        <include>JoinCluster.java</include>
+        <include>join.py</include>
+      </includes>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
+      <directory>.</directory>
+      <outputDirectory>share</outputDirectory>
+      <includes>
+        <include>compose.yaml</include>
+      </includes>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
       <directory>monitoring</directory>
       <outputDirectory>share/monitoring</outputDirectory>
       <excludes>

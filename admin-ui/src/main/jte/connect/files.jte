@@ -24,8 +24,11 @@
         <div class="program"><pre tabindex="0" data-testid="identity">${model.spiffeId()}</pre></div>
         @if(model.trust().isPresent())@template.connect.claims(trust = model.trust().get())@endif
         <h2>2. Register the node</h2>
+        <p class="muted">In the node's shell, run this command, and then one of the samples.</p>
+        <div class="program"><pre tabindex="0" data-testid="environment">${model.environment()}</pre><button class="button copy" type="button" data-copy="${model.environment()}">Copy</button></div>
+        @template.connect.once(policy = model.policy())
         <p class="languages">@for(var language : Language.values())<a class="button" id="in-${Parameters.enumValue(language)}" href="${model.urlFor(language)}" aria-current="${String.valueOf(language == model.language())}">${language.title()}</a> @endfor</p>
-        <div class="program"><pre tabindex="0" data-testid="program">${model.sampleCode()}</pre><button class="button copy" type="button" data-copy="${model.sampleCode()}">Copy</button></div>
+        @template.connect.sample(language = model.language(), code = model.sampleCode())
     </section>
     <section class="card" aria-labelledby="h-steps">
         <h2 id="h-steps">Connection progress for node ${model.node()} in ${model.namespace()}</h2>

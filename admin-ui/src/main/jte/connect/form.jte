@@ -10,10 +10,10 @@
             <noscript><button class="button" type="submit">Show</button></noscript>
         </form>
         @if(model.mayCreate())
-        <p>A join token lets a node get its own credentials with one command. By default, the token enrolls one node under the next free ID, and expires in an hour.</p>
+        <p>A join token lets a node get its own credentials when it starts. @if(model.isExperiment())By default, the token lasts for 24 hours and 1,000 starts, each of which is a new node.@else By default, the token enrolls one node under the next free ID, and expires in an hour.@endif</p>
         <div class="form create-token">
             <input type="hidden" name="namespace" value="${name}" form="create-token" data-mirrors="connect-namespace">
-            <details class="options" id="token-options" open="${!fields.isDefault()}" hx-preserve="true">
+            <details class="options" id="token-options-${model.policy().wireName()}" open="${!model.hasSuggestedFields()}" hx-preserve="true">
                 <summary id="token-options-summary">Options</summary>
                 <div class="form">
                     @template.part.field(name = "identity", label = "Identity", value = fields.identity(), form = "create-token", hint = "A node ID such as 3, a range such as 0-7, operator/NAME or reader/NAME. Leave it empty for the next free node ID. If you name an enrolled identity, its key is replaced.")

@@ -6,8 +6,8 @@
 @if(!model.refusal().isEmpty())<p class="refusal" role="alert">${model.refusal()}</p>@endif
 @if(!model.command().isEmpty())
 <section class="card join-command" aria-labelledby="h-command" data-testid="command">
-    <h2 id="h-command">Run this command on the node</h2>
+    <h2 id="h-command">1. Run this command on the node</h2>
     @template.part.command(text = model.command())
-    <p><strong>Copy it now. It contains a secret, and will not be shown again.</strong> <span class="muted">The command creates a key on the node, and stores the credentials in the directory.</span></p>
+    <p><strong>Copy it now. It contains a secret, and will not be shown again.</strong> <span class="muted">It gives the token to the programs that you start in that shell.</span></p>
 </section>
 @endif

@@ -12,7 +12,7 @@
     <form class="form" method="post">
         @template.part.form(csrf = model.csrf())
         <input type="hidden" name="version" value="${model.version()}">
-        @template.namespace.policy(form = form)
+        @template.namespace.policy(form = form, isNew = false)
         @template.namespace.fields(form = form)
         @if(form.keys().stream().anyMatch(form.editable()))<p class="save"><button class="button primary" type="submit">Save settings</button></p>@endif
     </form>

@@ -18,7 +18,7 @@
         `)
         @template.overview.step(name = "Connect your first node", isDone = false, content = @`
             @if(model.step() == Step.CREATE_NAMESPACE || model.step() == Step.ENROLL)
-                <p class="muted">With a join token, a node gets its credentials in one command. The first node bootstraps the cluster, and the others join it.</p>
+                <p class="muted">With a join token, a node gets its credentials when it starts. The first node bootstraps the cluster, and the others join it.</p>
             @else
                 <p class="muted">The node needs a certificate and a token for its namespace. It connects to <code>${model.address()}</code> over TLS, and calls <code>RegisterNode</code>.</p>
             @endif

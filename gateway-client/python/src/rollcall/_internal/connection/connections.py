@@ -183,6 +183,8 @@ class Connections:
         self._alternatives: List[Endpoint] = []
         self._reported_stamp: Optional[object] = None
         self._failback_timer: Optional[threading.Timer] = None
+        self.failbacks = 0
+        """How often the client has returned to its first address, which cancels the streams to the previous one."""
         self._is_closed = False
         self._health_check: Callable[[Connection], bool] = lambda connection: False
         if supplied is not None:
@@ -467,6 +469,7 @@ class Connections:
             if is_healthy and not self._is_closed:
                 if self._preferred != 0:
                     previous = self._open.pop(self._preferred_endpoint(), None)
+                    self.failbacks += 1
                     self._preferred, self._alternatives = 0, []
             else:
                 if self._preferred != 0:

@@ -429,6 +429,13 @@ def _request(
             failure.reason,
             is_transient=failure.is_transient,
         )
+    if token is not None and ca is None and failure.reason == "unreachable":
+        raise EnrollmentError(
+            f"{failure}; if this machine reaches the gateway at another address, as through an SSH tunnel, add that"
+            " address to the gateway's public-addresses (and to enroll-addresses, if set), and create a new join token",
+            failure.reason,
+            is_transient=failure.is_transient,
+        )
     raise failure
 
 

@@ -340,7 +340,7 @@ class WatchStream:
         while not self._closed.is_set():
             cause: Failure
             stamp = self._calls.connections.credentials_stamp()
-            certificate = self._calls.connections.certificate_validity
+            certificate, failbacks = self.connections.certificate_validity, self.connections.failbacks
             try:
                 for view, changes, age in self._read_stream(can_resume, is_retry=failures > 0):
                     if self.status.outage is not None:
@@ -360,10 +360,11 @@ class WatchStream:
             except Exception as e:  # Otherwise the thread would terminate, and the view would silently become stale.
                 _log.exception("Unexpected error in a watch; requesting a new snapshot")
                 can_resume, cause = False, GatewayError(f"internal error in the watch: {e!r}", "INTERNAL")
-            # When the certificate is renewed, the client replaces its connection, which closes this stream. That is not
-            # an outage, so the watch resumes immediately.
-            is_renewed = self._calls.connections.certificate_validity is not certificate and _may_retry_now(cause)
-            if not (self._closed.is_set() or is_renewed):
+            # The client replaces its connection when the certificate is renewed, and when it returns to its first
+            # address. That closes this stream, but is not an outage, so the watch resumes immediately.
+            is_renewed = self.connections.certificate_validity is not certificate
+            is_replaced = (is_renewed or self.connections.failbacks != failbacks) and _may_retry_now(cause)
+            if not (self._closed.is_set() or is_replaced):
                 if str(cause) != str(self.status.outage):
                     _log.info("The watch is disconnected from the gateway; retrying: %s", cause)
                 self._publish(self.status._replace(outage=cause))

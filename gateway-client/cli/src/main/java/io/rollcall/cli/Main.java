@@ -30,6 +30,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -233,10 +235,16 @@ public final class Main {
                     .sortOptions(false)
                     .sortSynopsis(false)
                     .synopsisSubcommandLabel(help.synopsisSubcommandLabel())
-                    .footerHeading("%nExamples:%n")
-                    .exitCodeListHeading(help.exitCodeListHeading())
-                    .exitCodeList(help.exitCodeList());
+                    .footerHeading("%nExamples:%n");
+            // picocli would wrap a long example at the terminal's width, which makes two commands of it.
+            command.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_FOOTER, Main::unwrappedFooter);
             addCommonHelp(command);
         }
+    }
+
+    private static String unwrappedFooter(Help help) {
+        return Stream.of(help.commandSpec().usageMessage().footer())
+                .map(line -> line + System.lineSeparator())
+                .collect(Collectors.joining());
     }
 }

@@ -24,15 +24,17 @@ import picocli.CommandLine.Model.OptionSpec;
 class HelpTest {
     @Test
     @Tag("lint")
-    void everySubcommand_hasTheSectionsOfAManPage() {
-        assertThat(subcommandsOf(Main.commandLine()))
-                .hasSizeGreaterThan(12)
-                .allSatisfy(command -> assertThat(command.getUsageMessage())
-                        .containsSubsequence(
-                                "Exit codes:",
-                                "invalid arguments",
-                                "Examples:",
-                                command.getCommandSpec().qualifiedName()));
+    void everySubcommand_hasExamplesThatCanBePasted_andOnlyTheMainHelpHasTheExitCodes() {
+        assertThat(Main.commandLine().getUsageMessage()).containsSubsequence("Exit codes:", "invalid arguments");
+        assertThat(subcommandsOf(Main.commandLine())).hasSizeGreaterThan(12).allSatisfy(command -> {
+            String help =
+                    command.setUsageHelpAutoWidth(false).setUsageHelpWidth(60).getUsageMessage();
+            assertThat(help)
+                    .containsSubsequence("Examples:", command.getCommandSpec().qualifiedName())
+                    .doesNotContain("Exit codes:");
+            assertThat(help.lines())
+                    .containsSequence(command.getCommandSpec().usageMessage().footer());
+        });
     }
 
     @Test

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A JUnit 5 extension that starts and closes a {@link TestGateway}.
+ * A JUnit Jupiter extension that starts and closes a {@link TestGateway}.
  *
  * <pre>{@code
  * @RegisterExtension

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The model of the card that tells a new user what to do first. The overview page shows this card while the gateway has
- * no nodes.
+ * The model of the card that tells a new user what to do first. The overview page shows this card until a node has
+ * registered.
  *
  * @param address the address to which nodes connect
  * @param mayCreate whether the user's role allows creating a namespace
@@ -44,7 +44,8 @@ public record GettingStarted(Step step, String address, boolean mayCreate, Optio
     }
 
     private static Step nextStep(Viewer viewer, List<NamespaceSummary> namespaces) {
-        if (namespaces.stream().anyMatch(namespace -> namespace.nodes() > 0)) {
+        // Unlike the list of nodes, the revision still shows a node that has left.
+        if (namespaces.stream().anyMatch(namespace -> namespace.revision() > 0)) {
             return Step.NONE;
         }
         if (namespaces.isEmpty()) {

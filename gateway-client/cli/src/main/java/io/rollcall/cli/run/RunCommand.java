@@ -118,7 +118,8 @@ public final class RunCommand extends GatewayCommand {
     @Option(
             names = "--http-port",
             paramLabel = "PORT",
-            description = "Answers /ready and /leader at the node's host, for load balancers.")
+            description =
+                    "Answers /ready and /leader for load balancers, at the node's host, or on all interfaces if that host is not a local address.")
     private @Nullable Integer httpPort;
 
     private final ServiceManager manager = new ServiceManager(this::log);

@@ -306,6 +306,12 @@ public final class StatusCommand extends EitherPortCommand.OnCluster {
             new StatusText(output)
                     .printOne(status.value(), nodes.get(), namespace().isPresent());
         }
+        int ready = status.value().cluster().nodes().ready();
+        if (ready < minReady) {
+            int missing = minReady - ready;
+            output.note(missing + " of the " + minReady + " required nodes " + (missing == 1 ? "is" : "are")
+                    + " missing or not ready.");
+        }
     }
 
     private boolean isHealthy(String health, NodeCounts nodes) {

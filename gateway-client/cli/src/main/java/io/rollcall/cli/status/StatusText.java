@@ -45,6 +45,11 @@ record StatusText(Output output) {
             printIssue(issue);
             output.line("");
         }
+        if (all.namespaces().isEmpty() && damaged.isEmpty()) {
+            output.line(
+                    "The gateway is ready, and has no namespace that you can see. To add one, run 'rollcall namespace create NAME'.");
+            return;
+        }
         List<List<String>> listed = new ArrayList<>();
         damaged.forEach(name -> listed.add(List.of(name, "unknown", "-", "-", "-", "-", "-")));
         long empty = countQuiet(all, "empty");

@@ -22,6 +22,9 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.rollcall.net.HostPort;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -68,12 +71,20 @@ final class StatusServer implements AutoCloseable {
                         accept(connection);
                     }
                 })
-                .bind(host, address.port())
+                .bind(
+                        isLocal(host)
+                                ? new InetSocketAddress(host, address.port())
+                                : new InetSocketAddress(address.port()))
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
             close();
             throw new IOException(bound.cause().getMessage(), bound.cause());
         }
+    }
+
+    /** A container may advertise the address of its host, which forwards the port to one of the container's own. */
+    private static boolean isLocal(InetAddress host) throws SocketException {
+        return host.isLoopbackAddress() || NetworkInterface.getByInetAddress(host) != null;
     }
 
     private void accept(Channel connection) {

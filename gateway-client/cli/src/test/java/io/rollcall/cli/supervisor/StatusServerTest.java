@@ -76,6 +76,13 @@ class StatusServerTest {
     }
 
     @Test
+    void forTheAddressOfAContainersHost_allInterfacesAnswer() throws IOException {
+        resources.add(new StatusServer(new HostPort("192.0.2.1", address.port()), NO_TIMEOUT, _ -> 200));
+
+        assertThat(response(connect(PROBE))).startsWith(OK);
+    }
+
+    @Test
     void aPortInUse_isReported() throws IOException {
         listen(NO_TIMEOUT);
 

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 
 /**
  * Supervises the demo's node processes. Staggers their initial starts. Whenever a process dies, restarts it after a
@@ -77,13 +78,14 @@ final class Fleet {
 
     /**
      * Kills a random node. Does nothing if that node's cluster has no leader, because on a slow machine the cluster may
-     * not have formed yet.
+     * not have formed yet. Never kills a cluster's last member, because the cluster would then need a reset.
      */
     private void killOne() {
         List<NodeProcess> running =
                 nodes.stream().filter(NodeProcess::isRunning).toList();
         failures.victim(running, operator::leaderOf)
                 .filter(victim -> operator.leaderOf(victim.namespace()).isPresent())
+                .filter(victim -> hasAnotherMember(victim, running))
                 .ifPresent(victim -> {
                     boolean wasLeader = operator.leaderOf(victim.namespace()).equals(OptionalInt.of(victim.id()));
                     Duration downtime = failures.downtime();
@@ -92,6 +94,15 @@ final class Fleet {
                     System.out.println(victim + ": killed" + (wasLeader ? " (was the leader)" : "") + ", restarting in "
                             + downtime.toSeconds() + " s");
                 });
+    }
+
+    /** The gateway still lists a node that was just killed, and a node that has just started is no member yet. */
+    private boolean hasAnotherMember(NodeProcess victim, List<NodeProcess> running) {
+        Set<Integer> members = operator.readyMembersOf(victim.namespace());
+        return running.stream()
+                .anyMatch(node -> node.namespace().equals(victim.namespace())
+                        && node.id() != victim.id()
+                        && members.contains(node.id()));
     }
 
     /** Stops all nodes gracefully and waits for them to exit. */

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Calls the gateway as the operator of each demo namespace. */
 final class Operator implements AutoCloseable {
@@ -37,6 +39,19 @@ final class Operator implements AutoCloseable {
         } catch (GatewayException e) {
             System.out.println(namespace + ": cannot get the leader from the gateway: " + e.getMessage());
             return OptionalInt.empty();
+        }
+    }
+
+    /** Returns the IDs of the ready members, or none if the call fails. */
+    Set<Integer> readyMembersOf(String namespace) {
+        try {
+            return client(namespace).nodes().nodes().stream()
+                    .filter(node -> node.isLive() && !node.joining() && !node.unready())
+                    .map(Node::id)
+                    .collect(Collectors.toSet());
+        } catch (GatewayException e) {
+            System.out.println(namespace + ": cannot get the members from the gateway: " + e.getMessage());
+            return Set.of();
         }
     }
 

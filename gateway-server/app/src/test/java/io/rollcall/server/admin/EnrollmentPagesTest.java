@@ -85,6 +85,20 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
     }
 
     @Test
+    void underOnce_eachTokenHasItsOwnDirectory_andNoProgramRunsUnedited() {
+        List<String> pages = List.of(
+                submit(admin, "/connect").body(), submit(admin, "/connect").body());
+
+        assertThat(pages)
+                .allSatisfy(page -> assertThat(page)
+                        .contains("EpochFile(data_directory)", "EpochFile.in(dataDirectory)", "${SCRIPT:?")
+                        .doesNotContain("join.py", "JoinCluster.java"));
+        assertThat(pages.stream().map(page -> page.replaceFirst("(?s).*?ROLLCALL_CREDENTIALS=([~/\\w-]+).*", "$1")))
+                .allMatch(directory -> directory.matches("~/alpha-node-\\w{4}"))
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
     void theTokenForm_storesTheEphemeralFlagAndTheDescription() {
         assertResponse(submit(admin, "/connect", "ephemeral", "on", "identity", "3"), 422, "only nodes with free ids");
         submit(admin, "/connect", "ephemeral", "on", "description", "<b>runners");
@@ -187,7 +201,7 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
                 "true");
 
         assertResponse(created, 200);
-        String secret = Pattern.compile("\\.([\\w-]{43}) rollcall enroll --credentials alpha-node")
+        String secret = Pattern.compile("\\.([\\w-]{43}) ROLLCALL_CREDENTIALS=~/alpha-node-")
                 .matcher(created.body())
                 .results()
                 .findFirst()

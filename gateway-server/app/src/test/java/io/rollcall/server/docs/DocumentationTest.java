@@ -19,6 +19,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Verifies that the links in the documentation resolve. Also verifies that every documentation page and guarantee ID
@@ -26,7 +28,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("lint")
 class DocumentationTest {
-    private static final int MAX_README_WORDS = 900;
+    private static final int MAX_README_WORDS = 650;
 
     private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
     private static final Pattern LINK = Pattern.compile("\\[([^]]*)]\\((?!https?:)([^)#]*)(?:#([^)]*))?\\)");
@@ -154,6 +156,21 @@ class DocumentationTest {
                 .isNotEmpty()
                 .filteredOn(secretArgument.asPredicate())
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "README.md,                       java,   JoinCluster.java",
+        "docs/README.md,                  java,   JoinCluster.java",
+        "docs/getting-started.md,         java,   JoinCluster.java",
+        "docs/README.md,                  python, join.py",
+        "docs/getting-started.md,         python, join.py",
+        "gateway-client/python/README.md, python, join.py"
+    })
+    void theFirstProgram_isTheExample(String page, String language, String example) throws IOException {
+        String program = Files.readString(Checkout.path("gateway-client/examples/" + example));
+
+        assertThat(Files.readString(Checkout.path(page))).contains("```" + language + "\n" + program + "```");
     }
 
     @Test

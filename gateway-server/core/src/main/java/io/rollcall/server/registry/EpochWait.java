@@ -26,6 +26,8 @@ public record EpochWait(
     /** The maximum number of members to probe, which bounds the size of a response and the duration of the probes. */
     public static final int MAX_PROBED = 1_024;
 
+    private static final String BECAUSE_OF_THE_POLICY = "the bootstrap policy is once, not when-empty";
+
     public enum Kind {
         /** The bootstrap node or a member still holds a lease, so the current cluster may be running. */
         LEASE,
@@ -80,9 +82,7 @@ public record EpochWait(
                     .orElse("");
             String waitingFor = "a ready member of epoch " + bootstrap.epoch() + example
                     + ", with no time limit because "
-                    + (bootstrap.hasDisks()
-                            ? "the members have disks"
-                            : "the bootstrap policy is once, not when-empty");
+                    + (bootstrap.hasDisks() ? "the members have disks" : BECAUSE_OF_THE_POLICY);
             return Optional.of(new EpochWait(kind, waitingFor, null, List.of()));
         }
         return member.map(node -> forLease(node, " to become ready or lose its lease"))
@@ -207,6 +207,11 @@ public record EpochWait(
 
     private static EpochWait forReset(String waitingFor) {
         return new EpochWait(Kind.RESET, waitingFor, null, List.of());
+    }
+
+    /** Returns whether the wait has no time limit only because of the policy, and not because members have disks. */
+    public boolean isDueToPolicy() {
+        return waitingFor.endsWith(BECAUSE_OF_THE_POLICY);
     }
 
     /**

@@ -18,6 +18,7 @@ public enum Tool {
     ALERTMANAGER("prometheus-alertmanager", "prometheus-alertmanager"),
     CHROMIUM("chromium", "chromium"),
     CHROOT("chroot", "coreutils"),
+    COMPOSE("docker-compose", "docker-compose"),
     CURL("curl", "curl"),
     DPKG("dpkg", "dpkg"),
     ETCD("etcd", "etcd-server"),
@@ -42,6 +43,7 @@ public enum Tool {
     PROMTOOL("promtool", "prometheus"),
     PYTHON("python3", "python3"),
     SETPRIV("setpriv", "util-linux"),
+    SKOPEO("skopeo", "skopeo"),
     SOCAT("socat", "socat"),
     SQUID("squid", "squid"),
     SSLSCAN("sslscan", "sslscan"),
@@ -72,7 +74,8 @@ public enum Tool {
     public Optional<String> find() {
         Stream<Path> searchPath =
                 Stream.of(System.getenv("PATH").split(File.pathSeparator)).map(Path::of);
-        Stream<Path> others = Stream.of("/usr/sbin", "usr/bin", "usr/sbin", "mongodb/bin", "mongosh/node_modules/.bin")
+        Stream<Path> others = Stream.of(
+                        "/usr/sbin", "usr/bin", "usr/sbin", "compose/bin", "mongodb/bin", "mongosh/node_modules/.bin")
                 .map(UNPACKED::resolve);
         return Stream.concat(searchPath, others)
                 .map(directory -> directory.resolve(program).toAbsolutePath())

@@ -68,6 +68,10 @@ class StatusCommandIT {
         NodeCalls.reportLeader(cluster.node(1), 1, 101, 7);
         assertBothForms("--wait 1h --nodes 2", 0, "healthy, 2 of 2 ready", "leader: node 1, term 7", "10.0.0.2:5000");
         assertBothForms("--nodes 3", NOT_HEALTHY, "healthy, 2 of 2 ready");
+        assertThat(cluster.admin
+                        .run("status " + cluster.name + " --wait 1s --nodes 5")
+                        .err())
+                .contains("3 of the 5 required nodes are missing");
         cluster.admin.ok("status --check");
 
         crash(cluster, 2, "disk full");

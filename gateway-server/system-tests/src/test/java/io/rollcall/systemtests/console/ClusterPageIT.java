@@ -70,6 +70,7 @@ class ClusterPageIT extends ChromiumIT {
         page.navigate(url("/create-namespace/external"));
 
         page.locator("#name").fill("shop");
+        page.getByLabel("Database").check();
         page.locator("#issuer").fill("https://shop.example");
         page.locator("[data-fills=trust-bundle]").setInputFiles(alpha.resolve("ca.pem"));
         page.locator("[data-fills=jwks]").setInputFiles(alpha.resolve("jwks.json"));

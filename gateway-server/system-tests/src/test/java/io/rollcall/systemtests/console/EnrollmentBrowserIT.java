@@ -53,12 +53,15 @@ class EnrollmentBrowserIT {
             page.navigate(gateway.consoleUrl() + "/namespaces");
             page.click("#create-namespace");
             page.fill("#name", "orders");
+            page.getByLabel("Database").check();
             page.press("#name", "Enter");
 
             String command = createToken();
             failRefresh(503, Map.of("HX-Refresh", "true"));
             failRefresh(404, Map.of("Rollcall-Refresh", "true"));
-            assertThat(command).startsWith("ROLLCALL_JOIN_TOKEN=rollcall1.").containsOnlyOnce("rollcall1.");
+            assertThat(command)
+                    .startsWith("export ROLLCALL_JOIN_TOKEN=rollcall1.")
+                    .containsOnlyOnce("rollcall1.");
             assertThat(run(command, "first")).contains("node/1");
             assertThat(step(1)).containsText("Enrolled as node 1");
             assertThat(step(2)).hasAttribute("data-state", "waiting");
@@ -106,7 +109,7 @@ class EnrollmentBrowserIT {
         page.selectOption("#connect-namespace", "alpha");
         assertThat(page.getByTestId("identity")).containsText("/ns/alpha/node/1");
         // The commands use public-addresses instead of the host on which the gateway listens.
-        assertThat(page.getByTestId("program")).containsText("--target localhost:");
+        assertThat(page.getByTestId("environment")).containsText("ROLLCALL_TARGET=localhost:");
         assertThat(page.locator("#api-commands")).containsText("'https://localhost:");
         page.selectOption("#connect-namespace", "orders");
         page.click("#create");
@@ -128,10 +131,11 @@ class EnrollmentBrowserIT {
         assertThat(page.getByTestId("command")).isVisible();
     }
 
-    /** Runs a command of the page with another credentials directory, and returns its output. */
+    /** Enrolls with the token in a command of the page, or runs a command with another credentials directory, and returns its output. */
     private String run(String command, String directory) {
         // This JVM cannot set the variable for the command, so the token becomes an argument.
-        String[] arguments = command.replaceFirst("^ROLLCALL_JOIN_TOKEN=(\\S+) (.*)", "$2 $1")
+        String[] arguments = command.replaceFirst(
+                        "^export ROLLCALL_JOIN_TOKEN=(\\S+) .*", "rollcall enroll --credentials orders-node $1")
                 .substring("rollcall ".length())
                 .replace(" orders-node", " " + dir.resolve(directory))
                 .split(" ");

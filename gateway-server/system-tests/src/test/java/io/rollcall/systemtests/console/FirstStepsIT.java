@@ -56,6 +56,7 @@ class FirstStepsIT {
 
             page.click("a:text-is('Create a namespace')");
             page.fill("input[name=name]", "alpha");
+            page.getByLabel("Database").check();
             page.click("button.primary");
             page.navigate(gateway.consoleUrl());
             assertThat(done).hasCount(1);

@@ -85,6 +85,7 @@ class FormsIT extends ChromiumIT {
             page.locator("[name=" + fields[i] + "]:visible").first().fill(fields[i + 1]);
         }
         page.locator("#reason").all().forEach(reason -> reason.fill("a test"));
+        page.locator("[name=bootstrap-policy][value=once]:enabled").all().forEach(Locator::check);
         page.locator("[name=confirmed]").all().forEach(Locator::check);
         Locator target = page.locator("button[type=submit]:visible", new Page.LocatorOptions().setHasText(button))
                 .last();
@@ -244,6 +245,7 @@ class FormsIT extends ChromiumIT {
 
         page.navigate(url("/create-namespace"));
         page.fill("[name=name]", "store");
+        page.getByLabel("Database").check();
         page.locator("button.primary").click();
         assertThat(page.locator(".refusal")).containsText("store already exists");
 

@@ -71,7 +71,7 @@ class JoiningPagesIT {
 
             page.navigate(gateway.consoleUrl() + "/create-namespace");
             page.fill("#name", "cache");
-            page.getByLabel("In-memory cluster").check();
+            page.getByLabel("Experiment or cache").check();
             check("joining-form");
             page.press("#name", "Enter");
             page.waitForURL("**/connect?*");

@@ -66,7 +66,7 @@ class SetupPagesIT {
         open("/namespaces/" + namespace + "/settings");
         assertThat(page.getByLabel("quota-metadata")).isHidden();
         check("settings");
-        page.getByLabel("In-memory cluster").check();
+        page.getByLabel("Experiment or cache").check();
         page.click("#quota-settings summary");
         page.getByLabel("quota-metadata").fill("much");
         page.getByText("Save settings").click();
@@ -86,6 +86,8 @@ class SetupPagesIT {
         open("/create-namespace");
         assertThat(page.getByLabel("node-timeout")).isHidden();
         page.fill("#name", "pods");
+        assertThat(page.locator("[name=bootstrap-policy]:checked")).hasCount(0);
+        page.getByLabel("Database").check();
         page.click("#more-settings > summary");
         page.getByLabel("discovery-credentials").selectOption("certificate");
         page.click("#quota-settings summary");

@@ -33,7 +33,7 @@ class BackupTimerIT {
                 List.of(Tool.UNSHARE.path(), "--net"),
                 Map.of("PATH", "/usr/sbin:/usr/bin:/sbin:/bin", "HOME", "/root", "no_proxy", "*"));
         Files.copy(deb, host.path("/run/rollcall.deb"));
-        host.sh("dpkg -i /run/rollcall.deb");
+        host.sh(Distribution.installJava() + "dpkg -i /run/rollcall.deb");
     }
 
     @AfterEach

@@ -3,6 +3,7 @@ package io.rollcall.systemtests.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.GuideText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +15,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the released image under podman, with the commands of the production guide. */
 @Tag("long")
@@ -73,6 +76,39 @@ class ContainerGuideIT {
                 ! podman run --rm --timeout 120 --network none --volume rollcall-config:/etc/rollcall:%s \\
                   localhost/rollcall:%s 2>&1
                 """.formatted(configMode, Distribution.VERSION)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"docker-archive", "oci-archive"})
+    void theArchive_isValidInBothFormats(String format) throws Exception {
+        String image = "rollcall-image-" + Distribution.VERSION + ".tar";
+
+        assertThat(host.run(
+                        Tool.SKOPEO.path() + " copy -q " + format + ":" + image + " dir:copy; cat copy/manifest.json"))
+                .anyMatch(line -> line.contains("\"layers\""));
+    }
+
+    /** Docker Compose talks to Podman's implementation of Docker's API. */
+    @Test
+    void theComposeFile_startsAGateway_whoseDataOutlivesItsContainers() throws Exception {
+        String docker = """
+                export DOCKER_HOST=unix:///run/podman.sock
+                docker() { if [[ $1 == compose ]]; then '%s' "${@:2}" </dev/null; else podman "$@"; fi; }
+                """.formatted(Tool.COMPOSE.path());
+        String guide =
+                GuideText.block("production.md", "With Docker Compose", 0).replace("VERSION", Distribution.VERSION);
+        host.run("""
+                cp '%s/share/compose.yaml' .
+                setsid podman system service --time 0 unix:///run/podman.sock >service.log 2>&1 &
+                until [[ -S /run/podman.sock ]]; do sleep 0.1; done
+                """.formatted(Distribution.tree()));
+
+        host.run(docker + guide + """
+                docker compose exec gateway rollcall namespace create alpha --join-token | rollcall enroll - --credentials node
+                docker compose down
+                """);
+
+        host.run(docker + guide + "rollcall doctor --credentials node");
     }
 
     /** The chart's maintenance mode runs this command, and the operator then executes the restore beside it. */

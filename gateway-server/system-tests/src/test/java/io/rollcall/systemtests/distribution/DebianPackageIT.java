@@ -49,6 +49,7 @@ class DebianPackageIT {
                 rm -f root/usr/sbin/policy-rc.d root/var/lib/man-db/auto-update
                 """);
         Files.copy(deb, host.path("/tmp/rollcall.deb"));
+        sh(Distribution.installJava());
     }
 
     @AfterEach

@@ -54,4 +54,20 @@ public final class Distribution {
             throw new UncheckedIOException(e);
         }
     }
+
+    /**
+     * Returns a script for a throwaway root file system, which makes the tests' JDK the installed Java. The Debian package
+     * depends on a package of Java, and the JDK need not have come from one.
+     */
+    public static String installJava() {
+        return """
+                stand_in=$(mktemp -d)
+                mkdir -m 755 $stand_in/DEBIAN
+                printf '%%s\n' 'Package: test-java' 'Version: 25' 'Architecture: all' 'Maintainer: none' \
+                  'Description: the JDK of the tests' 'Provides: java25-runtime-headless' >$stand_in/DEBIAN/control
+                dpkg-deb --build $stand_in $stand_in.deb >/dev/null
+                dpkg -i $stand_in.deb >/dev/null
+                ln -sf '%s/bin/java' /usr/bin/java
+                """.formatted(System.getProperty("java.home"));
+    }
 }

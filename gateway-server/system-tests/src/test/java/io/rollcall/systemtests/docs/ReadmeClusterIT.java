@@ -36,6 +36,13 @@ class ReadmeClusterIT {
             "PYTHONPATH", "/usr/lib/python3/dist-packages", "PIP_NO_INDEX", "1", "PIP_NO_BUILD_ISOLATION", "false");
 
     private static final String BOOTSTRAPS = "bootstrap the cluster";
+    private static final String TUTORIAL = "../getting-started.md";
+    private static final String ADMIN = "export ROLLCALL_ADMIN=dev-certs/admin.json\n";
+    private static final String INSTALL = """
+            rollcall-gateway init --dns-name $(hostname -f)
+            rollcall-gateway serve &
+            rollcall status --wait 5m
+            """;
 
     @TempDir
     private Path dir;
@@ -62,36 +69,63 @@ class ReadmeClusterIT {
     @Test
     void theFirstCluster_formsInEachRun_andLeavesNoIncident() throws Exception {
         User ada = newUser(network.add());
-        save(ada, "node.py");
-        open(ada, block("scripts/dev-certs")).awaitLine("Gateway ready");
-        String admin = "export ROLLCALL_ADMIN=dev-certs/admin.json\n";
+        ChildProcess gateway = open(ada, block("scripts/dev-certs"));
+        gateway.awaitLine("Gateway ready");
+        String python = GuideText.block(TUTORIAL, "The same program in Python", 0);
+        run(ada, python.lines().findFirst().orElseThrow());
+        String legacy = GuideText.section("migration.md", "Try the adapter").split("```\\w*\n", 3)[1];
+        Files.writeString(ada.home().resolve("node.py"), legacy);
 
         for (int run = 0; run < 2; run++) {
-            ChildProcess first = open(ada, block("node.py 1"));
-            first.awaitLine(BOOTSTRAPS);
-            ChildProcess second = open(ada, block("node.py 2"));
-            second.awaitLine("join node 1");
-            assertThat(run(ada, admin + "rollcall status lab")).contains("healthy, 2 of 2 ready");
-            for (ChildProcess node : List.of(first, second)) {
-                node.type("");
-                assertThat(node.exitCode()).isZero();
-            }
-            assertThat(run(ada, admin + "rollcall status lab")).contains("empty");
+            formAndLeave(ada, block("node-1"), block("node-2"));
         }
-        assertThat(run(ada, admin + "rollcall status lab --since 1h")).contains("No incidents.");
+        String printed = String.join("\n", gateway.lines()).split("its own terminal:\n", 2)[1];
+        List<String> commands = printed.replace("\\\n", "").lines().toList();
+        formAndLeave(ada, commands.get(0), commands.get(1));
+        formAndLeave(ada, python.lines().toList().getLast().replace("node-3", "node-1"), block("node-2"));
+        for (int run = 0; run < 2; run++) {
+            formAndLeave(ada, "~/venv/bin/python node.py 1", "~/venv/bin/python node.py 2");
+        }
+
+        assertThat(run(ada, ADMIN + "rollcall status alpha --since 1h")).contains("No incidents.");
+    }
+
+    /** Stops each node as with Ctrl-C, except for the legacy program, which asks for Enter. */
+    private void formAndLeave(User user, String firstCommand, String secondCommand) throws Exception {
+        ChildProcess first = open(user, firstCommand);
+        first.awaitLine(BOOTSTRAPS);
+        ChildProcess second = open(user, secondCommand);
+        second.awaitLine("join node 1");
+        assertThat(run(user, ADMIN + "rollcall status alpha --wait 1m --nodes 2"))
+                .contains("healthy, 2 of 2 ready");
+
+        for (ChildProcess node : List.of(first, second)) {
+            if (firstCommand.contains("node.py")) {
+                node.type("");
+            } else {
+                ProcessHandle program = ProcessHandle.of(node.pid())
+                        .orElseThrow()
+                        .descendants()
+                        .toList()
+                        .getLast();
+                assertThat(new ProcessBuilder("kill", "-INT", Long.toString(program.pid()))
+                                .start()
+                                .waitFor())
+                        .isZero();
+            }
+            assertThat(node.exitCode()).isIn(0, 130);
+            assertThat(node.lines()).noneMatch(line -> line.matches(".*(Traceback|Exception|WARNING).*"));
+        }
+        assertThat(run(user, ADMIN + "rollcall status alpha")).contains("empty");
     }
 
     @Test
-    void anInstalledGateway_formsAPythonClusterAJavaClusterAndAnEtcdCluster() throws Exception {
+    void anInstalledGateway_formsAJavaClusterAndAnEtcdCluster() throws Exception {
         User ada = newUser(network.add());
-        startGateway(ada, block("rollcall-gateway init"));
+        startGateway(ada, INSTALL);
 
-        save(ada, "join.py");
-        run(ada, block("node.py 1").lines().findFirst().orElseThrow());
-        open(ada, block("join.py")).awaitLine(BOOTSTRAPS);
-
-        save(ada, "JoinCluster.java");
-        ChildProcess nodes = open(ada, block("JoinCluster.java") + "wait");
+        String[] commands = block("ROLLCALL_JOIN_TOKEN").split("\n", 2);
+        ChildProcess nodes = open(ada, commands[0] + "\n" + (commands[1].strip() + " &\n").repeat(2) + "wait");
         nodes.awaitLine("node 1 is ready");
         nodes.awaitLine("node 2 is ready");
         assertThat(nodes.lines()).containsOnlyOnce(BOOTSTRAPS);
@@ -109,7 +143,7 @@ class ReadmeClusterIT {
                 Distribution.archive(),
                 bob.home().resolve(Distribution.archive().getFileName()));
 
-        startGateway(ada, block("rollcall-gateway init"));
+        startGateway(ada, INSTALL);
         startGateway(bob, GuideText.block("production.md", "Without root", 0).replace("VERSION", Distribution.VERSION));
 
         for (User user : List.of(ada, bob)) {
@@ -155,20 +189,15 @@ class ReadmeClusterIT {
                 .orElseThrow();
     }
 
-    /** Saves the program that follows the README's instruction to save it under this name. */
-    private static void save(User user, String name) throws IOException {
-        String rest = readme().split("Save this program as `" + name + "`", 2)[1];
-        Files.writeString(user.home().resolve(name), rest.split("```\\w*\n", 3)[1]);
-    }
-
     private User newUser(Host host) throws Exception {
         User user = new User(host, Files.createTempDirectory(dir, "home"));
         Files.createDirectory(user.home().resolve("gateway-client"));
-        for (String name : List.of("scripts", "target", "certs-dev", "gateway-server", "gateway-client/cli")) {
+        for (String name : List.of(
+                "scripts", "target", "certs-dev", "gateway-server", "gateway-client/cli", "gateway-client/examples")) {
             Files.createSymbolicLink(user.home().resolve(name), Checkout.path(name));
         }
         run(user, "cp -R '" + Checkout.path("gateway-client/python") + "' gateway-client"); // pip builds in place.
-        run(user, block("scripts/package").replace("scripts/package\n", "")); // scripts/test has run that command.
+        run(user, "tar -xzf '" + Distribution.archive() + "'");
         return user;
     }
 
@@ -192,6 +221,7 @@ class ReadmeClusterIT {
                 String.join(
                         ":",
                         user.home() + "/rollcall-" + Distribution.VERSION + "/bin",
+                        System.getProperty("java.home") + "/bin",
                         "/usr/bin",
                         System.getenv("PATH"),
                         Path.of(Tool.ETCD.path()).getParent().toString()));

@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  * <p>The commands run in a temporary directory, and the gateway uses free ports instead of the default ones.
  */
 public final class Transcript implements AutoCloseable {
-    private static final Pattern BLOCK = Pattern.compile("(?s)```console\n\\$ ([^\n]*)\n(.*?)```");
+    private static final Pattern BLOCK = Pattern.compile("(?s)```console\n\\$ (.*?[^\\\\])\n(.*?)```");
     private static final String OMITTED = "...";
     private static final String READY = "Gateway ready: nodes ";
 
@@ -51,7 +51,10 @@ public final class Transcript implements AutoCloseable {
                         gateway.awaitLine(READY).substring(READY.length()).split(",", 2)[0]);
             } else if (expected.get(expected.size() - 1).contains("Ctrl-C")) {
                 // The examples run too briefly to benefit from the optimizing compiler.
-                keepRunning(command.replaceFirst("^java ", "$0-XX:TieredStopAtLevel=1 -XX:+UseSerialGC "), expected);
+                keepRunning(
+                        command.replace("ROLLCALL_TARGET=localhost ", "env ")
+                                .replace(" java ", " java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "),
+                        expected);
             } else {
                 assertThat(outputOf(command)).as(command).isEqualTo(expected);
             }
@@ -105,6 +108,7 @@ public final class Transcript implements AutoCloseable {
     private List<String> normalize(List<String> lines) {
         return lines.stream()
                 .map(line -> line.replaceAll("\\d+ m?s ago", "AGE")
+                        .replaceAll("127.0.0.1:\\d+", "ADDRESS")
                         .replaceAll("https://localhost:\\d+", "URL")
                         .replaceAll("first password \\w+", "first password"))
                 .map(line -> line.replaceAll(" +", " ").strip())

@@ -115,7 +115,8 @@ class JavaEnrollmentIT {
         // The kernel refuses a TCP connection to a multicast address, so no packet leaves this machine.
         assertThatThrownBy(() -> enrollAt("localhost:1,224.0.0.1:1,127.0.0.1:1", token, brief))
                 .hasMessageStartingWith("cannot reach gateway 224.0.0.1:1")
-                .hasMessageContaining("firewall");
+                .hasMessageContainingAll("firewall", "SSH tunnel", "public-addresses")
+                .hasMessageNotContaining("--enroll-address");
 
         JoinToken ofAnotherGateway = new JoinToken(token.addresses(), namespace, "A".repeat(43), token.secret());
         assertThatThrownBy(() -> enrollAt(gateway.enrollAddress(), ofAnotherGateway, TIMEOUT))

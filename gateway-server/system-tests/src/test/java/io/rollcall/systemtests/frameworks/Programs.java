@@ -123,7 +123,9 @@ final class Programs {
             case "Apache Ratis", "JGroups", "Hazelcast", "Apache Pekko" -> adapter(row);
             case "Python, `join`" ->
                 python(replace(
-                        find("`join.py`.*?```python\n(.*?)```", readme), "member\\.wait_for_end\\(\\)", "serve()"));
+                        Files.readString(Checkout.path("gateway-client/examples/join.py")),
+                        "member\\.wait_for_end\\(\\)",
+                        "serve()"));
             case "Python without `with`" -> python(PYTHON_WITHOUT_WITH);
             case "Python, `register`" -> python(PYTHON_PRELUDE + PYTHON_REGISTER);
             case "Python, asyncio" -> python(PYTHON_PRELUDE + PYTHON_ASYNCIO);
@@ -160,7 +162,7 @@ final class Programs {
     private Program java(String page, String policy, String wait, String replacement) throws IOException {
         Path classes = Files.createTempDirectory(dir, "classes");
         String source = replace(find("```java\n(.*?)```", page), wait, replacement);
-        String main = find("public class (\\w+)", source);
+        String main = source.contains("public class ") ? find("public class (\\w+)", source) : "JoinCluster";
         Path file = Files.writeString(classes.resolve(main + ".java"), source.replace(LOOPBACK, address));
         compile(file, CLASS_PATH);
         for (MatchResult resource : RESOURCE.matcher(page).results().toList()) {

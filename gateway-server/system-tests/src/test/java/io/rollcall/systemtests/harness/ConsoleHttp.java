@@ -165,6 +165,11 @@ public final class ConsoleHttp {
                 .body());
     }
 
+    public String addTeamAccount(String user, String role, String team) throws IOException, InterruptedException {
+        return secret(submit("/accounts", Map.of("user", user, "role", role, "teams", team))
+                .body());
+    }
+
     /** Creates an API token that can view all namespaces, and returns its secret. */
     public String addToken(String name) throws IOException, InterruptedException {
         return addToken(name, "viewer");

@@ -20,6 +20,7 @@ import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
 import io.rollcall.server.admin.jointoken.connect.Language;
+import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.DiscoveryNode;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -205,7 +206,8 @@ class CommandLineIT {
     }
 
     private static Command consoleSample(Path credentials) {
-        String sample = Language.SHELL.sampleCode(gateway.target(), credentials.toString());
+        String sample = Language.SHELL.sample(BootstrapPolicy.ONCE, 0) + " --target " + gateway.target()
+                + " --credentials " + credentials;
         return new Command(sample.split("(?m)^rollcall ", 2)[1].split("[\\s\\\\]+"));
     }
 

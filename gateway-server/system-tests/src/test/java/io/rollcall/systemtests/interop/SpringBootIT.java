@@ -90,7 +90,8 @@ class SpringBootIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aWar_isListedIfItKnowsItsPort_andLeavesNoThreadBehind(boolean knowsPort, @TempDir Path base) throws Exception {
+    void aWar_isListedOrNamesTheMissingProperty_andLeavesNoThreadBehind(boolean knowsPort, @TempDir Path base)
+            throws Exception {
         Path war = base.resolve("war");
         Path lib = Files.createDirectories(war.resolve("WEB-INF/lib"));
         List<String> tomcat = new ArrayList<>();
@@ -121,12 +122,15 @@ class SpringBootIT {
 
         try (ChildProcess host =
                 start(Settings.VALID, options, String.join(":", tomcat), main, base.toString(), war.toString(), port)) {
-            runAndClose(host, knowsPort);
+            if (!knowsPort) {
+                host.awaitText("In a WAR, set local.server.port");
+                assertThat(listedPorts()).isEmpty();
+                return;
+            }
+            runAndClose(host, true);
 
             // Tomcat still reports Netty's ThreadLocal in its own threads, and replaces those threads.
             assertThat(host.lines()).noneMatch(line -> line.matches(".*(started a thread|Illegal access|Exception).*"));
-            assertThat(host.lines().toString().contains("local.server.port is not set"))
-                    .isEqualTo(!knowsPort);
         }
     }
 

@@ -42,6 +42,32 @@ class DemoRestartIT {
         assertThat(dir.resolve("dev-certs/gateway/data")).doesNotExist();
     }
 
+    @Test
+    void bothClustersKeepCounting_whileTheGatewayIsKilled_andItReturnsOnTheSamePorts() throws Exception {
+        ChildProcess demo = runUntilBothClustersWork();
+        String ready = demo.awaitLine("Gateway ready:");
+        long pid = Long.parseLong(demo.awaitLine("To see that running").replaceFirst(".*kill -9 ", ""));
+
+        ProcessHandle.of(demo.pid())
+                .orElseThrow()
+                .children()
+                .filter(it -> it.pid() == pid)
+                .forEach(ProcessHandle::destroyForcibly);
+
+        demo.awaitText("the gateway is back");
+        ProcessHandle.of(demo.pid()).orElseThrow().descendants().forEach(started::add);
+        assertThat(demo.lines())
+                .filteredOn(line -> line.startsWith("Gateway ready:"))
+                .containsExactly(ready, ready);
+        assertThat(demo.lines().stream()
+                        .dropWhile(line -> !line.contains("both clusters keep running"))
+                        .takeWhile(line -> !line.equals(ready)))
+                .anyMatch(line -> line.contains("the replicated counter is"))
+                .anyMatch(line -> line.contains("the view has"));
+        assertThat(demo.terminate()).isZero();
+        awaitExitOfAllProcesses();
+    }
+
     @AfterEach
     void killRemainingProcesses() {
         started.forEach(ProcessHandle::destroyForcibly);

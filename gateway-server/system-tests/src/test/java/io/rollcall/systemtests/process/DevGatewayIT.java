@@ -51,10 +51,16 @@ class DevGatewayIT {
             String commands = gateway.lines().stream()
                     .filter(line -> line.matches(" {2}(export|rollcall) .*"))
                     .collect(Collectors.joining("\n"));
-            // The README's first step leaves a join token in the user's shell.
+            String secondNode = String.join(
+                    "\n",
+                    gateway.lines().stream()
+                            .dropWhile(line -> !line.contains("alpha/node-2"))
+                            .limit(2)
+                            .toList());
+            // The README's last step leaves a join token in the user's shell.
             String token = admin.ok("join-token create gamma").out().strip();
-            String register = "ROLLCALL_JOIN_TOKEN=" + token + " exec rollcall register";
-            try (ChildProcess user = shell(home, commands.replace("rollcall register", register))) {
+            try (ChildProcess user =
+                    shell(home, commands + "\nexport ROLLCALL_JOIN_TOKEN=" + token + "\nexec env " + secondNode)) {
                 user.awaitText("3 clusters are empty"); // The third is gamma, from the first start.
                 admin.ok("status alpha --wait 1m --nodes 1");
                 admin.ok("node evict alpha 2 --yes");

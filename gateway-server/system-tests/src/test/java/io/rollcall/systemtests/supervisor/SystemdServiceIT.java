@@ -119,7 +119,7 @@ class SystemdServiceIT {
                 SystemdHost host = new SystemdHost(cluster.machine(1), server)) {
             // Only the gateway uses the class-data archive, which takes long to create.
             host.sh("echo path-exclude=/usr/share/rollcall/lib/create-class-archive >/etc/dpkg/dpkg.cfg.d/test");
-            host.sh(install + "; systemctl preset $UNIT");
+            host.sh(Distribution.installJava() + install + "; systemctl preset $UNIT");
             assertThat(host.property("UnitFileState")).isEqualTo("disabled");
             host.configure(server == StockServer.GALERA ? "--members 1 --stop-timeout 10m" : "--members 1");
             host.sh("systemctl start $UNIT");

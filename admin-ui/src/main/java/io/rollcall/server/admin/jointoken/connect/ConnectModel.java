@@ -7,6 +7,8 @@ import io.rollcall.server.admin.web.ApiEquivalent;
 import io.rollcall.server.admin.web.Parameters;
 import io.rollcall.server.admin.web.QueryString;
 import io.rollcall.server.admin.web.ShellCommand;
+import io.rollcall.server.registry.BootstrapPolicy;
+import io.rollcall.text.ShellWords;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +27,7 @@ public record ConnectModel(
         int node,
         Diagnosis diagnosis,
         Language language,
+        BootstrapPolicy policy,
         GatewayView gateway,
         Instant now) {
 
@@ -38,7 +41,13 @@ public record ConnectModel(
     }
 
     public String sampleCode() {
-        return language.sampleCode(gateway.address(), credentialsDirectory());
+        return language.sample(policy, node);
+    }
+
+    /** Returns the command from which every sample gets the gateway's address and the credentials. */
+    public String environment() {
+        return "export ROLLCALL_TARGET=" + ShellWords.quote(gateway.address()) + " ROLLCALL_CREDENTIALS="
+                + credentialsDirectory();
     }
 
     public String urlFor(Language other) {

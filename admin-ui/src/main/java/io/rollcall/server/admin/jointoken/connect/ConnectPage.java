@@ -20,6 +20,7 @@ import io.rollcall.server.admin.web.Pages;
 import io.rollcall.server.admin.web.Parameters;
 import io.rollcall.server.admin.web.Part;
 import io.rollcall.server.admin.web.View;
+import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
 import io.rollcall.server.tenant.jointoken.JoinTokenOptions;
 import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
@@ -35,7 +36,7 @@ import java.util.function.Supplier;
  * credentials, and the node's progress.
  *
  * <p>For a managed namespace, {@code GET ?namespace=} shows a form that creates a join token. The response to the
- * form's {@code POST} shows the enrollment command with the new token, and the progress of the machine that uses the
+ * form's {@code POST} shows the command that sets the new token, and the progress of the machine that uses the
  * token. {@code GET ?namespace=&token=} takes the token's id, and shows only that progress.
  */
 public record ConnectPage(Pages pages, AuditedActions actions, Clock clock) {
@@ -51,9 +52,9 @@ public record ConnectPage(Pages pages, AuditedActions actions, Clock clock) {
         Parameters parameters = new Parameters(ctx);
         String namespace = parameters.text("namespace");
         String token = parameters.text("token");
-        TokenFields fields = TokenFields.defaults(parameters.text("identity"));
+        String identity = parameters.text("identity");
         int node = parameters.number("node", 1, 0, Integer.MAX_VALUE);
-        Language language = parameters.enumValue("language", Language.class).orElse(Language.SHELL);
+        Language language = parameters.enumValue("language", Language.class).orElse(Language.PYTHON);
         render(ctx, "", "", "", () -> {
             if (!token.isEmpty()) {
                 return progressView(viewer, JoinTokenOperations.requested(viewer, namespace, token));
@@ -62,7 +63,8 @@ public record ConnectPage(Pages pages, AuditedActions actions, Clock clock) {
                     namespace.isEmpty() ? names(viewer).stream().findFirst().orElse("") : namespace;
             return viewer.facade()
                     .managed(selected)
-                    .map(managed -> formView(viewer, managed, fields))
+                    .map(managed ->
+                            formView(viewer, managed, TokenFields.suggested(identity, policy(viewer, selected))))
                     .orElseGet(() -> fileBasedView(viewer, selected, node, language));
         });
     }
@@ -80,8 +82,10 @@ public record ConnectPage(Pages pages, AuditedActions actions, Clock clock) {
         try {
             CreatedToken created = actions.perform(ctx, JoinTokenOperations.create(namespace.name(), options), "");
             JoinTokenRecord stored = created.stored();
-            String command = "ROLLCALL_JOIN_TOKEN=" + created.token().format() + " rollcall enroll --credentials "
-                    + JoinTokenModel.directory(stored);
+            String command = "export ROLLCALL_JOIN_TOKEN=" + created.token().format()
+                    + JoinTokenModel.directory(stored, policy(viewer, namespace.name()))
+                            .map(" ROLLCALL_CREDENTIALS="::concat)
+                            .orElse("");
             render(ctx, EnrollmentLinks.progress(stored), command, "", () -> progressView(viewer, stored));
         } catch (ChangeRefusedException e) {
             refuse(ctx, namespace, HttpStatus.CONFLICT, String.valueOf(e.getMessage()));
@@ -110,12 +114,12 @@ public record ConnectPage(Pages pages, AuditedActions actions, Clock clock) {
                 TITLE,
                 tokenApi(namespace.name()),
                 "connect/form.jte",
-                new TokenFormModel(names(viewer), namespace, fields, mayCreate));
+                new TokenFormModel(names(viewer), namespace, policy(viewer, namespace.name()), fields, mayCreate));
     }
 
     private View progressView(Viewer viewer, JoinTokenRecord token) {
         String namespace = token.namespace().name();
-        JoinTokenModel progress = JoinTokenModel.of(viewer.facade(), token, clock.instant());
+        JoinTokenModel progress = JoinTokenModel.of(viewer.facade(), token, policy(viewer, namespace), clock.instant());
         return view(viewer, TITLE + " to " + namespace, tokenApi(namespace), "connect/token.jte", progress);
     }
 
@@ -132,9 +136,15 @@ public record ConnectPage(Pages pages, AuditedActions actions, Clock clock) {
                 node,
                 diagnosis,
                 language,
+                policy(viewer, namespace),
                 facade.gateway(),
                 clock.instant());
         return view(viewer, TITLE, model.api(), "connect/files.jte", model);
+    }
+
+    /** If this gateway does not serve the namespace yet, returns the policy whose samples can do no harm. */
+    private static BootstrapPolicy policy(Viewer viewer, String namespace) {
+        return viewer.facade().summary(namespace).map(NamespaceSummary::policy).orElse(BootstrapPolicy.ONCE);
     }
 
     private static View view(Viewer viewer, String title, ApiEquivalent api, String template, Object model) {

@@ -9,6 +9,7 @@ import io.rollcall.server.admin.view.Diagnosis.Problem;
 import io.rollcall.server.admin.view.Diagnosis.Stage;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.base.identity.IdentityName;
+import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.tenant.identity.EnrolledIdentity;
 import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import java.time.Instant;
@@ -21,8 +22,8 @@ import java.util.Optional;
  * that uses the token, from its enrollment to its first heartbeat. For a token with several uses, the page shows the
  * node that enrolled last.
  */
-public record JoinTokenModel(JoinTokenRecord token, List<JoinStep> steps, Instant now) {
-    static JoinTokenModel of(AdminFacade facade, JoinTokenRecord token, Instant now) {
+public record JoinTokenModel(JoinTokenRecord token, BootstrapPolicy policy, List<JoinStep> steps, Instant now) {
+    static JoinTokenModel of(AdminFacade facade, JoinTokenRecord token, BootstrapPolicy policy, Instant now) {
         String namespace = token.namespace().name();
         Optional<IdentityName> enrolled = Optional.ofNullable(token.lastEnrolled())
                 .flatMap(name -> new IdentityFacade(facade).find(namespace, name))
@@ -41,7 +42,7 @@ public record JoinTokenModel(JoinTokenRecord token, List<JoinStep> steps, Instan
             steps.add(JoinStep.of("Registered", Stage.REGISTRATION, Stage.REGISTRATION, node));
             steps.add(JoinStep.of("Heartbeats", Stage.HEARTBEAT, Stage.HEARTBEAT, node));
         }
-        return new JoinTokenModel(token, steps, now);
+        return new JoinTokenModel(token, policy, steps, now);
     }
 
     private static Optional<Problem> unusable(JoinTokenRecord token, Instant now) {
@@ -81,10 +82,27 @@ public record JoinTokenModel(JoinTokenRecord token, List<JoinStep> steps, Instan
         return steps.get(steps.size() - 1).isDone();
     }
 
-    /** Returns the directory that the page's commands use for a token's credentials, such as {@code alpha-node}. */
-    public static String directory(JoinTokenRecord token) {
+    public String sample(Language language) {
+        return language.sample(policy, token.id().hashCode());
+    }
+
+    public Optional<String> directory() {
+        return directory(token, policy);
+    }
+
+    /**
+     * Returns the credentials directory for the page's commands, such as {@code ~/alpha-node-k3x9}. Each token gets its
+     * own, because two processes with one directory are the same node. An experiment's token with several uses needs
+     * none, so that each start is another node.
+     */
+    static Optional<String> directory(JoinTokenRecord token, BootstrapPolicy policy) {
+        if (policy == BootstrapPolicy.WHEN_EMPTY && token.options().maxUses() > 1) {
+            return Optional.empty();
+        }
         IdentityName identity = token.options().identity();
-        return token.namespace().name() + "-"
-                + (identity == null ? "node" : identity.toString().replace('/', '-'));
+        return Optional.of("~/" + token.namespace().name() + "-"
+                + (identity == null
+                        ? "node-" + token.id().substring(0, 4)
+                        : identity.toString().replace('/', '-')));
     }
 }

@@ -4,6 +4,7 @@ import io.javalin.http.Context;
 import io.rollcall.server.admin.web.Parameters;
 import io.rollcall.server.base.config.NodeIdRange;
 import io.rollcall.server.base.identity.IdentityName;
+import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.tenant.jointoken.JoinTokenOptions;
 import io.rollcall.text.Durations;
 import java.time.Duration;
@@ -16,7 +17,11 @@ import java.time.Duration;
  */
 public record TokenFields(String identity, String uses, String lifetime, boolean ephemeral, String description) {
 
-    static TokenFields defaults(String identity) {
+    /** Each start of an experiment's program is a new node, and so uses the token once more. */
+    static TokenFields suggested(String identity, BootstrapPolicy policy) {
+        if (policy == BootstrapPolicy.WHEN_EMPTY && identity.isEmpty()) {
+            return new TokenFields("", "1000", "24h", false, "");
+        }
         JoinTokenOptions options = JoinTokenOptions.DEFAULT;
         return new TokenFields(
                 identity, Integer.toString(options.maxUses()), Durations.format(options.lifetime()), false, "");
@@ -29,10 +34,6 @@ public record TokenFields(String identity, String uses, String lifetime, boolean
                 Parameters.formValue(ctx, "lifetime"),
                 !Parameters.formValue(ctx, "ephemeral").isEmpty(),
                 Parameters.formValue(ctx, "description"));
-    }
-
-    public boolean isDefault() {
-        return equals(defaults(""));
     }
 
     /** @throws IllegalArgumentException if a field is invalid; the message names it */

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.jointoken.connect;
 
+import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
 import java.util.List;
 
@@ -10,4 +11,17 @@ import java.util.List;
  * @param mayCreate whether the signed-in user may create join tokens in the namespace
  */
 public record TokenFormModel(
-        List<String> namespaces, ManagedNamespace namespace, TokenFields fields, boolean mayCreate) {}
+        List<String> namespaces,
+        ManagedNamespace namespace,
+        BootstrapPolicy policy,
+        TokenFields fields,
+        boolean mayCreate) {
+
+    public boolean isExperiment() {
+        return policy == BootstrapPolicy.WHEN_EMPTY;
+    }
+
+    public boolean hasSuggestedFields() {
+        return fields.equals(TokenFields.suggested("", policy));
+    }
+}

@@ -322,7 +322,7 @@ public final class Enrollment {
                 });
             });
         } catch (EnrollmentException e) {
-            throw explainLoopback(token, explainRotation(token, e));
+            throw explainAddresses(token, explainRotation(token, e));
         }
     }
 
@@ -375,24 +375,27 @@ public final class Enrollment {
     }
 
     /**
-     * Adds advice to the failure's message if the join token has only loopback addresses, and no gateway was found at
-     * them. Such a token works only on the gateway's machine. A transient failure stays transient, because this may be
-     * that machine, and its gateway may still be starting.
+     * Replaces the advice for an enrolled directory with advice on the join token's addresses, if no gateway was found
+     * at them. A token with only loopback addresses works only on the gateway's machine. A transient failure stays
+     * transient, because the gateway may still be starting.
      */
-    private static EnrollmentException explainLoopback(JoinToken token, EnrollmentException failure) {
-        if (!NO_GATEWAY.contains(failure.reason())
-                || !token.addresses().stream().map(HostPort::host).allMatch(Host::isLoopback)) {
-            return failure;
+    private static EnrollmentException explainAddresses(JoinToken token, EnrollmentException failure) {
+        String message = String.valueOf(failure.getMessage()).replace(EnrollmentPort.IF_MOVED, "");
+        boolean isLoopback = token.addresses().stream().map(HostPort::host).allMatch(Host::isLoopback);
+        if (isLoopback && NO_GATEWAY.contains(failure.reason())) {
+            message =
+                    "the join token has only loopback addresses, so it works only on the gateway's machine. For another"
+                            + " machine, add the gateway's host name to its setting public-addresses (and to"
+                            + " enroll-addresses, if set), check that host is 0.0.0.0, and create a new join token. On"
+                            + " this machine: " + message;
+        } else if (failure.reason().equals(EnrollmentFailures.UNREACHABLE)) {
+            message +=
+                    "; if this machine reaches the gateway at another address, as through an SSH tunnel, add that address to"
+                            + " the gateway's public-addresses (and to enroll-addresses, if set), and create a new join token";
         }
-        return new EnrollmentException(
-                failure.reason(),
-                failure.isTransient(),
-                "the join token has only loopback addresses, so it works only on the gateway's machine. For another"
-                        + " machine, add the gateway's host name to its setting public-addresses (and to"
-                        + " enroll-addresses, if set), check that host is 0.0.0.0, and create a new join token. On"
-                        + " this machine: "
-                        + String.valueOf(failure.getMessage()).replace(EnrollmentPort.IF_MOVED, ""),
-                failure);
+        return message.equals(failure.getMessage())
+                ? failure
+                : new EnrollmentException(failure.reason(), failure.isTransient(), message, failure);
     }
 
     /**

@@ -6,10 +6,12 @@ import io.rollcall.devcerts.DevDirectory;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.admin.account.InitialPassword;
 import io.rollcall.server.base.config.GatewayConfig;
-import io.rollcall.server.base.config.Setting;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The text that a development gateway prints when it has started. Its commands work in any working directory. */
 record Instructions(DevDirectory directory, GatewayConfig config) {
@@ -30,7 +32,7 @@ record Instructions(DevDirectory directory, GatewayConfig config) {
             To administer the gateway from another terminal, run:
               %s
 
-            To start a node, run one of these commands. The first needs the Python client.
+            To start a node, run one of these commands, each in its own terminal:
               %s
 
             """.formatted(
@@ -53,13 +55,24 @@ record Instructions(DevDirectory directory, GatewayConfig config) {
     }
 
     private List<String> nodeCommands(String host, int port) {
-        String target = HostPort.text(host, port);
-        boolean isDefault = target.equals(Setting.HOST.defaultValue() + ":" + Setting.PORT.defaultValue());
-        return List.of(
-                "python3 -m rollcall.legacy --node-id 1 --port 5001 --credentials " + path("alpha/node-1")
-                        + (isDefault ? "" : " --gateway-host " + quote(host) + " --gateway-port " + port),
-                "rollcall register --address :5002 --credentials " + path("alpha/node-2")
-                        + (isDefault ? "" : " --target " + quote(target)));
+        String target = quote(HostPort.text(host, port));
+        return Stream.of("alpha/node-1", "alpha/node-2")
+                .map(node -> "ROLLCALL_TARGET=" + target + " ROLLCALL_CREDENTIALS=" + path(node) + " \\\n    "
+                        + nodeProgram())
+                .toList();
+    }
+
+    /** Returns the command that runs the README's program, whose place differs between a release and a checkout. */
+    private static String nodeProgram() {
+        Path home = Path.of(System.getProperty(PROGRAMS_PROPERTY, "bin"))
+                .toAbsolutePath()
+                .resolve("..")
+                .normalize();
+        boolean isRelease = Files.isDirectory(home.resolve("share/examples"));
+        Path libraries = home.resolve(isRelease ? "lib/rollcall.jar" : "gateway-client/cli/target/lib/*");
+        Path program = home.resolve(isRelease ? "share" : "gateway-client").resolve("examples/JoinCluster.java");
+        return "java --enable-native-access=ALL-UNNAMED -cp " + quote(libraries.toString()) + " "
+                + quote(program.toString());
     }
 
     private String path(String name) {

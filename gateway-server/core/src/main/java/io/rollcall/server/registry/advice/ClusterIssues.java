@@ -302,11 +302,11 @@ public record ClusterIssues(
         if (policy != BootstrapPolicy.ONCE || isCreatorSilent) {
             return EpochWaitAdvice.aboutProcesses(wait).orElse(check);
         }
-        return wait.kind() == EpochWait.Kind.RETIRED ? allowNewCluster() : check + "; " + allowNewCluster();
+        return wait.kind() == EpochWait.Kind.RETIRED ? allowNewCluster() : allowNewCluster() + "; otherwise, " + check;
     }
 
     private String allowNewCluster() {
-        return "if the cluster keeps its state only in memory, run " + EpochWaitAdvice.policyCommand(namespace);
+        return EpochWaitAdvice.allowNewCluster(namespace);
     }
 
     /**

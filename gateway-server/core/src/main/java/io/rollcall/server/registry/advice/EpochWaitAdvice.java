@@ -17,9 +17,10 @@ public final class EpochWaitAdvice {
      */
     public static String remedy(EpochWait wait, NamespaceName namespace, Bootstrap bootstrap) {
         String lastResort = lastResort(wait, namespace, bootstrap);
-        if (wait.kind() == EpochWait.Kind.RETIRED && !bootstrap.hasDisks()) {
-            return lastResort + "; a cluster that keeps its state only in memory needs no reset after "
-                    + policyCommand(namespace);
+        if (wait.isDueToPolicy()) {
+            return allowNewCluster(namespace)
+                    + (wait.kind() == EpochWait.Kind.RETIRED ? "; " : "; otherwise, ")
+                    + lastResort;
         }
         return aboutProcesses(wait).orElse(lastResort);
     }
@@ -37,11 +38,12 @@ public final class EpochWaitAdvice {
     }
 
     /**
-     * Returns the command, in quotation marks, that sets the bootstrap policy to {@code when-empty}. With that policy,
-     * a cluster that keeps its state in memory can be bootstrapped again without a reset.
+     * Returns the advice to set the bootstrap policy to {@code when-empty}. With that policy, a cluster that keeps its
+     * state in memory can be bootstrapped again without a reset.
      */
-    static String policyCommand(NamespaceName namespace) {
-        return "'rollcall namespace configure " + namespace + " --bootstrap-policy when-empty'";
+    static String allowNewCluster(NamespaceName namespace) {
+        return "if the cluster keeps its state only in memory, run 'rollcall namespace configure " + namespace
+                + " --bootstrap-policy when-empty'";
     }
 
     /**

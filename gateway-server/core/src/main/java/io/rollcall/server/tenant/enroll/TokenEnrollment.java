@@ -224,7 +224,12 @@ record TokenEnrollment(
     private void requireUsable(JoinTokenRecord token, Attempt attempt) throws IOException, EnrollmentRefusedException {
         String name = "join token " + token.id();
         String remedy = "; create a new one with 'rollcall join-token create "
-                + token.namespace().name() + "', and add '--node-id ID' if this machine replaces a node";
+                + token.namespace().name() + token.options().asArguments() + "'"
+                + (token.options().isForAnyId()
+                                && token.options().maxUses() == 1
+                                && !token.options().ephemeral()
+                        ? ", and add '--node-id ID' if this machine replaces a node"
+                        : "");
         switch (token.state(clock.instant())) {
             case USABLE -> {}
             case EXPIRED ->

@@ -79,4 +79,29 @@ public record JoinTokenOptions(
         String ids = isForAnyId() ? "the next free node id" : "nodes " + nodeIds;
         return ephemeral ? ids + " (ephemeral)" : ids;
     }
+
+    /**
+     * Returns the options with which {@code rollcall join-token create} makes such a token, each after a space. Omits the
+     * defaults, and the description, which the token's holder may not read.
+     */
+    public String asArguments() {
+        StringBuilder arguments = new StringBuilder();
+        if (identity != null) {
+            arguments
+                    .append(
+                            identity.nodeId().isPresent()
+                                    ? " --node-id "
+                                    : " --" + identity.kind().label() + " ")
+                    .append(identity.name());
+        } else if (!isForAnyId()) {
+            arguments.append(" --node-ids ").append(nodeIds);
+        }
+        if (maxUses != DEFAULT.maxUses) {
+            arguments.append(" --uses ").append(maxUses);
+        }
+        if (!lifetime.equals(DEFAULT.lifetime)) {
+            arguments.append(" --lifetime ").append(Durations.format(lifetime));
+        }
+        return arguments + (ephemeral ? " --ephemeral" : "");
+    }
 }
