@@ -229,7 +229,7 @@
                     <artifactItem>
                       <groupId>org.keycloak</groupId>
                       <artifactId>keycloak-quarkus-dist</artifactId>
-                      <version>26.8.4</version>
+                      <version>26.7.3</version>
                       <type>tar.gz</type>
                       <outputDirectory>${project.build.directory}/keycloak</outputDirectory>
                     </artifactItem>
@@ -249,7 +249,7 @@
                     <artifactItem>
                       <groupId>org.openapitools</groupId>
                       <artifactId>openapi-generator-cli</artifactId>
-                      <version>7.29.0</version>
+                      <version>7.27.0</version>
                     </artifactItem>
                     <artifactItem>
                       <!-- The generated client needs these annotations to compile. -->

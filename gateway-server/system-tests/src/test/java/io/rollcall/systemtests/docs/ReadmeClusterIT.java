@@ -124,8 +124,7 @@ class ReadmeClusterIT {
         User ada = newUser(network.add());
         startGateway(ada, INSTALL);
 
-        String[] commands = block("ROLLCALL_JOIN_TOKEN").split("\n", 2);
-        ChildProcess nodes = open(ada, commands[0] + "\n" + (commands[1].strip() + " &\n").repeat(2) + "wait");
+        ChildProcess nodes = open(ada, (block("ROLLCALL_JOIN_TOKEN").strip() + " &\n").repeat(2) + "wait");
         nodes.awaitLine("node 1 is ready");
         nodes.awaitLine("node 2 is ready");
         assertThat(nodes.lines()).containsOnlyOnce(BOOTSTRAPS);

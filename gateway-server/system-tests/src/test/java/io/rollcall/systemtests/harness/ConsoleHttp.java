@@ -3,7 +3,6 @@ package io.rollcall.systemtests.harness;
 import io.rollcall.server.access.cert.PemFile;
 import java.io.IOException;
 import java.net.URI;
-import java.net.URL;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -92,7 +91,8 @@ public final class ConsoleHttp {
      * the gateway's CA.
      */
     public static X509Certificate certificate(RunningGateway gateway) throws IOException, GeneralSecurityException {
-        var connection = (HttpsURLConnection) new URL(gateway.consoleUrl() + "/signin").openConnection();
+        var connection = (HttpsURLConnection)
+                URI.create(gateway.consoleUrl() + "/signin").toURL().openConnection();
         connection.setSSLSocketFactory(
                 trusting(gateway.certs().dir().resolve("gateway/ca.pem")).getSocketFactory());
         try {

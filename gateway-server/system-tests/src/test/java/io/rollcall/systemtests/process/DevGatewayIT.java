@@ -57,10 +57,7 @@ class DevGatewayIT {
                             .dropWhile(line -> !line.contains("alpha/node-2"))
                             .limit(2)
                             .toList());
-            // The README's last step leaves a join token in the user's shell.
-            String token = admin.ok("join-token create gamma").out().strip();
-            try (ChildProcess user =
-                    shell(home, commands + "\nexport ROLLCALL_JOIN_TOKEN=" + token + "\nexec env " + secondNode)) {
+            try (ChildProcess user = shell(home, commands + "\nexec env " + secondNode)) {
                 user.awaitText("3 clusters are empty"); // The third is gamma, from the first start.
                 admin.ok("status alpha --wait 1m --nodes 1");
                 admin.ok("node evict alpha 2 --yes");
