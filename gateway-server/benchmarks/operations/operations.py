@@ -80,8 +80,9 @@ def run_operations(deployment: Deployment) -> Iterator[Phase]:
         yield f"{size}, {name}", figures
 
     ids = range(1, min(size, MAX_SELECTION) + 1)
-    actions = {it: functools.partial(deployment.rollcall, "node", it, BUSY, *ids, "--yes") for it in ("evict", "revoke")}
-    yield f"{size}, CLI", {f"node {name}, {len(ids)} nodes (ms)": meter.once(action) for name, action in actions.items()}
+    for action in ("evict", "revoke"):
+        command = functools.partial(deployment.rollcall, "node", action, BUSY, *ids, "--yes")
+        yield f"{size}, CLI", {f"node {action}, {len(ids)} nodes (ms)": meter.once(command)}
 
 
 def operations(directory: Path, builds: Builds, results: Results, members: int = 0, pairs: int = 3) -> None:

@@ -10,7 +10,7 @@
             <noscript><button class="button" type="submit">Show</button></noscript>
         </form>
         @if(model.mayCreate())
-        <p>A join token lets a node get its own credentials when it starts. @if(model.isExperiment())By default, the token lasts for 24 hours and 1,000 starts, each of which is a new node.@else By default, the token enrolls one node under the next free ID, and expires in an hour.@endif</p>
+        <p>A join token lets a node get its own credentials when it starts. @if(model.isExperiment())By default, the token lasts for 24 hours and a thousand starts, each of which is a new node.@else By default, the token enrolls one node under the next free ID, and expires in an hour.@endif</p>
         <div class="form create-token">
             <input type="hidden" name="namespace" value="${name}" form="create-token" data-mirrors="connect-namespace">
             <details class="options" id="token-options-${model.policy().wireName()}" open="${!model.hasSuggestedFields()}" hx-preserve="true">

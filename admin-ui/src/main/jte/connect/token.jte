@@ -8,7 +8,7 @@
 !{var token = model.token();}
 !{var namespace = token.namespace().name();}
 !{var directory = model.directory();}
-<div class="halves connect">
+<div class="split connect">
     <section class="card" aria-labelledby="h-use" data-testid="use">
         @if(JoinTokenModel.enrollsNodes(token))
         <h2 id="h-use">2. Start the node in the same shell</h2>

@@ -158,7 +158,7 @@ class BusyNetworkTest {
     private Socket get(String address, String path) throws IOException {
         Socket socket =
                 certificates.tls().getSocketFactory().createSocket(connect(address), "localhost", server.port(), true);
-        sockets.add(socket); // In Java 17, the garbage collector closes a TLS socket that is no longer referenced.
+        sockets.add(socket); // The garbage collector may close a TLS socket that is no longer referenced.
         send(socket, "GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
         return socket;
     }

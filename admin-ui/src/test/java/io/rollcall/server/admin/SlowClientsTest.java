@@ -214,7 +214,7 @@ class SlowClientsTest {
     private Socket connectTls(String protocol) throws IOException {
         SSLSocket socket = (SSLSocket)
                 certificates.tls().getSocketFactory().createSocket(connect(), "localhost", server.port(), true);
-        sockets.add(socket); // In Java 17, the garbage collector closes a TLS socket that is no longer referenced.
+        sockets.add(socket); // The garbage collector may close a TLS socket that is no longer referenced.
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setApplicationProtocols(new String[] {protocol});
         socket.setSSLParameters(parameters);

@@ -84,7 +84,8 @@ class LabGuideIT {
 
     /** Runs the Python sample on one host, and on the other host first the Java sample and then the Python one. */
     private void runExperiments(String page, Host first, Host second) throws Exception {
-        String token = copied(page, "export ROLLCALL_JOIN_TOKEN");
+        String token =
+                "export ROLLCALL_CREDENTIALS=/dev/null/of-another-token\n" + copied(page, "export ROLLCALL_JOIN_TOKEN");
         for (String other : List.of("JoinCluster.java", "join.py", "join.py")) {
             try (ChildProcess one = paste(first, token + "\n" + copied(page, "join.py"))) {
                 one.awaitLine("bootstrap the cluster");

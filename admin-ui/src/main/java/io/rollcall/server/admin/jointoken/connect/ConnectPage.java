@@ -85,7 +85,7 @@ public record ConnectPage(Pages pages, AuditedActions actions, Clock clock) {
             String command = "export ROLLCALL_JOIN_TOKEN=" + created.token().format()
                     + JoinTokenModel.directory(stored, policy(viewer, namespace.name()))
                             .map(" ROLLCALL_CREDENTIALS="::concat)
-                            .orElse("");
+                            .orElse("; unset ROLLCALL_CREDENTIALS"); // The command for another token may have set it.
             render(ctx, EnrollmentLinks.progress(stored), command, "", () -> progressView(viewer, stored));
         } catch (ChangeRefusedException e) {
             refuse(ctx, namespace, HttpStatus.CONFLICT, String.valueOf(e.getMessage()));

@@ -79,17 +79,18 @@ public enum Language {
         boolean runsAsPasted = policy == BootstrapPolicy.WHEN_EMPTY;
         int portOffset = Math.floorMod(number, 1_000);
         String virtualEnvironment =
-                "python3 -m venv --system-site-packages V && V/bin/pip install -q rollcall_client-*.whl\n";
+                "python3 -m venv --system-site-packages V\nV/bin/pip install -q rollcall_client-*.whl\n";
         return switch (this) {
             case PYTHON ->
                 runsAsPasted
                         ? virtualEnvironment + save("join.py", PYTHON_PROGRAM) + "V/bin/python join.py\n"
-                        : "# Install the client with: pip install rollcall_client-*.whl\n" + PYTHON_WITH_DISK;
+                        : "# Complete this program, save it as a file, and run it after\n# pip install rollcall_client-*.whl\n"
+                                + PYTHON_WITH_DISK;
             case JAVA ->
                 runsAsPasted
                         ? save("JoinCluster.java", JAVA_PROGRAM)
                                 + "java --enable-native-access=ALL-UNNAMED -cp \"$(echo rollcall-cli-*/lib)/*\" JoinCluster.java\n"
-                        : JAVA_WITH_DISK;
+                        : "// Complete these lines in your own program.\n" + JAVA_WITH_DISK;
             case TORCHRUN ->
                 "pip install -q rollcall_client-*.whl  # In the environment that has torch.\n"
                         + (runsAsPasted ? save("rank.py", TRAINING_SCRIPT) : "")
