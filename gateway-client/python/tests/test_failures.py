@@ -109,7 +109,7 @@ class FailureTest(GatewayCase):
 
     @e2e
     def test_h2_the_program_in_the_readme_reports_an_uncaught_exception(self):
-        program = (ROOT / "README.md").read_text().split("```python\n")[-1].split("```")[0]
+        program = (ROOT / "gateway-client/examples/join.py").read_text()
         program = program.replace("GatewayClient()", "GatewayClient(*sys.argv[1:])")
         program = program.replace("member.wait_for_end()", f"raise LookupError('{SECRET}')")
         command = [sys.executable, "-c", program, self.gateway.target, self.node(1)]

@@ -28,6 +28,7 @@ from harness import (
 from rollcall import enroll
 
 CLIENTS = ROOT / "gateway-client"
+READY = "node {} is ready; press Ctrl-C to leave\n"
 CLIENT_GUIDE = ROOT / "docs" / "reference" / "protocol.md"
 GO_PACKAGES = "golang-github-golang-protobuf-1-5-dev golang-google-grpc-dev golang-go protoc-gen-go protoc-gen-go-grpc"
 # The example programs print the member list in slightly different formats. These patterns match every format.
@@ -116,23 +117,21 @@ class OutsideProjectTest(GatewayCase):
         token = gateway.administer("/demo/join-tokens", max_uses=2)["token"]
         commands = commands.replace("JOIN-TOKEN", token).replace("V/bin/python", sys.executable)
         first, lines = self.start_example(commands, gateway.target)
-        eventually(lambda: lines == ["creating the cluster\n", "serving in epoch 1\n"], "the first node serves")
+        eventually(lambda: lines == ["bootstrap the cluster\n", READY.format(1)], "the first node serves")
         second, others = self.start_example(commands, gateway.target)
-        eventually(lambda: others[1:] == ["serving in epoch 1\n"], "the second node serves")
-        self.assertRegex(others[0], r"^joining \['(127\.0\.0\.1|\[::1]):5000']$")
+        eventually(lambda: others == ["join node 1\n", READY.format(2)], "the second node serves")
         gateway.administer("/demo/reset", reason="test", epoch=1, force=True)
         self.assertEqual([0, 0], [first.wait(TIMEOUT), second.wait(TIMEOUT)])
         nodes = gateway.administer("/demo/nodes", "GET")["nodes"]
         self.assertEqual([], [node for node in nodes if "joined_at" in node], "the nodes deregistered")
 
-    def test_python_example_of_the_main_readme(self):
-        (program,) = (it for it in code_blocks(ROOT / "README.md", "Form a cluster") if "from rollcall import" in it)
-        (self.directory / "join.py").write_text(program)
+    def test_python_example_with_a_directory_deregisters_on_sigterm(self):
+        (self.directory / "join.py").write_text((CLIENTS / "examples" / "join.py").read_text())
         self.shared().administer("", name="readme")
         token = self.shared().administer("/readme/join-tokens")["token"]
         command = f"env ROLLCALL_JOIN_TOKEN='{token}' ROLLCALL_CREDENTIALS=enrolled {sys.executable} -u join.py"
         node, lines = self.start_example(command, self.shared().target)
-        eventually(lambda: lines == ["bootstrap the cluster\n"], "the node bootstraps")
+        eventually(lambda: lines[:1] == ["bootstrap the cluster\n"], "the node bootstraps")
         nodes = self.client_of(self.directory / "enrolled", self.shared().target).nodes
         eventually(lambda: not nodes()[0].joining, "the node is ready")
         node.terminate()

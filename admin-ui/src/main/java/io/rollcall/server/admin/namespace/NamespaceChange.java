@@ -66,7 +66,6 @@ public final class NamespaceChange {
         try {
             return seen != null
                     && !seen.isThrowaway()
-                    && permission.isGranted()
                     && apply(actor, Step.COMPARE).changes().isEmpty();
         } catch (ChangeRefusedException | IOException _) {
             return false;

@@ -80,7 +80,8 @@ public record NamespaceChangeApi(AuditedActions actions, Clock clock) {
         requireMayApply(ctx);
         List<String> unchanged = JsonBody.of(ctx, NamespaceComparison.class).namespaces().stream()
                 .map(it -> document(it.name(), new NamespaceTypes.NamespaceChange(it.document(), null, null)))
-                .filter(document -> namespaces(ctx).change(document, Mode.APPLY).hasNoEffect(Viewer.actor(ctx)))
+                .filter(document -> NamespaceOperations.hasNoEffect(
+                        ctx, actions, namespaces(ctx).change(document, Mode.APPLY)))
                 .map(document -> document.name().value())
                 .toList();
         ctx.json(new ComparisonResult(unchanged));

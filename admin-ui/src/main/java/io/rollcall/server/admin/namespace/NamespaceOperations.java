@@ -34,13 +34,7 @@ final class NamespaceOperations {
      */
     static Result perform(Context ctx, AuditedActions actions, NamespaceChange change, String reason, boolean isDryRun)
             throws ChangeRefusedException {
-        String keys = change.document().keys().stream().map(NamespaceKey::name).collect(Collectors.joining(", "));
-        actions.requireRole(
-                ctx,
-                change.permission()
-                        .operation(
-                                action(change, change.isCreation(), keys),
-                                (gateway, actor, _) -> change.apply(actor, Step.COMPARE)));
+        requireRole(ctx, actions, change);
         Result planned;
         try {
             if (!isDryRun) {
@@ -60,6 +54,22 @@ final class NamespaceOperations {
                 ctx,
                 change.permission().operation(action, (gateway, actor, _) -> change.store(actor, planned)),
                 reason);
+    }
+
+    /** Checks the user's permission. See {@link NamespaceChange#hasNoEffect}. */
+    static boolean hasNoEffect(Context ctx, AuditedActions actions, NamespaceChange change) {
+        requireRole(ctx, actions, change);
+        return change.hasNoEffect(Viewer.actor(ctx));
+    }
+
+    private static void requireRole(Context ctx, AuditedActions actions, NamespaceChange change) {
+        String keys = change.document().keys().stream().map(NamespaceKey::name).collect(Collectors.joining(", "));
+        actions.requireRole(
+                ctx,
+                change.permission()
+                        .operation(
+                                action(change, change.isCreation(), keys),
+                                (gateway, actor, _) -> change.apply(actor, Step.COMPARE)));
     }
 
     private static UserAction action(NamespaceChange change, boolean isNew, String details) {

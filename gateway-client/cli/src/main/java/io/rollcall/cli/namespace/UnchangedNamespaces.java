@@ -54,7 +54,7 @@ final class UnchangedNamespaces {
             if (e.isOutage() || e.exitCode() == ExitCode.CREDENTIALS) {
                 throw e;
             }
-            // A document is invalid, which its own request will report, or the gateway is too old for this request.
+            // A document is invalid or forbidden, which its own request will report, or the gateway is too old.
             return List.of();
         }
     }

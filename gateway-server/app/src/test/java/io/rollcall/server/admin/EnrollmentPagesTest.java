@@ -241,10 +241,11 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
         assertResponse(submit(admin, "/connect", "identity", "ana"), 422, "operator/NAME or reader/NAME)");
         assertResponse(submit(admin, "/connect", "namespace", "files"), 409, "not a managed namespace");
 
-        assertResponse(submit(admin, "/connect", "identity", "0"), 200, "rollcall register --credentials alpha-node-0");
+        assertResponse(
+                submit(admin, "/connect", "identity", "0"), 200, "rollcall register --credentials ~/alpha-node-0");
         assertResponse(submit(admin, "/connect", "identity", "0-7", "uses", "8", "lifetime", "2d"), 200);
         assertThat(submit(admin, "/connect", "identity", "reader/prom").body())
-                .contains("rollcall node list --credentials alpha-reader-prom")
+                .contains("rollcall node list --credentials ~/alpha-reader-prom")
                 .doesNotContain("Heartbeats");
 
         assertThat(enrollment.tokens())

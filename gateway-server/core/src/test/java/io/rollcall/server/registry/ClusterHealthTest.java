@@ -362,7 +362,7 @@ class ClusterHealthTest extends HealthHistory {
             etcd 2, stop 1 2, remove 1 2              | cluster reset
             etcd 2, expire 1, remove 1, revoke 2      | cluster reset
             memory 2, retire 1, stop 2                | cluster reset, when-empty
-            memory 2, expire 1, stop 2                | cluster reset
+            memory 2, expire 1, stop 2                | cluster reset, when-empty
             etcd 2, retire 1, stop 2                  | volume recover
             etcd 2, retire 1, stop 2, join 2          | volume recover
             etcd 2, retire 1, expire 2, forget 2      | volume recover
@@ -379,6 +379,8 @@ class ClusterHealthTest extends HealthHistory {
 
         List<String> phrases = List.of("cluster reset", "when-empty", "volume recover");
         assertThat(phrases).filteredOn(forTheNode::contains).containsExactly(expected.split(", "));
+        assertThat(forTheNode.startsWith("if the cluster keeps its state only in memory, run"))
+                .isEqualTo(history.startsWith("memory"));
         // An issue mentions the bootstrap policy in its remedy, so its last resort omits it.
         assertThat(phrases)
                 .filteredOn(issues().get(0).lastResort()::contains)

@@ -134,7 +134,7 @@ class DeclaredNamespacesIT {
     void i1_aComparison_namesOnlyWhatTheCallerCouldApplyWithoutEffect() throws Exception {
         team.ok("namespace create ml-kept");
         team.ok("namespace create ml-idle --delete-when-idle 1h");
-        String documents = Stream.of("ml-kept", "ml-idle", "ml-none", "issued", "own")
+        String documents = Stream.of("ml-kept", "ml-idle", "ml-none")
                 .map(name -> "{'name': '" + name + "', 'document': {}}")
                 .collect(Collectors.joining(",", "{'namespaces': [", "]}"));
 
@@ -143,6 +143,9 @@ class DeclaredNamespacesIT {
 
         assertThat(api.ok("POST /compare-namespaces", documents).get("unchanged"))
                 .hasToString("[\"ml-kept\"]");
+        assertThat(api.send("POST /compare-namespaces", documents.replace("ml-none", "issued"))
+                        .status())
+                .isEqualTo(403);
     }
 
     @Test

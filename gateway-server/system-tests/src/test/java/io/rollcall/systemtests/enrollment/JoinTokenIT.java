@@ -135,7 +135,8 @@ class JoinTokenIT {
         Reply refused = late.enroll(gateway, token);
 
         assertThat(refused.error()).isEqualTo("join_token_used");
-        assertThat(refused.message()).contains("already used 2 times, last by node/1", "--node-id ID");
+        assertThat(refused.message())
+                .contains("already used 2 times, last by node/1", "--node-ids 0-9 --uses 2'", "--node-id ID");
         assertThat(first.enroll(gateway, token).identity()).isEqualTo("node/0");
         JsonNode record = new AuditLines(gateway.dataDir())
                 .await("enrollment", line -> line.path("key").asText().equals(late.fingerprint()));

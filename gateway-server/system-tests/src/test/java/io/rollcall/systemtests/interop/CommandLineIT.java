@@ -206,8 +206,8 @@ class CommandLineIT {
     }
 
     private static Command consoleSample(Path credentials) {
-        String sample = Language.SHELL.sample(BootstrapPolicy.ONCE, 0) + " --target " + gateway.target()
-                + " --credentials " + credentials;
+        String sample = Language.SHELL.sample(BootstrapPolicy.ONCE, credentials.toString(), 0) + " --target "
+                + gateway.target();
         return new Command(sample.split("(?m)^rollcall ", 2)[1].split("[\\s\\\\]+"));
     }
 
@@ -730,7 +730,9 @@ class CommandLineIT {
     void help_listsTheExitCodes_andVersionPrintsTheJarVersion() throws Exception {
         assertThat(runOffline("--help")).contains("the gateway refused the call", "cluster", "doctor");
         assertThat(runAsProcess(EXIT_OK, "--version")).matches("rollcall [0-9]+\\.[0-9]+\\..*");
-        assertThat(runForOutput(EXIT_OK, dir, "doctor", "--help")).contains("6", "doctor found a problem");
+        assertThat(runForOutput(EXIT_OK, dir, "doctor", "--help"))
+                .contains("Exits with 6")
+                .doesNotContain("Exit codes");
     }
 
     @Test

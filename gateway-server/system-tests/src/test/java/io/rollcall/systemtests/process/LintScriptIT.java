@@ -39,7 +39,7 @@ class LintScriptIT {
         for (String program : List.of("mvn", "shellcheck", "mypy", "ruff", "actionlint")) {
             fake("bin/" + program, "true");
         }
-        fake("bin/node", "echo 20");
+        fake("bin/node", "echo 26");
         fake(ESLINT, "true");
         Files.createDirectories(root.resolve("gateway-client/python"));
         Files.createDirectory(root.resolve(".git"));
@@ -70,9 +70,9 @@ class LintScriptIT {
 
     @Test
     void anOldNodeJs_isASkipThatFailsInCi() throws Exception {
-        fake("bin/node", "echo 18");
+        fake("bin/node", "echo 24");
 
-        assertSkipped("needs Node.js 26 or later, not 18");
+        assertSkipped("needs Node.js 26 or later, not 24");
     }
 
     @Test

@@ -41,7 +41,7 @@ public record ConnectModel(
     }
 
     public String sampleCode() {
-        return language.sample(policy, node);
+        return language.sample(policy, credentialsDirectory(), node);
     }
 
     /** Returns the command from which every sample gets the gateway's address and the credentials. */

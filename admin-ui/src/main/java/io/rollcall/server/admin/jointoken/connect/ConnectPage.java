@@ -83,9 +83,9 @@ public record ConnectPage(Pages pages, AuditedActions actions, Clock clock) {
             CreatedToken created = actions.perform(ctx, JoinTokenOperations.create(namespace.name(), options), "");
             JoinTokenRecord stored = created.stored();
             String command = "export ROLLCALL_JOIN_TOKEN=" + created.token().format()
-                    + JoinTokenModel.directory(stored, policy(viewer, namespace.name()))
-                            .map(" ROLLCALL_CREDENTIALS="::concat)
-                            .orElse("; unset ROLLCALL_CREDENTIALS"); // The command for another token may have set it.
+                    + (JoinTokenModel.enrollsEachStart(stored, policy(viewer, namespace.name()))
+                            ? "; unset ROLLCALL_CREDENTIALS" // The command for another token may have set it.
+                            : " ROLLCALL_CREDENTIALS=" + JoinTokenModel.directory(stored));
             render(ctx, EnrollmentLinks.progress(stored), command, "", () -> progressView(viewer, stored));
         } catch (ChangeRefusedException e) {
             refuse(ctx, namespace, HttpStatus.CONFLICT, String.valueOf(e.getMessage()));

@@ -83,26 +83,23 @@ public record JoinTokenModel(JoinTokenRecord token, BootstrapPolicy policy, List
     }
 
     public String sample(Language language) {
-        return language.sample(policy, token.id().hashCode());
-    }
-
-    public Optional<String> directory() {
-        return directory(token, policy);
+        return language.sample(policy, directory(token), token.id().hashCode());
     }
 
     /**
      * Returns the credentials directory for the page's commands, such as {@code ~/alpha-node-k3x9}. Each token gets its
-     * own, because two processes with one directory are the same node. An experiment's token with several uses needs
-     * none, so that each start is another node.
+     * own, because two processes with one directory are the same node.
      */
-    static Optional<String> directory(JoinTokenRecord token, BootstrapPolicy policy) {
-        if (policy == BootstrapPolicy.WHEN_EMPTY && token.options().maxUses() > 1) {
-            return Optional.empty();
-        }
+    public static String directory(JoinTokenRecord token) {
         IdentityName identity = token.options().identity();
-        return Optional.of("~/" + token.namespace().name() + "-"
+        return "~/" + token.namespace().name() + "-"
                 + (identity == null
                         ? "node-" + token.id().substring(0, 4)
-                        : identity.toString().replace('/', '-')));
+                        : identity.toString().replace('/', '-'));
+    }
+
+    /** Returns whether the programs get no directory, so that each of their starts is a new node. */
+    public static boolean enrollsEachStart(JoinTokenRecord token, BootstrapPolicy policy) {
+        return policy == BootstrapPolicy.WHEN_EMPTY && token.options().maxUses() > 1;
     }
 }

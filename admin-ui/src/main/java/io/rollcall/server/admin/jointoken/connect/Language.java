@@ -7,7 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A language or a command for which the "Connect a node" page shows a sample. Each sample takes its credentials from the
+ * A language or a command for which the "Connect a node" page shows a sample. The programs take their credentials from the
  * environment.
  *
  * <p>Under the policy {@code once}, a user who only tries a sample must not take the real cluster's only bootstrap
@@ -65,7 +65,7 @@ public enum Language {
         return switch (this) {
             case PYTHON, TORCHRUN ->
                 "Copy the file rollcall_client-VERSION-py3-none-any.whl from the release into the current directory."
-                        + " The project named rollcall on PyPI is unrelated.";
+                        + " Do not install from PyPI, whose project of that name is unrelated.";
             case JAVA ->
                 "Install Java 25, and unpack rollcall-cli-VERSION.tar.gz from the release in the current directory."
                         + " For a Maven project, the release also has a repository with io.rollcall:rollcall-client-shaded.";
@@ -74,8 +74,11 @@ public enum Language {
         };
     }
 
-    /** @param number distinguishes the ports of several nodes on one machine */
-    public String sample(BootstrapPolicy policy, int number) {
+    /**
+     * @param directory the credentials directory of the two commands
+     * @param number distinguishes the ports of several nodes on one machine
+     */
+    public String sample(BootstrapPolicy policy, String directory, int number) {
         boolean runsAsPasted = policy == BootstrapPolicy.WHEN_EMPTY;
         int portOffset = Math.floorMod(number, 1_000);
         String virtualEnvironment =
@@ -100,16 +103,17 @@ public enum Language {
             case SHELL -> """
                 # Lists the node. To form a cluster, use 'rollcall run',
                 # an adapter, Java or Python.
-                rollcall register --address :%s
-                """.formatted(5_000 + portOffset);
+                rollcall register --credentials %s --address :%s
+                """.formatted(directory, 5_000 + portOffset);
             // The server gets an empty directory, because the working directory may contain the node's private key.
             case RUN -> """
                 # Runs a server, and lists it while the check passes.
                 # To form an etcd, Galera or MongoDB cluster, add --volume,
                 # --members and a recipe, as 'rollcall run --help' shows.
-                rollcall run --address :%1$s --check 'curl -fs localhost:%1$s' \\
+                rollcall run --credentials %2$s --address :%1$s \\
+                  --check 'curl -fs localhost:%1$s' \\
                   -- python3 -m http.server %1$s --directory "$(mktemp -d)"
-                """.formatted(9_000 + portOffset);
+                """.formatted(9_000 + portOffset, directory);
         };
     }
 

@@ -225,10 +225,8 @@ record TokenEnrollment(
         String name = "join token " + token.id();
         String remedy = "; create a new one with 'rollcall join-token create "
                 + token.namespace().name() + token.options().asArguments() + "'"
-                + (token.options().isForAnyId()
-                                && token.options().maxUses() == 1
-                                && !token.options().ephemeral()
-                        ? ", and add '--node-id ID' if this machine replaces a node"
+                + (token.options().identity() == null && !token.options().ephemeral()
+                        ? ", or with only '--node-id ID' if this machine replaces a node"
                         : "");
         switch (token.state(clock.instant())) {
             case USABLE -> {}
