@@ -42,7 +42,8 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
     <ratis.version>3.3.0</ratis.version>
-    <playwright.version>1.66.1</playwright.version>
+    <!-- Playwright 1.66 makes every tab look visible despite noDefaults, so NginxIT cannot test hidden tabs with it. -->
+    <playwright.version>1.65.2</playwright.version>
     <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
 
