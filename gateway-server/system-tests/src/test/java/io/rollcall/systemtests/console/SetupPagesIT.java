@@ -127,20 +127,19 @@ class SetupPagesIT {
         Tool.CURL.path();
         open("/connect?namespace=" + namespace);
         page.click("#create");
-        String enroll = page.getByTestId("command").locator("pre").textContent();
+        String export = page.getByTestId("command").locator("pre").textContent();
         page.click("#in-run-summary");
         String port = Integer.toString(TestPorts.reserve());
-        String run = page.locator("#in-run pre").textContent().replace("8000", port);
+        String run = page.locator("#in-run pre").textContent().replaceAll("(?<=[: ])9\\d{3}\\b", port);
         // The script's arguments are the command that starts the packaged program.
-        String script = "cd " + dir + "\n" + enroll.replace(" rollcall enroll", " \"$@\" enroll") + "\n"
-                + run.replace("\nrollcall", "\nexec \"$@\"");
+        String script = "export HOME=" + dir + "; cd\n" + export + "\n" + run.replace("\nrollcall", "\nexec \"$@\"");
 
         ChildProcess node = ChildProcess.rollcall(List.of("sh", "-ec", script, "sh"), List.of(), Map.of());
         try {
             node.awaitText("the check passed");
             assertThat(page.locator("#connected")).hasText("Node 1 is connected");
             check("connect-run");
-            String key = namespace + "-node/key.pem";
+            String key = export.replaceFirst(".*~/", "") + "/key.pem";
             assertThat(dir.resolve(key)).exists();
             assertThat(page.request()
                             .get("http://127.0.0.1:" + port + "/" + key)
