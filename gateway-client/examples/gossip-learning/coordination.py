@@ -1,4 +1,8 @@
-"""The coordination: a Raft group that forms through Rollcall and agrees on rounds. This module has no learning code."""
+"""The coordination: a Raft group that forms through Rollcall and agrees on rounds. This module has no learning code.
+
+Training continues if the leader is killed or the gateway stops. The example never removes a member from its group, and
+its files may not survive a power failure.
+"""
 
 import json
 import math

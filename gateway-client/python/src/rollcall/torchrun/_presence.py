@@ -166,6 +166,10 @@ class CrashDetector:
     agent in this round. A refusal alone could come from a firewall or a wrong address. The detector has its own thread,
     because :class:`Prober` spends seconds on each silent peer. That thread calls ``on_crash``. No method but ``close``
     blocks.
+
+    If a new firewall rule rejects a member's traffic from both the gateway and the other agents, the job therefore
+    continues without that member. If a firewall has always blocked its port, its crash pauses the job for
+    ``node-timeout``.
     """
 
     def __init__(self, on_crash: Callable[[], None]) -> None:
