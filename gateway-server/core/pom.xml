@@ -12,7 +12,7 @@
 
   <properties>
     <!-- Lincheck needs access to JDK internals. -->
-    <test.jvm.flags>--add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/jdk.internal.misc=ALL-UNNAMED --add-exports java.base/jdk.internal.util=ALL-UNNAMED --add-exports java.base/sun.security.action=ALL-UNNAMED</test.jvm.flags>
+    <test.jvm.flags>--add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/jdk.internal.misc=ALL-UNNAMED --add-exports java.base/jdk.internal.util=ALL-UNNAMED</test.jvm.flags>
   </properties>
 
   <dependencies>

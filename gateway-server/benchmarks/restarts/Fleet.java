@@ -66,8 +66,7 @@ public final class Fleet {
             return acknowledgedAt > time && !isWatchDown;
         }
 
-        // This method has no @Override, because the file is also compiled against the client of an older build, whose
-        // listener may lack the method.
+        @Override
         public void viewChanged(ClusterView view) {}
 
         @Override

@@ -19,7 +19,7 @@ import org.bouncycastle.pkcs.bc.BcPKCS12PBEOutputEncryptorBuilder;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS12SafeBagBuilder;
 
 /**
- * Writes a credential as a PKCS#12 key store. Its password is public, so the encryption protects nothing. The JDK 17's
+ * Writes a credential as a PKCS#12 key store. Its password is public, so the encryption protects nothing. The JDK's
  * own writer would spend 30,000 rounds of key derivation on each node, which only system properties can change.
  */
 final class KeyStoreFile {

@@ -30,8 +30,7 @@ record TestCertificate(X509Certificate certificate, KeyPair keys) {
      */
     private static KeyPair newKeys(String algorithm) throws Exception {
         KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
-        // Always set the key size, because the default EC curve differs between JDKs: P-256 on JDK 17, and P-384 on JDK
-        // 25.
+        // The JDK's default EC curve is P-384.
         generator.initialize(algorithm.equals("RSA") ? 1024 : 256);
         return generator.generateKeyPair();
     }

@@ -37,9 +37,7 @@ public final class Confirmation {
      *
      * @param answer the text that the user must type to confirm
      */
-    // Some JDKs return a console even if there is no terminal, so the null check below is not reliable. That is
-    // harmless, because the input must still match the expected answer.
-    @SuppressWarnings("SystemConsoleNull")
+    @SuppressWarnings("SystemConsoleNull") // By default, the JDK has a console only on a terminal.
     public void require(Output output, String question, List<String> consequences, String answer) {
         Console terminal = isConfirmed ? null : System.console();
         if (terminal == null) {

@@ -60,7 +60,6 @@ class ClassArchiveIT {
         return ShellCommand.lines(dir, "find ./*home/lib -maxdepth 1 -name 'classes-*' -printf '%m %f\\n'");
     }
 
-    /** The path has no space, because JDK 17 would then load only the JDK's classes from the archive. */
     @Test
     @Tag("long")
     void aRealJvm_loadsTheGatewaysClassesFromTheArchive() throws Exception {

@@ -150,7 +150,6 @@ class PublicApiIT {
                         : ((Executable) member).toGenericString())
                 .map(line -> "    " + line.replace(type.getName() + ".", "").replace("synchronized ", ""))
                 .sorted();
-        // Only newer JDKs print the modifier "sealed".
         String header = type.toGenericString().replace("sealed ", "") + " " + supertypes;
         return Stream.concat(Stream.of(header), members)
                 .map(line -> line.replaceAll("(java\\.[a-z.]+|io\\.rollcall\\.client\\.)(?=[A-Z])", ""));

@@ -27,12 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("e2e")
 class BuildScriptIT {
-    /**
-     * A fake Maven. Like the real Maven, it prints ANSI escape codes by default. It omits them only in batch mode when
-     * the {@code jansi.noreset} property is set.
-     */
+    /** A fake Maven, which prints ANSI escape codes unless it runs in batch mode. */
     private static final String MAVEN = """
-            case "$1 $MAVEN_OPTS" in -B*-Djansi.noreset=true*) ;; *) printf '\\033[0m' ;; esac
+            case $1 in -B) ;; *) printf '\\033[0m' ;; esac
             for module in gateway-server/app gateway-server/xds certs-dev gateway-client/cli \\
                 gateway-client/examples/demo; do
               mkdir -p $module/target/lib
@@ -68,8 +65,6 @@ class BuildScriptIT {
                         root.resolve("bin") + ":" + System.getenv("PATH"),
                         "JAVA_HOME",
                         System.getProperty("java.home"),
-                        "MAVEN_OPTS",
-                        "",
                         "ROLLCALL_SKIP_BUILD",
                         skip));
     }

@@ -79,7 +79,7 @@ public final class CertificateLimits {
     }
 
     private static Optional<String> extension(X509Certificate certificate, String oid, String name, int maxBytes) {
-        byte[] encoded = Extensions.has(certificate, oid) ? certificate.getExtensionValue(oid) : null;
+        byte[] encoded = certificate.getExtensionValue(oid);
         return limit(encoded == null ? 0 : encoded.length, "bytes of " + name, maxBytes);
     }
 

@@ -5,8 +5,6 @@ import java.security.cert.X509Extension;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** Decodes certificate and CRL extensions that the JDK exposes only as DER (X.690 §8.7). */
 final class Extensions {
@@ -32,18 +30,6 @@ final class Extensions {
      */
     static Optional<byte[]> value(X509Extension holder, String oid) {
         return Optional.ofNullable(holder.getExtensionValue(oid)).map(wrapped -> content(wrapped, OCTET_STRING));
-    }
-
-    /**
-     * Returns whether an extension is present. This method avoids {@link X509Extension#getExtensionValue}, which is
-     * slow for a missing extension because JDK 17 throws and catches an exception internally.
-     */
-    static boolean has(X509Extension holder, String oid) {
-        return contains(holder.getCriticalExtensionOIDs(), oid) || contains(holder.getNonCriticalExtensionOIDs(), oid);
-    }
-
-    private static boolean contains(@Nullable Set<String> oids, String oid) {
-        return oids != null && oids.contains(oid);
     }
 
     /**

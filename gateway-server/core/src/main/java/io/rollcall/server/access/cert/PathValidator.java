@@ -55,7 +55,8 @@ final class PathValidator {
     private static void requireFewConstrainedNames(Candidate candidate) throws CertificateRefusedException {
         List<X509Certificate> path = candidate.path();
         if (candidate.authority().nameConstraints().isEmpty()
-                && path.stream().noneMatch(certificate -> Extensions.has(certificate, Extensions.NAME_CONSTRAINTS))) {
+                && path.stream()
+                        .allMatch(certificate -> certificate.getExtensionValue(Extensions.NAME_CONSTRAINTS) == null)) {
             return;
         }
         for (X509Certificate certificate : path) {

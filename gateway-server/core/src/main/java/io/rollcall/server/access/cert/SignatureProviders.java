@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Selects the JCA provider for signature verification: Conscrypt if it is available and supports the algorithm, and the
- * JDK otherwise. JDK 17 takes about 1 ms to verify an ES256 signature, and Conscrypt is about 20 times faster. The
- * speed matters after a gateway restart, when all nodes reconnect concurrently.
+ * JDK otherwise. Conscrypt's native code verifies an ES256 signature faster than the JDK does. The speed matters after
+ * a gateway restart, when all nodes reconnect concurrently.
  */
 public final class SignatureProviders {
     private static final Logger log = LoggerFactory.getLogger(SignatureProviders.class);

@@ -11,8 +11,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A gateway forwards a node's call to the namespace's owner, and the owner refuses the forwarding gateway's
- * credentials. Verifies that the node then gets a retryable error. This is a regression test: a node once received
- * PERMISSION_DENIED because the forwarding gateway's membership record was briefly missing from etcd.
+ * credentials. Verifies that the node then gets a retryable error instead of PERMISSION_DENIED, because the forwarding
+ * gateway's membership record may be missing from etcd only briefly.
  */
 class PeerLinkTest {
     @ParameterizedTest

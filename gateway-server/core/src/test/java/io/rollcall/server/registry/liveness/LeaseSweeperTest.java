@@ -392,9 +392,8 @@ class LeaseSweeperTest {
     }
 
     /**
-     * Regression test. The gateway used to treat a lease as expired before the expiry was committed. If the commit
-     * failed, the node received {@code not_found} and could not register again. After a gateway restart, heartbeats
-     * from the supposedly expired session were then acknowledged again.
+     * A lease ends only once its expiry is committed. Otherwise, a failed commit would give the node {@code not_found}
+     * although it cannot register again, and a restarted gateway would acknowledge the same session's heartbeats again.
      */
     @Test
     void d2_t2_anExpiryThatFailsToCommit_keepsTheLease_andPendingHeartbeatsRenewIt() {
@@ -493,10 +492,7 @@ class LeaseSweeperTest {
         assertThat(status()).isEqualTo("active");
     }
 
-    /**
-     * Regression test. The sweeper used to commit all status changes from one sweep together, which blocked other
-     * tenants' writes for seconds.
-     */
+    /** One commit with all status changes of a sweep would block other tenants' writes for seconds. */
     @Test
     void p1_manySuspicions_areCommittedInBatches_interleavedWithOtherNamespaces() {
         blockFirstBatchOfSuspicions();
