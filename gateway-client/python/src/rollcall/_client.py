@@ -81,8 +81,9 @@ class GatewayClient:
     If the directory is enrolled (see :func:`enroll`), a background thread renews the credentials until :meth:`close`.
     Without ``targets``, the client uses the gateway addresses that are stored in the directory, which each renewal
     updates. A call with expired credentials waits for their renewal. If the directory is read-only, the client only
-    reloads it, and another process must renew it. The constructor repairs a copied or damaged directory, which blocks
-    for about ``timeout``. It raises :class:`EnrollmentError` if the files remain unusable.
+    reloads it, and another process must renew it, such as ``rollcall enroll --keep``. Failed renewals are logged to the
+    logger ``rollcall``, and retried. The constructor repairs a copied or damaged directory, which blocks for about
+    ``timeout``. It raises :class:`EnrollmentError` if the files remain unusable.
 
     A read includes every change that this client has already seen, even at another gateway (R1). If a gateway has lost
     contact with etcd, the client moves to a gateway with fresher state. If there is none, results report their ``age``

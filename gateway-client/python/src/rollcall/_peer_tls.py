@@ -57,6 +57,9 @@ class PeerTls:
         its request is deserialized. Raises RuntimeError if binding fails, and ValueError unless this client is a node.
 
         The server accepts a keepalive ping every 5 s, and cancels the calls of a peer that has been silent for 50 s.
+
+        The caller's identity is checked in the method handler, after your interceptors' ``intercept_service`` has run.
+        The namespace's readers and operators pass the TLS handshake, so your interceptors also see their calls.
         """
         self._require_node()
         arguments["options"] = server_options(arguments.get("options") or ())
@@ -72,9 +75,16 @@ class PeerTls:
         next call connects without a backoff. Give a timeout to every call that uses ``wait_for_ready``. A call keeps
         the credentials with which it started, so it could otherwise keep trying after they have expired.
 
-        The channel reconnects if all of its calls have missed their deadlines for 5 s. During a call, it also sends a
-        ping every 10 s, which the server must permit. If a ping is not answered within 20 s, the call fails with
-        UNAVAILABLE.
+        The channel reconnects if all of its calls have missed their deadlines for 5 s, or for 20 s if it has never
+        received a reply. During a call, it also sends a ping every 10 s. If a ping is not answered within 20 s, the
+        call fails with UNAVAILABLE. To survive longer outages, raise ``grpc.keepalive_timeout_ms`` on both sides. A
+        server that is not from :meth:`grpc_server` must permit the pings, or it aborts long calls with
+        ``too_many_pings``. In Java, call ``permitKeepAliveTime(5, SECONDS)``.
+
+        The channel ignores the proxy variables, and connects directly unless ``options`` has ``grpc.http_proxy``.
+
+        grpcio cannot check a server's SPIFFE ID, so the channel checks the DNS name
+        ``node-ID.NAMESPACE.rollcall.internal``. Your own CA must put that name into that node's certificate only.
         """
         expected = arguments.node_id("node_id", node_id)
         target = canonical(arguments.text("address", address), default_port=0)

@@ -77,8 +77,9 @@ class NodeSession:
         """Replaces the given details of the node, and keeps the others. Never blocks.
 
         The session sends the details in the background, and retries if the gateway is unreachable or the node has
-        exceeded its rate limit. It sends only the latest details, so peers may not see every intermediate value. If the
-        gateway refuses the details, the listener receives :meth:`SessionListener.update_refused`.
+        exceeded its rate limit. It sends only the latest details, so peers may not see every intermediate value. Once
+        the node has hit its rate limit, its updates are sent two seconds apart. If the gateway refuses the details, the
+        listener receives :meth:`SessionListener.update_refused`.
 
         Raises ValueError if the session has ended or the details are invalid. A node may have 64 capabilities, and 64
         metadata entries with 16 KiB in total. Names have 1 to 128 printable characters, and values at most 1,024.

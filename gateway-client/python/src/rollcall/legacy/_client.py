@@ -369,6 +369,7 @@ class GRPCGatewayClient:
         return self._joined is not None and node.epoch == self._joined.epoch and not node.joining
 
     def get_nodes(self, exclude_self: bool = True) -> Optional[List[Dict[str, Any]]]:
+        """Returns the nodes, or None if the call fails. Omits this node unless ``exclude_self`` is false."""
         self._poll_join(is_bootstrap=False)
         nodes = self._call_or_none("Listing the nodes", lambda: self._get_client().nodes())
         if nodes is None:

@@ -34,7 +34,12 @@ class GatewayDiscoveryInterface:
 
 
 class GRPCGatewayDiscoveryMixin(GatewayDiscoveryInterface):
-    """A mixin that lets a node class register with the gateway and discover other nodes."""
+    """A mixin that lets a node class register with the gateway and discover other nodes.
+
+    ``get_cluster_nodes`` omits this node. During an outage, the methods return an empty list, None or False.
+    ``initialize_gateway_discovery`` returns False after any error, even if a cluster exists, so create a cluster only
+    if ``is_bootstrap_node`` returns True. Under the policy ``when-empty``, each new cluster needs a new instance.
+    """
 
     # These defaults are class attributes, because a node class does not have to call the mixin's constructor.
     gateway_client: Optional[GRPCGatewayClient] = None

@@ -92,6 +92,9 @@ def enroll(
     Transient failures are retried for up to ``timeout`` seconds. Raises EnrollmentError if a request fails or the
     directory cannot be enrolled, and CredentialsError if the token is damaged or a file cannot be read. A failure
     changes no existing file, and the call can be repeated.
+
+    A wrong clock counts as a transient failure. If a machine synchronizes its clock only long after it boots, pass
+    ``timeout=math.inf`` to this function and to :meth:`GatewayClient.register`.
     """
     directory, timeout = arguments.path("directory", directory), arguments.seconds("timeout", timeout)
     if kubernetes_token_file is not None:

@@ -2,6 +2,10 @@
 
 Unlike a deregistration, the report does not claim that the node's server has stopped, which a dying process could not
 ensure. A waiting node probes the server instead (B4).
+
+Python does not reveal the exit code, so ``sys.exit(1)`` counts as a normal end, unless a ``with`` block ends the node,
+or a legacy program calls ``unregister_node()`` in a ``finally`` block. On Python 3.14, the same applies to an exception
+in a worker of ``multiprocessing``.
 """
 
 import atexit

@@ -68,6 +68,8 @@ class SessionListener:
     SystemExit is ignored, because ``sys.exit`` would terminate only that thread. On an application thread, SystemExit
     and KeyboardInterrupt propagate to the application. If that happens during ``register``, the node is removed from
     the gateway before the exception propagates.
+
+    To stop the program from a callback, set a ``threading.Event`` for which the main thread waits.
     """
 
     def registered(self, registration: Registration) -> None:

@@ -326,7 +326,7 @@ public final class GatewayClient implements AutoCloseable {
      * }</pre>
      *
      * <p>Close the client or the adapter in a shutdown hook. A try-with-resources statement would close it before the
-     * handler runs, and so report an orderly stop.
+     * handler runs, and so report an orderly stop. A call of {@link System#exit} also counts as an orderly stop.
      */
     public static void exitWithFailure(Thread thread, Throwable cause) {
         Crashes.exit(thread, cause);

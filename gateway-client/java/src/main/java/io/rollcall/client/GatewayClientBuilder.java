@@ -54,7 +54,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A join token alone is enough. The process then enrolls as an ephemeral node, which uses the token once, and keeps
  * the credentials in a temporary directory until the JVM exits. A client with a {@link #nodeId} uses a fixed directory
- * under {@code ~/.rollcall} instead, so that it can run again.
+ * under {@code ~/.rollcall} instead, so that it can run again. A process that is killed cannot delete its temporary
+ * directory, whose name starts with {@code rollcall-node-}.
+ *
+ * <p>A member with a disk must name a directory, and so must a node whose join token was created for one identity. The
+ * directory's file system must support symbolic links.
  */
 public final class GatewayClientBuilder {
     private static final String CREDENTIALS_VARIABLE = "ROLLCALL_CREDENTIALS";

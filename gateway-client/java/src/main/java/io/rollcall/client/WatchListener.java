@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * Receives the events of a {@link ClusterWatch}, one at a time and in order, on the watch's thread. The view does not
  * advance while a callback runs. If a callback throws anything, even an {@link Error}, the client logs it and the watch
- * continues.
+ * continues. The client also logs a callback that blocks for three seconds.
  */
 @FunctionalInterface
 public interface WatchListener {

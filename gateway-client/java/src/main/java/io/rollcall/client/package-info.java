@@ -49,6 +49,11 @@
  * <p><b>5. Leave.</b> Closing the client deregisters the node. In your tests, use
  * {@code FakeGateway}, from {@code rollcall-client-testing}, instead of a real gateway.
  *
+ * <p><b>Artifacts.</b> {@code rollcall-client-shaded} contains relocated copies of gRPC, Netty and protobuf, whereas
+ * {@code rollcall-client} depends on gRPC 1.86, Netty 4.2 and protobuf 4.37. Both are the module
+ * {@code io.rollcall.client}. To use a framework's adapter with {@code rollcall-client}, exclude the shaded client from
+ * your dependency on the adapter.
+ *
  * <p><b>Compatibility.</b> The public types of this package are the API. The {@code internal} packages are not.
  * A later release may add components to the records that the client returns, so their constructors are not API.
  */

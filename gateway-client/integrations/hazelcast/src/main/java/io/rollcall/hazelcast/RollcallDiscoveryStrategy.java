@@ -21,7 +21,17 @@ import org.jspecify.annotations.Nullable;
  * or a client, with the properties of {@link GatewayClientBuilder#settings}, and set the Hazelcast property {@code
  * hazelcast.discovery.enabled}.
  *
- * <p>A member creates a cluster only if it holds the namespace's bootstrap grant. A client never registers as a node.
+ * <p>A member creates a cluster only if it holds the namespace's bootstrap grant. It shuts down if it must leave
+ * its cluster. If the strategy's property {@code exit-jvm} is {@code true}, the JVM then exits too.
+ *
+ * <p>Set {@code hazelcast.shutdownhook.policy} to {@code GRACEFUL}, so that a member that receives SIGTERM hands its
+ * entries over before it exits. With Hazelcast's default, a rolling restart can lose all entries. Allow enough time for
+ * the handover, for example with {@code terminationGracePeriodSeconds} in Kubernetes.
+ *
+ * <p>A client never registers as a node, and needs only a reader's credentials. In {@code hazelcast-client.xml}, put
+ * {@code discovery-strategies} directly under {@code network}.
+ *
+ * <p>The strategy uses Hazelcast's internal classes, so test it before you upgrade Hazelcast.
  */
 public abstract sealed class RollcallDiscoveryStrategy extends AbstractDiscoveryStrategy
         permits MemberDiscovery, ClientDiscovery {

@@ -21,6 +21,10 @@ import org.apache.pekko.actor.ExtensionIdProvider;
  * <p>Invalid settings or credentials fail the creation of the actor system. The node then joins in the background, and
  * deregisters after it has left the cluster. If the node's epoch ends, or the node is replaced or removed, the
  * extension logs an error and runs {@code CoordinatedShutdown}. A gateway outage does not affect a member.
+ *
+ * <p>The gateway can list a node as ready before Pekko marks it as {@code Up}. Pekko refuses a node whose configuration
+ * is incompatible with the cluster's, for example because it has another downing provider, so stop all nodes for such a
+ * change.
  */
 public final class Rollcall implements ExtensionIdProvider {
     private static final ExtensionId<Membership> ID = new AbstractExtensionId<>() {

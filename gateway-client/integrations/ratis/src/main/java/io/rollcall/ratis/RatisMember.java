@@ -35,6 +35,10 @@ import org.slf4j.LoggerFactory;
  * <p>When another member moves to a new address, the Ratis server restarts within this process, with a new state
  * machine. Do not keep the results of {@link #client} and {@link #division}.
  *
+ * <p>A stopped member remains a voter, so a group of one or two members cannot serve while a member is stopped. In a
+ * group of two, remove a member while it is still running, before you replace or revoke it. Keep a member's storage and
+ * credentials across restarts and upgrades.
+ *
  * <p>This class is thread-safe.
  */
 public final class RatisMember implements Closeable {
@@ -169,7 +173,9 @@ public final class RatisMember implements Closeable {
     }
 
     /**
-     * Returns the group's ready members, for a client that is not a member, or empty if there are none.
+     * Returns the group's ready members, for a client that is not a member, or empty if there are none. Such a client
+     * builds its own {@link RaftClient}. If the group uses {@code peer-tls}, the client needs a node's credentials, and
+     * a {@code GrpcTlsConfig} with the key and trust managers of {@link GatewayClient#peerTls}.
      *
      * @throws GatewayException if the gateway is unavailable or refuses the call
      */

@@ -32,6 +32,13 @@ import java.util.OptionalLong;
  * }
  * }</pre>
  *
+ * <p>To keep the node's existing ID, build the client with {@code GatewayClient.builder().nodeId(id).build()}. To
+ * report crashes, install {@link GatewayClient#exitWithFailure} and a shutdown hook.
+ *
+ * <p>When a leader whose lease has expired registers again, it may be reported as the leader again, even if another
+ * node has led in the meantime. To correct that, report the result of every election. Retry a failed report as long as
+ * the node that it names is still the leader.
+ *
  * <p>The bootstrap node confirms its grant as soon as it has registered (B3). Even if its process then pauses, the
  * gateway does not pass the grant to another node, which would create a second cluster.
  *
