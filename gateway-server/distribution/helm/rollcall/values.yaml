@@ -42,6 +42,9 @@ config:
   trust-domain: ""
   log-format: json
   # If enrollment.secret is set, public-addresses defaults to the DNS name of the Service to which nodes connect.
+  # Nodes stay connected to a pod that has become unready. With several gateways, they switch fastest if
+  # public-addresses lists each pod's name, such as rollcall-0.rollcall-headless.rollcall.svc.
+  # For a console behind an ingress, set console-url.
   #
   # The namespaces that have their own CA, as in {alpha: {trust-bundle: ca.pem, ...}}. A relative path names a key of a
   # ConfigMap or Secret in "files". With etcd, leave this value empty, and run "rollcall namespace apply" instead.
@@ -66,7 +69,7 @@ etcd:
 # Required if etcd and tlsSecret are both set.
 peerTlsSecret: ""
 
-# The heap is a percentage of the memory limit. 3Gi fits 1,000 namespaces and 15,000 nodes. There is no CPU
+# The heap is two thirds of the memory limit. 3Gi fits 1,000 namespaces and 15,000 nodes. There is no CPU
 # limit, because throttling delays heartbeats.
 resources:
   requests:
@@ -82,7 +85,8 @@ extraVolumeMounts: []
 extraVolumes: []
 
 # Each gateway's volume, which holds its audit log (up to audit-max-size, 2 GiB by default) and the SQLite store.
-# Kubernetes does not allow an upgrade to change its size or storage class.
+# Kubernetes does not allow an upgrade to change its size or storage class. To expand a volume, edit its
+# PersistentVolumeClaim. The volumes remain after you uninstall the chart.
 persistence:
   # The data directory's name on the volume. Another name selects a new, empty directory, as for a restore. The chart
   # allows that change only together with "maintenance: true".
@@ -106,6 +110,7 @@ service:
     enroll: 8091
     console: 8443
   # For the types NodePort and LoadBalancer, as in {node: 30090, enroll: 30091}. By default, Kubernetes chooses them.
+  # If nodes connect through these ports, put them in config.public-addresses and config.enroll-addresses as HOST:PORT.
   nodePorts: {}
   externalTrafficPolicy: ""
   loadBalancerClass: ""

@@ -131,7 +131,7 @@ class EtcdMaintenanceIT {
     private static ChildProcess followTheRunbook(EtcdProcess etcd) throws IOException {
         String path = Path.of(Tool.ETCDCTL.path()).getParent() + ":" + System.getenv("PATH");
         return ChildProcess.command(
-                List.of("sh", "-ec", GuideText.block("troubleshooting.md", "etcd is full", 0)),
+                List.of("sh", "-ec", GuideText.block("gateway-clusters.md", "etcd is full", 0)),
                 Map.of("ETCDCTL_ENDPOINTS", etcd.endpoints(), "PATH", path));
     }
 

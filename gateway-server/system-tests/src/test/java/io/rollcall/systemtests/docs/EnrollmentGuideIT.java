@@ -46,6 +46,8 @@ class EnrollmentGuideIT extends HostGuideFixture {
 
         neighbor.awaitHeartbeat(neighbor.client());
         assertThat(neighbor.registrations()).hasSize(1);
-        assertThat(skippedBlocks()).isEmpty();
+        assertThat(skippedBlocks())
+                .as("the blocks that only ProductionGuideIT and FirstYearIT run")
+                .containsOnly("add-gateway-ca", "switch-gateway-ca");
     }
 }

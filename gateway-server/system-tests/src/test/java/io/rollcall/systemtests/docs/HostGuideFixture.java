@@ -54,10 +54,7 @@ abstract class HostGuideFixture {
     private final Set<String> executed = new HashSet<>();
     private final Map<String, String> ownBlocks;
     private final Map<String, String> sharedBlocks = Stream.of(
-                    blocksOf("production.md"),
-                    blocksOf("enrollment.md"),
-                    blocksOf("backup.md"),
-                    parseBlocks(GuideText.section("troubleshooting.md", "Rotate the gateway's CA")))
+                    blocksOf("production.md"), blocksOf("enrollment.md"), blocksOf("backup.md"))
             .flatMap(blocks -> blocks.entrySet().stream())
             .collect(toMap(Map.Entry::getKey, Map.Entry::getValue));
 

@@ -57,7 +57,8 @@ class ProductionGuideIT extends HostGuideFixture {
                 .allSatisfy(node -> assertThat(node.registrations())
                         .as("the node kept its session throughout")
                         .hasSize(1));
-        assertThat(skippedBlocks()).containsOnly("package", "image", "debian", "user", "without-root", "container");
+        assertThat(skippedBlocks())
+                .containsOnly("package", "image", "debian", "user", "without-root", "container", "compose");
         assertThat(skippedBlocks("backup.md")).isEmpty();
     }
 

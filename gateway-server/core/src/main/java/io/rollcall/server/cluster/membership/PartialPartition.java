@@ -12,7 +12,7 @@ import java.util.Optional;
  *
  * <p>The algorithm chooses one gateway at a time to step down, until the remaining gateways can all reach each other.
  * At least one gateway therefore always remains. All gateways read the same {@link Reachability} reports and therefore
- * compute the same result.
+ * compute the same result. When the network recovers, the gateways that have stepped down return to service.
  *
  * <p>Threading: {@link #update} must be called from one thread. The other methods may be called from any thread.
  */

@@ -21,7 +21,8 @@ import java.util.stream.Stream;
  *
  * <p>A gateway that has lost its data starts with an empty registry, which has a new ID. Its new, empty backups must
  * not cause the old ones to be pruned, because those are needed for the restore. Each name therefore includes the
- * registry's ID, and only files with the current ID are pruned.
+ * registry's ID, and only files with the current ID are pruned. Pruning does not check that the backups it keeps are
+ * still intact.
  */
 public record BackupDirectory(Path path, String registryId) {
     private static final String AUDIT_LOG = ".audit.jsonl.gz";

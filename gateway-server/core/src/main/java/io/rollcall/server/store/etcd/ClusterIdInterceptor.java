@@ -14,7 +14,8 @@ import io.rollcall.etcd.ResponseHeader;
 
 /**
  * Checks that each response from one etcd address has the ID of the etcd cluster that this gateway uses. A response
- * from another etcd cluster is discarded, and its call fails as if the member were down.
+ * from another etcd cluster is discarded, and its call fails as if the member were down. This works only if each
+ * etcd cluster has its own {@code --initial-cluster-token}, from which etcd derives the ID.
  */
 record ClusterIdInterceptor(EtcdEndpoints endpoints, MemberAddress address) implements ClientInterceptor {
     /** The number of the field that holds the {@link ResponseHeader} in each of etcd's responses. */
