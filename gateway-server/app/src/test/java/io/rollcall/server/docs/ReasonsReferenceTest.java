@@ -62,7 +62,7 @@ class ReasonsReferenceTest {
         GeneratedDocs.check("docs/reference/metrics.md", "alarms", table.toString());
     }
 
-    /** Returns the constant's Javadoc as one line of Markdown. */
+    /** Returns the first paragraph of the constant's Javadoc as one line of Markdown. */
     private static String javadoc(String module, Enum<?> constant) throws IOException {
         String file = constant.getDeclaringClass().getNestHost().getName().replace('.', '/') + ".java";
         String source = Files.readString(Checkout.path(module + "/src/main/java/" + file));
@@ -72,6 +72,7 @@ class ReasonsReferenceTest {
         int start = source.lastIndexOf("/**", declaration.start()) + "/**".length();
         return source.substring(start, declaration.start())
                 .replaceAll("\\s*\n\\s*\\*?\\s*", " ")
+                .replaceFirst("<p>.*", "")
                 .replaceAll("\\{@code ([^}]*)}", "`$1`")
                 .strip();
     }

@@ -31,7 +31,7 @@ public enum Ending {
 
             """.formatted(SECRET);
 
-    /** The heading of the column in the guide's table. */
+    /** The heading of the column in the table of {@link EndingsIT}. */
     final String heading;
 
     Ending(String heading) {

@@ -21,7 +21,6 @@ import io.rollcall.systemtests.frameworks.Programs.Program;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.GatewayBuilder;
-import io.rollcall.systemtests.harness.GuideText;
 import io.rollcall.systemtests.harness.Prometheus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,12 +49,50 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Ends a real process of every client and adapter in every way, and compares the results with the tables in the
- * metrics reference. Each process is the only node of its namespace.
+ * Ends a real process of every client and adapter in every way, and compares the results with the tables below.
+ * Each process is the only node of its namespace.
  */
 @Tag("e2e")
 class EndingsIT {
-    private static final String GUIDE = GuideText.section("../reference/metrics.md", "When a program ends");
+    /**
+     * The outcome of each ending of each program, or "-" if the program cannot end that way.
+     *
+     * <ul>
+     *   <li>quiet: The node deregisters, and its cluster no longer expects it.
+     *   <li>missing: The node deregisters, but has a disk, so its cluster still expects it.
+     *   <li>reported: The node reports a failure.
+     *   <li>silent: The node just stops sending heartbeats.
+     * </ul>
+     */
+    private static final String PROGRAMS = """
+            Program                                         | Normal end | Ctrl-C  | SIGTERM | Exception | `kill -9`
+            Java, `join`                                    | quiet      | quiet   | quiet   | reported  | silent
+            Java, `register`                                | quiet      | quiet   | quiet   | reported  | silent
+            Java, legacy classes                            | quiet      | quiet   | quiet   | reported  | silent
+            Apache Ratis                                    | missing    | missing | missing | reported  | silent
+            JGroups                                         | quiet      | quiet   | quiet   | reported  | silent
+            Hazelcast                                       | quiet      | quiet   | quiet   | reported  | silent
+            Apache Pekko                                    | quiet      | quiet   | quiet   | reported  | silent
+            Python, `join`                                  | quiet      | quiet   | quiet   | reported  | silent
+            Python without `with`                           | quiet      | quiet   | silent  | reported  | silent
+            Python, `register`                              | quiet      | quiet   | quiet   | reported  | silent
+            Python, asyncio                                 | quiet      | quiet   | quiet   | reported  | silent
+            Python, legacy classes with `unregister_node()` | quiet      | quiet   | quiet   | reported  | silent
+            Python, legacy classes                          | quiet      | quiet   | quiet   | reported  | silent
+            Gossip learning with PySyncObj and `--run`      | quiet      | quiet   | quiet   | reported  | silent
+            torchrun                                        | quiet      | quiet   | quiet   | reported  | silent
+            `rollcall register`                             | -          | quiet   | quiet   | -         | silent
+            `rollcall run` without a volume                 | quiet      | quiet   | quiet   | reported  | silent
+            """;
+
+    /** What an operator sees after each outcome, if the node was the last one of its cluster. */
+    private static final String OUTCOMES = """
+            Outcome  | Node's state | Reason           | Health | Alert
+            quiet    | offline      | -                | empty  | none
+            missing  | offline      | stopped          | down   | RollcallClusterDown
+            reported | failed       | reported failure | down   | RollcallClusterDown
+            silent   | failed       | no heartbeats    | down   | RollcallClusterDown
+            """;
 
     /** More processes that start at the same time would miss their heartbeats on two cores. */
     private static final int CONCURRENT_PROCESSES = 3;
@@ -69,7 +106,7 @@ class EndingsIT {
     private EnrollingGateway gateway;
     private Programs programs;
 
-    /** @param outcome the first column of the guide's second table */
+    /** @param outcome the first column of {@link #OUTCOMES} */
     private record Cell(String row, Program program, Ending ending, String outcome) {}
 
     @BeforeEach
@@ -139,7 +176,7 @@ class EndingsIT {
     @Timeout(1200)
     void h2_everyEndingOfEveryProgram_hasTheDocumentedStateHealthAndAlert() throws Exception {
         List<Cell> cells = new ArrayList<>();
-        List<List<String>> table = table("Program");
+        List<List<String>> table = table(PROGRAMS);
         for (List<String> row : table.subList(1, table.size())) {
             Program program = programs.prepare(row.get(0));
             for (Ending ending : Ending.values()) {
@@ -151,7 +188,7 @@ class EndingsIT {
         }
         List<ManagedNamespace> ended = runAll(cells);
         gateway.gateway().elapse(ManagedNamespace.FAULT);
-        Map<String, List<String>> outcomes = table("Outcome").stream()
+        Map<String, List<String>> outcomes = table(OUTCOMES).stream()
                 .collect(Collectors.toMap(row -> row.get(0), row -> row.subList(1, row.size())));
 
         SoftAssertions softly = new SoftAssertions();
@@ -195,7 +232,7 @@ class EndingsIT {
     @Tag("long")
     void b4_h4_afterEveryEnding_theNextRunStartsAtOnce_andIsHealthy(String row) throws Exception {
         Program program = programs.prepare(row);
-        List<List<String>> table = table("Program");
+        List<List<String>> table = table(PROGRAMS);
         List<String> outcomes = table.stream()
                 .filter(cells -> cells.get(0).equals(row))
                 .findFirst()
@@ -434,13 +471,10 @@ class EndingsIT {
         return alerts.isEmpty() ? "none" : String.join(" ", alerts);
     }
 
-    /** Returns the heading and the rows of the table whose first column has the given heading. */
-    private static List<List<String>> table(String heading) {
-        return GUIDE.substring(GUIDE.indexOf("| " + heading + " |"))
-                .lines()
-                .takeWhile(line -> line.startsWith("|"))
-                .filter(line -> !line.startsWith("|-"))
-                .map(line -> Splitter.on('|').trimResults().omitEmptyStrings().splitToList(line))
+    /** Returns the cells of a table's heading and rows. */
+    private static List<List<String>> table(String text) {
+        return text.lines()
+                .map(line -> Splitter.on('|').trimResults().splitToList(line))
                 .toList();
     }
 }

@@ -108,7 +108,7 @@ final class Programs {
         this.address = address;
     }
 
-    /** Returns the program for a row of the guide's table. */
+    /** Returns the program for a row of the table in {@link EndingsIT}. */
     Program prepare(String row) throws IOException, InterruptedException {
         String readme = Files.readString(Checkout.path("README.md"));
         return switch (row) {

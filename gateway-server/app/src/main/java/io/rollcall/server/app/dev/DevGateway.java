@@ -37,6 +37,9 @@ import java.util.stream.Stream;
  * DIR/gateway/data/     the data directory
  * </pre>
  *
+ * <p>Each start renews the development credentials in {@code NAMESPACE/}, {@code gateway/} and {@code .issuer/} if they
+ * expire within a day. It replaces {@code gateway.yaml} and {@code admin.json}, and keeps the rest.
+ *
  * <p>The generated {@code gateway.yaml} is the same as without {@code --dev}. All further settings are passed as
  * options, so a second start in the same directory, which then fails, cannot reconfigure a running gateway.
  */

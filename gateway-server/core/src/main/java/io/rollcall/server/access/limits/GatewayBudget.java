@@ -21,6 +21,13 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * The memory and the connections that this gateway divides among its namespaces. The quotas limit each namespace, and
  * this budget limits their sum (I4). Thread-safe.
+ *
+ * <p>{@link SharedCapacity} describes how both resources are divided, and {@link NamespaceBudget} what is charged for
+ * each item. For example, with 512 MiB and a few namespaces, a namespace may borrow from the reserve while it has up to
+ * about 50 nodes. With {@code max-connections} at 20,000, the corresponding limit is about 300 connections.
+ *
+ * <p>The alarms {@code memory_budget} and {@code connection_budget} are active while the reserve is in use, and for a
+ * minute after the budget has refused a request. Each names the namespace that held the most when the alarm began.
  */
 public final class GatewayBudget implements RegistryListener {
     /**

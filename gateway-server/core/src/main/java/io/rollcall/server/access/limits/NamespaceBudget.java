@@ -17,6 +17,25 @@ import java.util.function.Supplier;
  * <p>For each live node, the namespace is charged in advance for one connection and its streams, whether or not the
  * node is connected. Other tenants therefore cannot take that memory while the node is disconnected, and it is still
  * available when the node reconnects (I4).
+ *
+ * <p>Besides nodes and connections, the following items are charged. Each entry says what happens if there is no room.
+ *
+ * <ul>
+ *   <li>An unread reply counts as 4 times its size, and a partial request as 8 times. The call gets
+ *       {@code MEMORY_BUDGET_EXHAUSTED}.
+ *   <li>A CRL counts as 4 times its file, and a trust bundle, a key set file or {@code jwks-ca} as 21 times. The
+ *       previous file stays active, and the alarm {@code trust_policy} is raised until this gateway accepts a file for
+ *       the namespace, or restarts. A file that the configuration names is tried again every second.
+ *   <li>A key set from a URL counts as 16 times its size. A fetch that returns a larger set than before fails, but the
+ *       first fetch is never refused.
+ *   <li>A Kubernetes rule counts as 16 times its size. The previous rule stays.
+ *   <li>A join token counts as 4 KiB, until a week after it expires. Creating one is refused.
+ *   <li>An enrolled identity and its key count as 5.25 KiB, of which 1.25 KiB remain for a revoked or replaced key. New
+ *       machines cannot enroll.
+ *   <li>A blocked certificate counts as 4 KiB. Blocks beyond the namespace's first 100 are refused.
+ *   <li>A deleted name is charged to its tenant, which can then create namespaces only under its deleted names; see
+ *       {@link DeletedNameBudget}.
+ * </ul>
  */
 public final class NamespaceBudget {
     /**

@@ -30,7 +30,8 @@ public record Alarm(Subject subject, String problem, String consequence, String 
 
     /**
      * The alarm types. The {@code rollcall_alarm} metric uses the lowercase name of a constant as its {@code type}
-     * label. The comment on each constant is published in the documentation, and states the problem and its remedy.
+     * label. The first paragraph of each constant's comment is published in the documentation, and states the problem
+     * and its remedy.
      */
     public enum AlarmType {
         /**
@@ -38,11 +39,16 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         CONFIGURATION,
         /**
-         * The server certificate or key has changed, but the new one is unusable, or nodes would not trust it. The
-         * previous certificate stays in use. Install a valid certificate and key.
+         * The new server certificate or key is unusable, or nodes would not trust it. Install a valid pair.
+         *
+         * <p>The previous certificate stays in use.
          */
         CERTIFICATE,
-        /** The file in console-certificate or console-key-file is unusable. Nodes are not affected. Fix the file. */
+        /**
+         * The console-certificate or its key is unusable. Fix the file.
+         *
+         * <p>Nodes are not affected.
+         */
         CONSOLE_CERTIFICATE,
         /**
          * The gateway cannot renew its own certificates. Repair tls-ca and tls-ca-key-file, or make the data directory
@@ -51,26 +57,21 @@ public record Alarm(Subject subject, String problem, String consequence, String 
         CERTIFICATE_RENEWAL,
         /** One of the gateway's certificates has expired, so new connections fail. Renew it. */
         CERTIFICATE_EXPIRED,
-        /** The changed metrics-token-file is unusable. Write a token of at least 32 characters to it. */
+        /** The changed metrics-token-file is unusable. Write at least 32 characters to it. */
         METRICS_TOKEN,
-        /**
-         * A gateway certificate or a CRL expires soon, or a CA file will soon contain no valid CA. Renew the
-         * certificate or CRL, or rotate the CA.
-         */
+        /** A gateway certificate, a CRL or a file's last valid CA expires soon. Renew it, or rotate the CA. */
         EXPIRES_SOON,
-        /**
-         * An API token expires soon. Replace it. If it is the token in admin.json, run
-         * {@code rollcall-gateway reset-admin-token}.
-         */
+        /** An API token expires soon. Replace it, or for admin.json, run {@code rollcall-gateway reset-admin-token}. */
         API_TOKENS,
         /** Nodes use certificates or tokens that expire soon or have expired. Repair the job that renews them. */
         NODE_CREDENTIALS,
         /** The changed peer-certificate, peer-key-file, peer-ca or peer-crl is unusable. Fix the file. */
         PEERS,
         /**
-         * A namespace's trust bundle, CRL or token signing keys are unusable or exceed the memory budget. The previous
-         * valid version stays in use. If there is no such version, the namespace is not served. Fix the file, or add
-         * memory.
+         * A namespace's trust bundle, CRL or signing keys are unusable or exceed the memory budget. Fix the file, or
+         * add memory.
+         *
+         * <p>The previous valid version stays in use. If there is no such version, the namespace is not served.
          */
         TRUST_POLICY,
         /**
@@ -82,16 +83,19 @@ public record Alarm(Subject subject, String problem, String consequence, String 
         TLS_CA,
         /** A trust bundle or peer-ca contains an expired CA. Renew or remove that CA. */
         CA_EXPIRED,
-        /** The gateway has namespaces, but serves none of them. Check the other alarms and the configuration file. */
+        /** The gateway serves none of its namespaces. Check the other alarms and the configuration file. */
         NO_NAMESPACE_SERVED,
         /**
-         * A namespace's signing keys cannot be fetched. Once jwks-outage-tolerance has passed, its tokens are refused.
-         * Restore the JWKS URL before then.
+         * A namespace's signing keys cannot be fetched. Restore the JWKS URL within jwks-outage-tolerance.
+         *
+         * <p>After that time, the namespace's tokens are refused.
          */
         TOKEN_KEYS,
         /**
-         * The gateway cannot fetch the keys with which it verifies the tokens of a namespace's Kubernetes pods. Once
-         * jwks-outage-tolerance has passed, pods cannot enroll or renew. Restore access to the keys before then.
+         * The keys that verify the tokens of Kubernetes pods cannot be fetched. Restore access within
+         * jwks-outage-tolerance.
+         *
+         * <p>After that time, the namespace's pods cannot enroll or renew.
          */
         KUBERNETES_KEYS,
         /**
@@ -100,13 +104,15 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         KEY_SET,
         /**
-         * A CRL is outdated or not signed by a trusted CA, so revocations may be missing. Install a current CRL. If the
-         * CRL's CA was removed from the trust bundle, remove the CRL too.
+         * A CRL is outdated or not signed by a trusted CA. Install a current CRL, or remove that of a removed CA.
+         *
+         * <p>Until then, revocations may be missing.
          */
         REVOCATION_LIST,
         /**
-         * The audit log cannot be written, so writes are refused unless another gateway takes over. Free disk space, or
-         * repair the disk.
+         * The audit log cannot be written, so writes are refused. Free disk space, or repair the disk.
+         *
+         * <p>In a gateway cluster, writes resume when another gateway takes over.
          */
         AUDIT_LOG,
         /**
@@ -115,36 +121,37 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         AUDIT_BROKEN,
         /**
-         * Old audit records are deleted before audit-retention has passed, because the audit log lacks space. Find and
-         * stop the caller that generates the most events, or raise audit-max-size.
+         * The audit log is full, so records are deleted early. Stop the caller that causes the most events, or raise
+         * audit-max-size.
          */
         AUDIT_SHARE,
         /**
-         * A namespace's data is damaged, so it is not served, its health is unknown, and backups fail. Keep its nodes
-         * running, check the gateway's disk, and restart the gateway. If the damage remains, restore a backup.
+         * A namespace's data is damaged. Keep its nodes running, check the disk, and restart the gateway. If the damage
+         * remains, restore a backup.
+         *
+         * <p>The namespace is not served, its health is unknown, and backups fail.
          */
         NAMESPACE_DAMAGED,
         /**
-         * A stored record that belongs to no namespace, such as a console account, cannot be read. Backups fail, and a
-         * gateway that stops cannot start again. If a newer release wrote the record, upgrade to that release, and keep
-         * the gateways running until then. In any other case, restore a backup.
+         * A record outside the namespaces is unreadable, so backups fail and a stopped gateway cannot start. If a newer
+         * release wrote it, keep the gateways running until you upgrade. Otherwise, restore a backup.
+         *
+         * <p>A console account is an example of such a record.
          */
         RECORD_DAMAGED,
         /**
-         * A client has seen a newer revision or epoch than the store has, so the store may have been restored from an
-         * older copy. If so, repeat the changes that were made after that copy, especially revocations. Also check
-         * whether the namespace's nodes have formed a second cluster.
+         * A client has seen a newer state than the store has. If the store was restored, repeat the lost changes,
+         * especially revocations, and check for a second cluster.
          */
         ROLLED_BACK,
         /**
-         * etcd has been rolled back to an earlier state, so the gateway refuses writes. If you restored etcd on
-         * purpose, stop all gateways and run {@code rollcall-gateway adopt-restore}.
+         * etcd was rolled back, so writes are refused. If you restored it, stop all gateways and run
+         * {@code rollcall-gateway adopt-restore}.
          */
         ETCD_ROLLED_BACK,
         /**
-         * An etcd endpoint leads to a different etcd cluster than the one that this gateway has been using. Correct
-         * etcd-endpoints or DNS before the gateway restarts. If the cause is a restore of etcd, stop all gateways and
-         * run {@code rollcall-gateway adopt-restore}.
+         * An endpoint leads to a different etcd cluster. Correct etcd-endpoints or DNS before the gateway restarts.
+         * After a restore, proceed as for {@code etcd_rolled_back}.
          */
         ETCD_CLUSTER_MISMATCH,
         /**
@@ -156,33 +163,38 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         REPLICA_LAG,
         /**
-         * etcd is full, so writes are refused and no gateway can join the gateway cluster. Compact and defragment etcd,
-         * and then disarm etcd's NOSPACE alarm.
+         * etcd is full, so writes are refused. Compact and defragment etcd, and disarm its NOSPACE alarm.
+         *
+         * <p>Until then, no gateway can join the gateway cluster.
          */
         ETCD_SPACE,
         /** A bug in this etcd version can cause unnecessary failovers. Upgrade to 3.5.13 or later, or to 3.4.31. */
         ETCD_VERSION,
         /**
-         * The gateways do not compact etcd's history, because other applications may store keys in the same etcd, or
-         * their etcd user may not compact. Without compaction, etcd runs out of space. Enable etcd's auto-compaction,
-         * and set etcd-compact to {@code off}.
+         * The gateways do not compact etcd, so it will fill up. Enable etcd's auto-compaction, and set etcd-compact to
+         * {@code off}.
+         *
+         * <p>Either other applications may store keys in the same etcd, or the gateways' etcd user may not compact.
          */
         ETCD_HISTORY,
         /**
-         * The gateways disagree on settings that must be the same on all of them. Each namespace follows the settings
-         * of the gateway that owns it. Give all gateways the same values.
+         * The gateways disagree on cluster-wide settings. Give all gateways the same values.
+         *
+         * <p>Until then, each namespace follows the settings of the gateway that owns it.
          */
         SETTINGS_MISMATCH,
         /**
-         * A gateway is missing from the gateway cluster. If it crashed or lost its connection, the alarm is raised as
-         * soon as its etcd lease expires. If it shut down gracefully, the alarm is raised after ten minutes, and only
-         * if a single gateway remains. Start the missing gateway again. If it will not return, dismiss it on the
-         * console's Gateways page, and keep its audit log.
+         * A gateway is missing from the gateway cluster. Start it, or keep its audit log and dismiss it on the
+         * console's Gateways page.
+         *
+         * <p>If it crashed or lost its connection, the alarm is raised as soon as its etcd lease expires. If it shut
+         * down gracefully, the alarm is raised after ten minutes, and only if a single gateway remains.
          */
         GATEWAY_MISSING,
         /**
-         * This gateway cannot forward writes and heartbeats to another gateway. Check firewalls, advertised addresses
-         * and peer certificates.
+         * This gateway cannot reach another gateway. Check firewalls, advertised addresses and peer certificates.
+         *
+         * <p>Until then, it cannot forward writes and heartbeats to that gateway.
          */
         PEER_UNREACHABLE,
         /**
@@ -191,19 +203,17 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         PEER_ADDRESS,
         /**
-         * This gateway cannot communicate with the other gateways, so it has stopped being the owner of its namespaces
-         * and is not ready. Check firewalls, advertised addresses and peer certificates.
+         * This gateway is cut off from the others, so it has given up its namespaces and is not ready. Proceed as for
+         * {@code peer_unreachable}.
          */
         STEPPED_DOWN,
-        /**
-         * The other gateways use a storage format that this gateway cannot read, so it serves no nodes. Upgrade this
-         * gateway.
-         */
+        /** This gateway cannot read the others' storage format, so it serves no nodes. Upgrade it. */
         GATEWAY_OUTDATED,
         /**
-         * Two gateways have the same ID, because one uses a copy of the other's data directory. The gateway that raises
-         * this alarm is not ready. Stop the gateway that uses the copy, keep its audit log, and restart it with an
-         * empty data directory.
+         * One gateway uses a copy of another's data directory. Stop it, keep its audit log, and restart it with an
+         * empty directory.
+         *
+         * <p>Both gateways have the same ID, and the one that raises this alarm is not ready.
          */
         DUPLICATE_GATEWAY_ID,
         /**
@@ -211,18 +221,22 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         OPEN_FILES,
         /**
-         * The gateway's memory budget, or the part of it that one team may use, is exhausted, so large namespaces
-         * cannot grow. Raise the memory limit or -Xmx, or lower the quotas of the largest namespaces.
+         * The memory budget, or a team's part of it, is exhausted. Raise the memory limit or -Xmx, or lower the largest
+         * namespaces' quotas.
+         *
+         * <p>Until then, large namespaces cannot grow.
          */
         MEMORY_BUDGET,
         /**
-         * The gateway's connections, or those that one team may use, are nearly used up, so large namespaces cannot
-         * open more. Raise max-connections, or lower quota-connections.
+         * The gateway's connections, or a team's part of them, are nearly used up. Raise max-connections, or lower
+         * quota-connections.
+         *
+         * <p>Until then, large namespaces cannot open more connections.
          */
         CONNECTION_BUDGET,
         /**
-         * Two processes use the same node ID, and keep replacing each other's session. Give each process its own node
-         * ID and credentials.
+         * Two processes with the same node ID keep replacing each other's session. Give each its own ID and
+         * credentials.
          */
         DUPLICATE_NODE,
         /**
@@ -231,8 +245,9 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         DIRECT_MEMORY,
         /**
-         * The JVM was started without -XX:+ExitOnOutOfMemoryError, so it might keep running after it has run out of
-         * memory. Add that option, or start the gateway with rollcall-gateway, which sets it.
+         * The JVM lacks -XX:+ExitOnOutOfMemoryError. Add that option, or start the gateway with rollcall-gateway.
+         *
+         * <p>Without the option, the JVM might keep running after it has run out of memory.
          */
         JVM_OPTIONS,
         /**

@@ -40,40 +40,35 @@ public enum Refusal {
     /** The session has ended. Register with a new incarnation, unless another process has replaced the session. */
     SESSION_ENDED(Code.FAILED_PRECONDITION),
     /**
-     * The node registered with the option {@code exclusive}, which forbids replacing an active session, and its ID
-     * still has such a session, for example from before a restart. Retry until the old session has missed enough
-     * heartbeats to be suspected.
+     * The node registered as {@code exclusive}, and its ID still has an active session, for example from before a
+     * restart. Retry until that session is suspected.
      */
     NODE_ID_IN_USE(Code.FAILED_PRECONDITION),
     /**
-     * Another process is sending heartbeats with the same node ID, and this node registered with the option
-     * {@code exclusive}, which forbids replacing that process. Stop one of the two processes.
+     * The node registered as {@code exclusive}, and another process is sending heartbeats with its ID. Stop one of the
+     * two.
      */
     DUPLICATE_NODE(Code.FAILED_PRECONDITION),
-    /**
-     * A request to reset or recover a cluster, or to retire a node, was refused because the affected nodes are still
-     * running. Stop them first.
-     */
+    /** A reset, recovery or retirement affects nodes that are still running. Stop them first. */
     NODES_RUNNING(Code.FAILED_PRECONDITION),
     /**
-     * A request to reset or recover a cluster was meant for an epoch that is not the current one. The cluster may
-     * already have been replaced, so check whether the request is still needed.
+     * A reset or recovery was meant for another epoch. The cluster may already have been replaced, so check whether the
+     * request is still needed.
      */
     EPOCH_MISMATCH(Code.FAILED_PRECONDITION),
     /**
-     * A node tried to recover the cluster from the node's own data, but the gateway has no record that its ID was ever
-     * a member, or that a member has listed that ID in --members. Either run the recovery under a member's ID, or stop
-     * all nodes, reset the cluster, and then repeat the recovery.
+     * A node tried to recover the cluster, but was never a member or listed in a member's --members. Recover under a
+     * member's ID, or first stop all nodes and reset the cluster.
      */
     NEVER_A_MEMBER(Code.FAILED_PRECONDITION),
     /**
-     * An ephemeral node tried to recover the cluster, which is not allowed. Run the recovery on the volume of a member
-     * that is not ephemeral, or first enroll a volume under such a member's ID.
+     * An ephemeral node tried to recover the cluster. Use the volume of a member that is not ephemeral, or first enroll
+     * a volume under such a member's ID.
      */
     EPHEMERAL_NODE(Code.FAILED_PRECONDITION),
     /**
-     * The cluster that the node belonged to has been replaced by a newer epoch. If the node has never been ready, it
-     * discards its storage and starts over. If it has been ready, it stops and keeps its storage.
+     * A newer epoch has replaced the node's cluster. A node that has never been ready discards its storage and starts
+     * over. Any other stops and keeps its storage.
      */
     EPOCH_ENDED(Code.FAILED_PRECONDITION),
     /**
@@ -81,10 +76,7 @@ public enum Refusal {
      * may have lost data.
      */
     EPOCH_UNKNOWN(Code.FAILED_PRECONDITION),
-    /**
-     * A node reported ready before the bootstrap node had created the cluster. Wait until the bootstrap node is ready,
-     * and then join its cluster.
-     */
+    /** A node reported ready before the bootstrap node did. Wait for that node, and then join its cluster. */
     BOOTSTRAP_PENDING(Code.FAILED_PRECONDITION),
     /**
      * The node named a run although the namespace has the bootstrap policy once or a cluster with disks, or the node
@@ -94,10 +86,7 @@ public enum Refusal {
     RUN_CONFLICT(Code.FAILED_PRECONDITION),
     /** The namespace has reached quota-nodes. */
     TOO_MANY_NODES(Code.RESOURCE_EXHAUSTED),
-    /**
-     * The namespace has used as many distinct node IDs as quota-node-ids allows. Register with an ID that has been used
-     * before.
-     */
+    /** The namespace has reached quota-node-ids. Register with an ID that has been used before. */
     TOO_MANY_NODE_IDS(Code.RESOURCE_EXHAUSTED),
     /** The registration would exceed quota-metadata. */
     TOO_MUCH_METADATA(Code.RESOURCE_EXHAUSTED),
@@ -111,23 +100,20 @@ public enum Refusal {
      */
     TOO_MUCH_CALL_MEMORY(Code.RESOURCE_EXHAUSTED),
     /**
-     * The replies that the namespace's clients have not read yet have reached their memory limit, which
-     * quota-connections determines. Read pending replies, or request smaller pages.
+     * The namespace's unread replies have reached their memory limit, which quota-connections determines. Read them, or
+     * request smaller pages.
      */
     RESPONSE_BUFFER_FULL(Code.RESOURCE_EXHAUSTED),
     /**
-     * The requests that the namespace's clients have only partly sent have reached their memory limit, which
-     * quota-connections determines. Finish or cancel those requests.
+     * The namespace's partly sent requests have reached their memory limit, which quota-connections determines. Finish
+     * or cancel them.
      */
     REQUEST_BUFFER_FULL(Code.RESOURCE_EXHAUSTED),
     /** The namespace has reached its limit of open watches, which quota-connections determines. */
     TOO_MANY_WATCHERS(Code.RESOURCE_EXHAUSTED),
     /** The namespace or node has exceeded a rate limit, or too many writes are queued. */
     RATE_EXCEEDED(Code.RESOURCE_EXHAUSTED),
-    /**
-     * The namespace has used the part of the gateway's memory that it is guaranteed, and the gateway has no spare
-     * memory to give it.
-     */
+    /** The namespace has used its guaranteed memory, and the gateway has none to spare. */
     MEMORY_BUDGET_EXHAUSTED(Code.RESOURCE_EXHAUSTED),
     /** The gateway has no off-heap memory left. */
     OUT_OF_MEMORY(Code.RESOURCE_EXHAUSTED),

@@ -22,6 +22,24 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Values are strings, numbers, booleans, or lists or maps of these. Strings are truncated to
  * {@value #MAX_STRING_LENGTH} characters and made {@link Printable}, because untrusted callers supply some of them.
+ *
+ * <p>{@link Kind} lists the values of the field {@code event}. Depending on its event, a record also has these fields:
+ *
+ * <ul>
+ *   <li>{@code caller}, {@code from} and {@code serial}: the client's identity, its address, and its certificate's
+ *       serial number.
+ *   <li>{@code token}: the token's ID, never the token itself.
+ *   <li>{@code display_name}: the readable name of an OIDC user, who may have chosen it.
+ *   <li>{@code action_id}: the ID that an action's record shares with the record of its outcome.
+ *   <li>{@code cause} and {@code message}: why an action has failed. The cause is {@code REFUSED},
+ *       {@code INTERNAL_ERROR} or {@code OUTCOME_UNKNOWN}. An action with an unknown outcome may have been applied.
+ *   <li>{@code node}: the node that a {@code console-action} concerns.
+ *   <li>{@code request.explanation} and {@code failure}: in a {@code change}, the node's own text on why it is not
+ *       ready or has failed. Each has up to 200 characters, which the gateway does not verify.
+ *   <li>{@code request.ca_request}: in a {@code change}, the SHA-256 hash of the metadata entry
+ *       {@code rollcall.ca-request}, with which a node has requested a supervised cluster's CA. The record does not
+ *       show whether a member has sent the CA.
+ * </ul>
  */
 public final class AuditEvent {
     /**
@@ -88,6 +106,10 @@ public final class AuditEvent {
         RESUMED,
         /** Events were dropped because the queue was full. */
         DROPPED,
+        /**
+         * The registry has changed, for example because a node has registered or failed. With etcd, a change is
+         * recorded before it is committed, so after a crash, the log can end with a change that never took effect.
+         */
         CHANGE,
         /**
          * Registry changes were written to the audit log, but then failed to commit. The event identifies the records
@@ -96,13 +118,17 @@ public final class AuditEvent {
         NOT_COMMITTED,
         /** Nodes were suspected or have failed, probably because their credentials had expired or were refused. */
         LIKELY_CAUSE,
+        /** A call was refused. */
         REFUSAL,
         /** A summary of events that were not logged individually because they exceeded a rate limit. */
         SUMMARY,
+        /** A client has connected. */
         CONNECTION,
         /** An open connection was closed because its credentials are no longer valid. */
         DISCONNECTED,
+        /** A client certificate was refused. */
         CERTIFICATE_REFUSED,
+        /** A client has used a token for the first time on a connection. */
         TOKEN,
         /** An xDS client rejected an update. */
         NACK,
@@ -112,7 +138,13 @@ public final class AuditEvent {
         IDENTITY_FORGOTTEN,
         SIGN_IN,
         SIGN_OUT,
+        /**
+         * A user is about to perform an action. If it fails, a second record follows with the reason {@code FAILED},
+         * unless the gateway crashes first. The console, {@code rollcall status --events} and the API with
+         * {@code view=outcomes} show the two as one event.
+         */
         CONSOLE_ACTION,
+        /** Changed files were reloaded or rejected. */
         CONFIGURATION;
 
         private final String logName = name().toLowerCase(Locale.ROOT).replace('_', '-');

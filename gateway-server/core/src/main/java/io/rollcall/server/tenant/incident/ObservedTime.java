@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A gateway that is killed cannot store the time at which it stopped. Instead, the running gateways periodically
  * move the end of the latest span to the current time, so the span ends by itself when they all stop. All namespaces
  * share the same spans, so that the number of writes does not grow with the number of namespaces.
+ *
+ * <p>An interruption of less than 30 seconds usually does not end a span, and so is not listed as a gap.
  */
 public final class ObservedTime {
     /** How often {@link #extend} should be called. */

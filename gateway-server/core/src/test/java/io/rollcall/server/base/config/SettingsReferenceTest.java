@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 class SettingsReferenceTest {
     private static final String PAGE = "docs/reference/settings.md";
     private static final String OPEN_API = "admin-ui/src/main/resources/io/rollcall/server/admin/web/json/openapi.yaml";
+    private static final String ONLY_EXTERNAL = " *Only with an external CA.*";
     private static final Pattern MENTION = Pattern.compile(
             "`(?:--)?((?:audit|cluster|etcd|jwks|keepalive|max|oidc|peer|quota|tls)-[a-z-]*[a-z])(?:`|: | )");
 
@@ -53,23 +55,36 @@ class SettingsReferenceTest {
 
     @Test
     void reference_describesEveryNamespaceKey() throws IOException {
-        StringBuilder text = new StringBuilder("\n" + header("Key", "Default", "Also set by", "Description"));
+        String text = "\n" + keyTable(key -> key.existsIn(NamespaceKind.MANAGED))
+                + "\nThese keys exist only with an external CA:\n\n"
+                + keyTable(key -> !key.existsIn(NamespaceKind.MANAGED));
+        GeneratedDocs.check(PAGE, "namespace keys", text + "\n");
+    }
+
+    private static String keyTable(Predicate<NamespaceKey<?>> isListed) {
+        StringBuilder text = new StringBuilder(header("Key", "Default", "Also set by", "Description"));
         for (NamespaceKey<?> key : NamespaceKey.all()) {
+            if (!isListed.test(key)) {
+                continue;
+            }
             String defaultValue = key.overridden().isPresent()
                     ? "The gateway's"
                     : key.ownDefault()
                             .map(value -> "`" + Settings.format(value) + "`")
-                            .orElse("Not set");
-            text.append(row("`" + key + "`", defaultValue, otherSetters(key), description(key)));
+                            .orElse("");
+            String description = key.isQuota()
+                    ? "See [quotas](#namespace-quotas)."
+                    : description(key).replace(ONLY_EXTERNAL, "");
+            text.append(row("`" + key + "`", defaultValue, otherSetters(key), description));
             for (NamespaceKey.Part part : key.parts()) {
                 text.append(row(
                         "`" + key + "." + part.name() + "`",
-                        part.isRequired() ? "Required" : "Not set",
+                        part.isRequired() ? "Required" : "",
                         otherSetters(key),
                         part.description()));
             }
         }
-        GeneratedDocs.check(PAGE, "namespace keys", text + "\n");
+        return text.toString();
     }
 
     @Test
@@ -115,7 +130,7 @@ class SettingsReferenceTest {
     private static String description(NamespaceKey<?> key) {
         return key.description()
                 + (key.existsIn(NamespaceKind.EXTERNAL) ? "" : " *Only if managed.*")
-                + (key.existsIn(NamespaceKind.MANAGED) ? "" : " *Only with an external CA.*")
+                + (key.existsIn(NamespaceKind.MANAGED) ? "" : ONLY_EXTERNAL)
                 + (key.isFixed() ? " *Set only at creation.*" : "");
     }
 
@@ -156,7 +171,7 @@ class SettingsReferenceTest {
 
     private static String defaultValue(Setting<?> setting) {
         String value = setting.defaultValue();
-        return value == null ? "Required" : value.isEmpty() ? "Not set" : "`" + value + "`";
+        return value == null ? "Required" : value.isEmpty() ? "" : "`" + value + "`";
     }
 
     private static String description(Setting<?> setting) {
