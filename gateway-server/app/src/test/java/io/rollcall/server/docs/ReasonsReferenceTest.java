@@ -72,7 +72,7 @@ class ReasonsReferenceTest {
         int start = source.lastIndexOf("/**", declaration.start()) + "/**".length();
         return source.substring(start, declaration.start())
                 .replaceAll("\\s*\n\\s*\\*?\\s*", " ")
-                .replaceFirst("<p>.*", "")
+                .replaceFirst("\\* <p>.*", "")
                 .replaceAll("\\{@code ([^}]*)}", "`$1`")
                 .strip();
     }
