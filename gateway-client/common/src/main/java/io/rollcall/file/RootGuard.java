@@ -11,6 +11,16 @@ import java.nio.file.Path;
  * if that user owns the file, or any directory or link that leads to it.
  *
  * <p>A process that does not run as root is restricted only by {@link OwnerGuard}. Thread-safe.
+ *
+ * <p>The commands check credentials (also single files, such as {@code --key-file}), volumes, {@code admin.json}, their
+ * output, and the directory of a socket. The gateway's commands check the directories for data, backups and development
+ * and, except for {@code serve}, the configuration. Groups do not count, so root can use a Kubernetes volume with an
+ * {@code fsGroup}. A directory that root owns, such as a mount point, counts as another user's if that user owns the
+ * private key, the enrollment's state or a file of {@code rollcall run} in it.
+ *
+ * <p>A client only reads another user's credentials, with {@link #open}, which may refuse them on systems other than
+ * Linux. Enrolling there fails with the reason {@code directory_unwritable}, even if the directory is already enrolled,
+ * so give the join token only to the process that owns the directory, such as a sidecar.
  */
 public final class RootGuard {
     private RootGuard() {}

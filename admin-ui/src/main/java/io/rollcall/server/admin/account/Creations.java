@@ -37,6 +37,8 @@ import java.util.stream.Stream;
  *
  * <p>A list includes what was created indirectly, through an API token that the caller has created. It has only what
  * the viewer may see. It omits personal tokens, because they end with their owner's access. Never blocks. Thread-safe.
+ *
+ * <p>A list lacks the Kubernetes rules and external CAs that an administrator has set, which only the audit log shows.
  */
 public record Creations(Accounts accounts, ApiTokens tokens, Clock clock) {
 

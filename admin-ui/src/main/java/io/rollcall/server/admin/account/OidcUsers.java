@@ -23,6 +23,9 @@ import java.util.function.Predicate;
 /**
  * Lists the OIDC users that still have some access, and signs them out. Such a user has no account, and the provider
  * does not tell the gateway when it removes one. A route must call {@link AuditedActions#requireAccountManager} first.
+ *
+ * <p>Signing out can miss a session that began at another gateway while the store was unwritable, so check the list
+ * again after such an outage.
  */
 public record OidcUsers(SignIns signIns, Creations creations, AuditedActions actions) {
     /**

@@ -37,7 +37,8 @@ public record BrowserSession(
      *
      * @param browser a random ID that the concurrent sign-in attempts of one browser share. If the user also signs in
      *     from another tab, this ID identifies the session that the new one replaces.
-     * @param signOutUrl the URL that ends the user's session at the provider, or null if the provider has none
+     * @param signOutUrl the URL that ends the user's session at the provider, or null if the provider has none. It
+     *     contains the ID token, which the store therefore holds too.
      */
     public record Oidc(
             String displayName, String browser, @Nullable String signOutUrl) {

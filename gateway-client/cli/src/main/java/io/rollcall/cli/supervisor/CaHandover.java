@@ -41,6 +41,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The gateway authenticates the author of each message, but stores only ciphertext. A node ignores requests and
  * replies from nodes outside its {@code --members}.
+ *
+ * <p>The exchange trusts the gateway, which could request the CA itself, or make a new member use another CA or no TLS.
+ * A new member believes only the ready members, but while none is ready, any node in {@code --members} can mislead it
+ * in the same way.
  */
 final class CaHandover {
     static final String REQUEST = SupervisorStatus.CA_REQUEST_KEY;

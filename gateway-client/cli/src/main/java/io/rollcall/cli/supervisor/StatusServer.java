@@ -41,6 +41,8 @@ import java.util.function.ToIntFunction;
  * <p>Anyone who reaches the port can hold connections open until there are {@link #MAX_CONNECTIONS} of them. If the
  * server then refused new connections, a load balancer's probes would fail, and it would drop a healthy member. The
  * server closes its oldest connection instead. That is unlikely to be a probe, because a probe takes only a moment.
+ *
+ * <p>A flood can still block a probe, if that many connections arrive between the probe's connection and its request.
  */
 final class StatusServer implements AutoCloseable {
     static final int MAX_CONNECTIONS = 256;

@@ -18,12 +18,12 @@ class CheckoutReferencesTest {
     /** The files that are not installed, and the pages that are about the checkout. */
     private static final Pattern FOR_DEVELOPERS = Pattern.compile(String.join(
             "|",
-            "(scripts|findings|certs-dev|\\.ci|\\.github|gateway-server/benchmarks|gateway-client/examples/demo)/.*",
+            "(scripts|certs-dev|\\.ci|\\.github|gateway-server/benchmarks|gateway-client/examples/demo)/.*",
             ".*/(src/test|tests)/.*",
             "(.*/)?pom\\.xml",
             "(README|CHANGELOG|CONTRIBUTING|SECURITY)\\.md",
             "docs/integrations/training\\.md",
-            "docs/(getting-started|architecture|guarantees|performance|threat-model)\\.md"));
+            "docs/(getting-started|architecture|guarantees|performance|releasing)\\.md"));
 
     /** The one step that an operator performs in a checkout. */
     private static final String RELEASE_BUILD = "docs/guides/production.md: scripts/package";

@@ -23,25 +23,26 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Verifies that the links in the documentation resolve. Also verifies that every documentation page and guarantee ID
- * that the code mentions actually exists.
+ * Verifies that the links in the documentation resolve. Also verifies that every documentation page, heading and
+ * guarantee ID that the code mentions actually exists.
  */
 @Tag("lint")
 class DocumentationTest {
     private static final int MAX_README_WORDS = 650;
+    private static final int MAX_MANUAL_WORDS = 55_000;
 
     private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
     private static final Pattern LINK = Pattern.compile("\\[([^]]*)]\\((?!https?:)([^)#]*)(?:#([^)]*))?\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
     private static final Pattern METHOD_LABEL = Pattern.compile("`\\w+\\.([a-z]\\w+)`");
-    private static final Pattern PAGE_PATH = Pattern.compile("docs/[a-z/-]+\\.md");
+    private static final Pattern PAGE_PATH = Pattern.compile("(docs/[a-z/-]+\\.md)(?:#([\\w-]+))?");
+    private static final Pattern WORD = Pattern.compile("\\S+");
     private static final Pattern CITED_GUARANTEE = Pattern.compile("[( ]([BLTWRDIEPSH]\\d{1,2})[),]");
     private static final Pattern DEFINED_GUARANTEE = Pattern.compile("\\*\\*([A-Z]\\d+)\\*\\*");
     private static final Pattern TESTED_GUARANTEES = Pattern.compile("void ((?:[a-z]\\d+_)+)");
     private static final Pattern TAG_OF_ANOTHER_TIER = Pattern.compile("@Tag\\(\"(?!etcd)");
     private static final Pattern CLASS_OF_ANOTHER_TIER =
             Pattern.compile("(?m)^" + TAG_OF_ANOTHER_TIER.pattern() + "|extends ChromiumIT");
-    private static final Pattern TEST_LINK = Pattern.compile("\\[`(\\w+)`]\\([^)]*/src/test/[^)]*/\\1\\.java\\)");
     private static final Pattern UNCHECKED_DIRECTORY = Pattern.compile("\\$\\{?\\w+_DIR}?\"?/");
 
     private static List<SourceFile> files;
@@ -68,27 +69,22 @@ class DocumentationTest {
         assertThat(broken).isEmpty();
     }
 
-    /** The test of the links cannot notice that a test was deleted unless its name is a link. */
     @Test
-    void everyThreat_linksToItsTests() throws IOException {
-        String page = Files.readString(Checkout.path("docs/reference/security.md"));
-        List<String> tests = page.substring(page.indexOf("\n## Threats and mitigations\n"))
-                .lines()
-                .filter(line -> line.startsWith("| ") && !line.startsWith("| Threat |"))
-                .flatMap(row -> Stream.of(row.split("\\|", -1)[3].strip().split(", ", -1)))
-                .toList();
-
-        assertThat(tests).isNotEmpty().allMatch(TEST_LINK.asMatchPredicate());
-    }
-
-    @Test
-    void pagesThatTheCodeMentions_exist() {
-        assertThat(files.stream()
-                        .flatMap(file -> PAGE_PATH.matcher(file.text()).results())
-                        .map(MatchResult::group)
-                        .distinct())
-                .isNotEmpty()
-                .allSatisfy(page -> assertThat(Checkout.path(page)).exists());
+    void pagesThatTheCodeMentions_exist() throws IOException {
+        List<String> broken = new ArrayList<>();
+        int count = 0;
+        for (SourceFile file : files) {
+            for (MatchResult mention : PAGE_PATH.matcher(file.text()).results().toList()) {
+                count++;
+                Path page = Checkout.path(mention.group(1));
+                String anchor = mention.group(2);
+                if (!Files.exists(page) || (anchor != null && !hasHeading(page, anchor))) {
+                    broken.add(file.name() + ": " + mention.group());
+                }
+            }
+        }
+        assertThat(count).isPositive();
+        assertThat(broken).isEmpty();
     }
 
     @Test
@@ -179,6 +175,17 @@ class DocumentationTest {
                 .isLessThanOrEqualTo(MAX_README_WORDS);
     }
 
+    /** Counts as {@code wc -w} does, so code blocks and the pipes of tables are included. */
+    @Test
+    void manual_staysShort() {
+        long words = filesEndingWith(".md")
+                .filter(page -> page.name().startsWith("docs/"))
+                .flatMap(page -> WORD.matcher(page.text()).results())
+                .count();
+
+        assertThat(words).as("words in docs/").isPositive().isLessThanOrEqualTo(MAX_MANUAL_WORDS);
+    }
+
     private static Stream<SourceFile> filesEndingWith(String suffix) {
         return files.stream().filter(file -> file.name().endsWith(suffix));
     }
@@ -190,13 +197,17 @@ class DocumentationTest {
         }
         String anchor = link.group(3);
         if (anchor != null) {
-            return HEADING.matcher(withoutCode(Files.readString(target)))
-                    .results()
-                    .anyMatch(heading -> anchorOf(heading.group(1)).equals(anchor));
+            return hasHeading(target, anchor);
         }
         var method = METHOD_LABEL.matcher(link.group(1));
         return !(target.toString().endsWith(".java") && method.matches())
                 || Files.readString(target).contains(" " + method.group(1) + "(");
+    }
+
+    private static boolean hasHeading(Path page, String anchor) throws IOException {
+        return HEADING.matcher(withoutCode(Files.readString(page)))
+                .results()
+                .anyMatch(heading -> anchorOf(heading.group(1)).equals(anchor));
     }
 
     /** Returns the anchor that GitHub generates for a heading. */

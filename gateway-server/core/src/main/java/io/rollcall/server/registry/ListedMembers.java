@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A shorter list removes no ID, because it may come from a member whose configuration is outdated.
+ *
+ * <p>There is no list if the cluster does not run under {@code rollcall run}, or if its first member was adopted
+ * without {@code --members}. After a reset or the loss of the registry, there is none until a member registers.
  */
 final class ListedMembers {
     /**

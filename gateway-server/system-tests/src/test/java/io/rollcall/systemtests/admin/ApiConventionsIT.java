@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks the OpenAPI document against the conventions in {@code docs/reference/admin-api.md}. {@link OpenApiIT} checks
+ * Checks the OpenAPI document against the conventions that its own description states. {@link OpenApiIT} checks
  * that the gateway follows the document.
  */
 class ApiConventionsIT {

@@ -10,6 +10,18 @@ info:
 
     Names are in snake_case, durations are strings such as `30s`, and instants follow RFC 3339. A list is an object with
     an array that is named after its items, except for the targets of Prometheus. Every error has the schema `Error`.
+    A namespace's settings keep the keys and values of the configuration file. Responses give instants in UTC, and
+    durations in the largest unit that gives a whole number, so `24h` is returned as `1d`. The secret of a new token
+    appears only in the response that creates it.
+
+    Each response to a valid API token has the gateway's version in the header `Rollcall-Version`. The header
+    `Rollcall-Token-Expires` appears during the last tenth of the token's lifetime, but at most for its last 30 days.
+
+    A gateway that has lost etcd answers reads from its last state, whose age in seconds is in the header `Age`. Once it
+    learns that another gateway has newer state, it answers with status 503. If a change fails with status 503 or the
+    error `outcome_unknown`, or if the connection is lost, check the current state before you repeat the request.
+
+    You can generate a client from this document. The Java client of OpenAPI Generator is tested.
 servers:
   - url: /api/v1
 security:
@@ -29,6 +41,8 @@ paths:
       operationId: listNamespaces
       tags: [namespaces]
       summary: List the namespaces
+      description: >-
+        A namespace whose stored data is damaged is listed under `unserved`, and reading it fails with status 503.
       parameters:
         - {name: text, in: query, schema: {type: string}, description: "Text that the name must contain."}
         - {name: machine, in: query, schema: {type: string}, description: "Text that the name or an address of one of the namespace's machines must contain."}
@@ -86,6 +100,8 @@ paths:
         Deletes a namespace that the configuration file does not define. Closes
         its connections, and removes its keys, nodes, certificate blocks, mute and the roles in it. The audit
         records are kept. Requires an administrator of all namespaces or, for a managed namespace, of its team.
+        A team's namespace that expects members with disks is refused with `members_expected`, unless the deletion is
+        forced. That check can miss a first member that joins during the deletion.
       requestBody: {$ref: "#/components/requestBodies/NamespaceDeletion"}
       responses:
         "200":
@@ -178,6 +194,9 @@ paths:
       operationId: getStatus
       tags: [namespaces]
       summary: Get the health and the state of a namespace's cluster
+      description: >-
+        The health is `unknown` while the gateway's state is outdated or its store is unwritable. A script should
+        therefore test whether it is `healthy`, instead of looking for `down` and `degraded`.
       responses:
         "200": {$ref: "#/components/responses/Status"}
         default: {$ref: "#/components/responses/Error"}
@@ -209,6 +228,10 @@ paths:
       operationId: listRuns
       tags: [namespaces]
       summary: List the latest runs of a namespace, newest first
+      description: >-
+        The last 50 runs are stored, and every gateway of a gateway cluster lists them. A gateway that crashes may lose
+        the last ten seconds. If a node is killed and its peers then report errors, the run names the killed node once
+        its lease has expired.
       responses:
         "200": {$ref: "#/components/responses/RunList"}
         default: {$ref: "#/components/responses/Error"}
@@ -346,7 +369,9 @@ paths:
       operationId: listTargets
       tags: [nodes]
       summary: List the ready nodes for Prometheus HTTP service discovery
-      description: Requires the viewer role in the namespace. Returns 503 if the list may be incomplete.
+      description: >-
+        Requires the viewer role in the namespace. Returns 503 if the list may be incomplete, and Prometheus then keeps
+        its previous targets. The response's body has the reason. A crashed node stays listed until its lease expires.
       parameters:
         - name: port
           in: query
@@ -458,6 +483,9 @@ paths:
       operationId: getTeam
       tags: [teams]
       summary: Get a team with its usage, roles and deletions
+      description: >-
+        For each namespace name, the deletions include only the last ten users who deleted it, each with the latest
+        deletion. For a personal or team token, they name the token's creator, who may not be the person who used it.
       parameters:
         - {name: deleted, in: query, schema: {type: string}, description: Lists only the deletions of this namespace.}
       responses:
@@ -478,8 +506,10 @@ paths:
       tags: [teams]
       summary: Delete a team
       description: >-
-        Refused with `team_not_empty` if the team has a namespace, and with `team_in_use` if `oidc-roles` names it.
-        Requires an administrator of all namespaces.
+        Refused with `team_not_empty` if the team has a namespace, and with `team_in_use` if `oidc-roles` names it, or
+        if an account or token has a role in a namespace with the team's prefix. A gateway checks only its own
+        `oidc-roles`, so an entry at another gateway would apply to a later team of the same name. Requires an
+        administrator of all namespaces.
       responses:
         "204": {$ref: "#/components/responses/Done"}
         default: {$ref: "#/components/responses/Error"}
@@ -523,6 +553,9 @@ paths:
       operationId: listAuditEvents
       tags: [security]
       summary: List audit events, newest first
+      description: >-
+        The records are not checked for tampering. With etcd as the store, they can include a change that was never
+        committed. For a failed TLS handshake, the caller is the identity that the client claimed, which is unverified.
       parameters:
         - {name: namespace, in: query, schema: {type: string}}
         - name: kind
@@ -658,7 +691,10 @@ paths:
       operationId: createApiToken
       tags: [accounts]
       summary: Create an API token
-      description: Requires an administrator of all namespaces. A personal token is refused. A token whose only role is in one team belongs to that team.
+      description: >-
+        Requires an administrator of all namespaces. A personal token is refused. A token whose only role is in one team
+        belongs to that team. A revoked token cannot be renewed, which the gateway remembers for a year after the token
+        would have expired, unless its owner needs the room for a new token.
       requestBody: {$ref: "#/components/requestBodies/NewApiToken"}
       responses:
         "204": {description: The token in `renews` is not due for renewal.}
@@ -673,8 +709,8 @@ paths:
       summary: Revoke an API token
       description: >-
         Also revokes the usable join tokens, operators and readers that this token has created, and lists what else it
-        has created. The request can be repeated, and must be after the error `partially_applied`. Requires an
-        administrator of all namespaces.
+        has created. The request can be repeated, and must be after the error `partially_applied`. An action
+        that the token has already begun still completes. Requires an administrator of all namespaces.
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/TokenRevocation"}}}
       responses:
@@ -1202,7 +1238,7 @@ components:
           description: Identifies the state of the nodes before the change.
     ClaimView:
       type: object
-      description: A node's last report of the leader. *
+      description: A node's last report of the leader.
       required:
       - leader_id
       - term
@@ -1385,7 +1421,7 @@ components:
           type: boolean
     Error:
       type: object
-      description: The body of every error response. *
+      description: The body of every error response.
       required:
       - error
       - message
@@ -1858,7 +1894,7 @@ components:
           type: integer
     LeaderConflict:
       type: object
-      description: "Two nodes were reported as the leader of one term. In term 0, both keep reporting themselves. *"
+      description: "Two nodes were reported as the leader of one term. In term 0, both keep reporting themselves."
       required:
       - term
       - leader_id
@@ -2057,7 +2093,7 @@ components:
           description: The reason for the audit log.
     NamespaceChangeResult:
       type: object
-      description: The result of a dry run has only the required fields. *
+      description: The result of a dry run has only the required fields.
       required:
       - name
       - result
@@ -2516,7 +2552,7 @@ components:
           description: "Gives the team the existing namespaces with its prefix, with their keys and history."
     Node:
       type: object
-      description: "The optional fields are present while the node is registered. Every node has node_id, and a missing member also has address. *"
+      description: "The optional fields are present while the node is registered. Every node has node_id, and a missing member also has address."
       required:
       - identity
       - name
@@ -2882,7 +2918,7 @@ components:
             $ref: "#/components/schemas/Node"
     NodeSelection:
       type: object
-      description: "Nothing is changed unless all nodes are listed and the caller may change them. The nodes are then changed in order, until one fails or 20 seconds have passed. The error then names the nodes that were changed. *"
+      description: "Nothing is changed unless all nodes are listed and the caller may change them. The nodes are then changed in order, until one fails or 20 seconds have passed. The error then names the nodes that were changed."
       additionalProperties: false
       required:
       - nodes
@@ -3027,7 +3063,7 @@ components:
           type: string
     RemainingCredential:
       type: object
-      description: A credential that keeps working although the caller that created it has lost its access. *
+      description: A credential that keeps working although the caller that created it has lost its access.
       required:
       - name
       - access
@@ -3137,7 +3173,7 @@ components:
           description: Null for a role in the whole team.
     Run:
       type: object
-      description: The life of one epoch's cluster. *
+      description: The life of one epoch's cluster.
       required:
       - epoch
       - name
@@ -3332,7 +3368,7 @@ components:
           $ref: "#/components/schemas/Duration"
     TargetGroup:
       type: object
-      description: "An entry of Prometheus's HTTP service discovery, which rejects a list that has any other field. *"
+      description: "An entry of Prometheus's HTTP service discovery, which rejects a list that has any other field."
       required:
       - targets
       - labels

@@ -92,7 +92,7 @@ class OpenApiReferenceTest {
         Stream.of(holder.getClasses()).forEach(record -> records.put(record.getSimpleName(), record));
         JAVADOC.matcher(Files.readString(source)).results().forEach(javadoc -> {
             String text =
-                    javadoc.group(1).replaceAll("\\s*\\n\\s*\\*?\\s*", " ").replaceAll("\\{@code (.*?)}", "`$1`");
+                    javadoc.group(1).replaceAll("\\s*(\\n\\s*\\*?)+\\s*", " ").replaceAll("\\{@code (.*?)}", "`$1`");
             List<String> parts = Splitter.on("@param ").trimResults().splitToList(text);
             descriptions.put(javadoc.group(2), parts.get(0));
             parts.stream()

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Lets the pods of one StatefulSet enroll with their service account's token. A pod's node id is the first id of the
  * range plus the pod's ordinal.
  *
+ * <p>Only an administrator of all namespaces may set a rule, because it can make the gateway fetch any URL.
+ *
  * @param namespace the Kubernetes namespace of the pods
  * @param issuer the {@code iss} claim of the tokens, or empty for the Kubernetes cluster in which the gateway runs
  * @param jwks the HTTPS URL of the issuer's key set; empty if and only if {@code issuer} is empty

@@ -38,7 +38,10 @@ record Chain(String name, ChainHead head, long deletedSeq, long bytes) {
      */
     static final String TEAM_PREFIX = "_team-";
 
-    /** The name of the hash chain for records that belong to no namespace, and to none of the special chains above. */
+    /**
+     * The name of the hash chain for records that belong to no namespace, and to none of the special chains above.
+     * Users cause some of them, such as sign-ins, and only their rate limits keep them from displacing older ones.
+     */
     static final String GATEWAY = "_gateway";
 
     static Chain empty(String name) {

@@ -19,6 +19,8 @@ import org.slf4j.LoggerFactory;
  * statements, must be rebuilt when the caller receives another connection.
  *
  * <p>Thread-safe. Transactions run one at a time.
+ *
+ * <p>A damaged or deleted write-ahead log looks like one that ends earlier, so the loss of its changes goes unnoticed.
  */
 public final class Database implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Database.class);

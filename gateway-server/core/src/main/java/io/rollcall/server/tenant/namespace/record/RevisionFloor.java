@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * The revision at which new namespaces begin. It is above the last revision of every name that the gateways have
  * forgotten, so the revisions under a name never decrease. The floor only rises, and is never cached.
  *
+ * <p>A new namespace's first revision therefore reveals the highest revision of any forgotten name, but not whose it
+ * was. Likewise, a name that is reused earlier reveals how many changes its previous tenant has made.
+ *
  * @param json the record as it was read from the store, or null if no name has been forgotten yet
  */
 public record RevisionFloor(long revision, @Nullable String json) {
