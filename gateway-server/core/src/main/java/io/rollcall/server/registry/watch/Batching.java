@@ -22,6 +22,9 @@ import java.util.List;
  *   1.2 s   the leader changes, which is flushed at once, together with any changes that wait
  * </pre>
  *
+ * <p>Batching never causes a resync. It delays neither reads, nor the start of a watch, nor the notice that the
+ * gateway's state may be outdated (R2).
+ *
  * <p>Not thread-safe.
  */
 final class Batching {
