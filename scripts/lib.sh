@@ -198,9 +198,6 @@ need_jdk() {
 
 need_maven() {
   need_jdk
-  # Set jansi.noreset so that Maven does not print an ANSI reset code on exit. By default, Maven prints the code even
-  # when the output goes to a file.
-  export MAVEN_OPTS="${MAVEN_OPTS:-} -Djansi.noreset=true"
   command -v mvn >/dev/null || die "Rollcall needs Maven 3.10 or later. Install Maven, and run this script again."
 }
 
@@ -314,7 +311,8 @@ use_class_archive() {
 #
 # The archive is built from a list of classes, which COMMAND must produce. COMMAND is called with a temporary directory
 # DIR, followed by the ARGUMENTs. COMMAND must run the module's program once and write the loaded classes to DIR/list.
-# The simpler -XX:ArchiveClassesAtExit is not used, because it omits classes compiled for Java 5, such as picocli's.
+# The simpler -XX:ArchiveClassesAtExit is not used, because in JDK 17 it omits classes compiled for Java 5, such as
+# those of picocli 4.7.
 #
 # A failure to create the archive is ignored. The program then starts without an archive, which is only slower.
 archive_classes() {

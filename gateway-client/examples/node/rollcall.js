@@ -9,7 +9,7 @@ import {fileURLToPath} from 'node:url';
 import grpc from '@grpc/grpc-js';
 import {loadSync} from '@grpc/proto-loader';
 
-// proto-loader converts field names to camel case: write {nodeId: 7}, because {node_id: 7} is silently ignored.
+// proto-loader 0.8 converts field names to camel case: write {nodeId: 7}, because {node_id: 7} is silently ignored.
 // 64-bit integers are loaded as decimal strings, because a JavaScript number cannot represent every 64-bit value.
 const definition = loadSync(fileURLToPath(new URL('gateway.proto', import.meta.url)), {
   longs: String, enums: String, defaults: true, oneofs: true,

@@ -30,7 +30,7 @@ describe_java() {
   if [ -r "$release" ]; then cat "$release"; else "$java" -version 2>&1 | sed '/Picked up /d'; fi
 }
 
-# Sets $java, its description $runtime, and its $version, such as 17.0.15 or 1.8.0_402. Selects a locale in which that
+# Sets $java, its description $runtime, and its $version, such as 25.0.3 or 1.8.0_402. Selects a locale in which that
 # JVM can open any file. Exits if Java is missing or too old.
 prepare_java() {
   find_java
@@ -93,8 +93,7 @@ END
 }
 
 # Prints a command prefix, one word per line, with which the supervisor starts its children with default signal
-# handling. Java cannot reset a child's signals itself, and Java 17 leaves SIGQUIT blocked. Prints nothing if env lacks
-# the option, as on BSD and BusyBox.
+# handling. Java cannot reset a child's signals itself. Prints nothing if env lacks the option, as on BSD and BusyBox.
 signal_wrapper() {
   env --default-signal nice -n 0 true || return 0
   printf '%s\n' env --default-signal

@@ -174,7 +174,7 @@ class _Terminated(BaseException):
 def _handle_signals() -> None:
     """Makes the signals that torchrun handles raise an exception, unless they are handled or ignored already.
 
-    torchrun installs its own handlers, which replace these, only when it first starts workers. A signal's default
+    torchrun 2.13 installs its own handlers, which replace these, only when it first starts workers. A signal's default
     action before then would skip the exit handlers, which deregister the agent and delete its temporary credentials.
     """
 

@@ -4,6 +4,8 @@ configuration file, so the mistake would otherwise appear only when its pod is r
 
 A rollback renders no templates, but runs the hook of the revision to which it returns. That hook therefore reads the
 current store from the release's ConfigMap. Only an upgrade into maintenance may select another store.
+
+If this hook fails during a rollback, Helm 4.2 leaves the revision "pending-rollback", which blocks later upgrades.
 */ -}}
 {{- $name := printf "%s-check" (include "rollcall.name" .) -}}
 {{- /* This pod needs its own name label. With the gateways' label, the Services would send requests to it. */ -}}

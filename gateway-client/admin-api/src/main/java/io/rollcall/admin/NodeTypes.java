@@ -174,6 +174,7 @@ public final class NodeTypes {
      */
     public record LastRefusal(String reason, Instant time, String address, boolean verified) {}
 
+    // Prometheus 2.42 keeps its previous targets if it finds an unknown field, so further data must go into the labels.
     /**
      * An entry of Prometheus's HTTP service discovery, which rejects a list that has any other field.
      *

@@ -32,8 +32,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
  *
  * <p>The two picocli handler interfaces are implemented by a class, because lambdas would slow down startup. The
  * launcher scripts rely on a class data sharing (CDS) archive to start quickly, and picocli's interfaces are compiled
- * for Java 5. If a lambda implemented such an interface, the JVM would exclude the interface and all its
- * implementations from the archive.
+ * for Java 5. If a lambda implemented such an interface, JDK 17 would exclude the interface and all its implementations
+ * from the archive.
  */
 final class ErrorHandler implements IParameterExceptionHandler, IExecutionExceptionHandler {
     private static final List<String> NODE_OPTIONS = List.of("--credentials", "--target", "--server-name");

@@ -39,7 +39,7 @@ final class Channels {
 
     /**
      * Opens a channel that presents the client certificate but sends no bearer token. Use such a channel for etcd,
-     * because etcd rejects tokens that it did not issue.
+     * because etcd 3.4.23 rejects tokens that it did not issue, even if its authentication is disabled.
      */
     static ManagedChannel openWithoutToken(Path certs, String namespace, int node, int port) throws IOException {
         return builder(certs, namespace, node, port).build();

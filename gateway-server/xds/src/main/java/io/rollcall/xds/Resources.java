@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * Each service has four xDS resources, all named after the service: a listener, a route configuration, a cluster and
  * the cluster's endpoints. The listener, routes and (possibly empty) endpoints exist for every name, so a client never
  * waits for a resource that will not arrive. The cluster exists only while the service has at least one endpoint. When
- * the last endpoint disappears, a connected client that receives only an empty endpoint list keeps calling that node.
- * Deleting the cluster is the only way to stop those calls.
+ * the last endpoint disappears, a connected grpc-java 1.83 client that receives only an empty endpoint list keeps
+ * calling that node. Deleting the cluster is the only way to stop those calls.
  *
  * <p>Resources are built on demand. This class is thread-safe.
  */

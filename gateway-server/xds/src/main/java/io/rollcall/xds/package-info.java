@@ -9,6 +9,10 @@
  * {@code Resources} snapshot from {@code SharedResources}, which refreshes the snapshot at most once per second.
  * {@code Resources} encodes each revision only once for all streams, using {@code Endpoints} and
  * {@code ResourceMessages}.
+ *
+ * <p>This package does not use the cache of the library java-control-plane. In version 1.0.49, a request for one
+ * unknown resource suppressed the responses for all resources of that type. The cache also sent no deletions, and
+ * resent rejected resources indefinitely.
  */
 @NullMarked
 package io.rollcall.xds;

@@ -13,6 +13,9 @@ import org.bouncycastle.crypto.params.Argon2Parameters;
 /**
  * An Argon2id hash (RFC 9106) with its parameters. Accounts store it in the PHC string format, such as
  * {@code $argon2id$v=19$m=19456,t=2,p=1$SALT$HASH}. Immutable.
+ *
+ * <p>Bouncy Castle computes the hash, and allocates its memory only for that time. The library password4j 1.8.4 would
+ * keep the whole memory cost of each set of parameters (19 MiB) on the heap permanently.
  */
 final class Argon2Hash {
     private static final int MEMORY_KIB = 19 * 1024;

@@ -14,6 +14,11 @@ import java.io.IOException;
  * A change that a user can request on a page or through the API. The page and the API route both pass this record to
  * {@link AuditedActions#perform}, so they require the same role and write the same audit record.
  *
+ * <p>To add an action, work in its subject's package, such as {@code jointoken}. Add a method to the subject's facade,
+ * and check the user's role in that method. Define an operation, and perform it from both a page and an API route. Add
+ * the request and the response as records in {@code gateway-client/admin-api}, and the route to {@code openapi.yaml}.
+ * List both routes in the test resource {@code role-matrix.txt}, with the permission that each requires.
+ *
  * @param action the content of the audit record
  * @param scope the namespace in which the user needs the role, or {@link NamespaceName#GATEWAY} for all namespaces
  * @param delegation whether a user who lacks the role in {@code scope} may still perform the operation, as an

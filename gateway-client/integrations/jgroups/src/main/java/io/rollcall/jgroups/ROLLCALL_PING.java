@@ -41,6 +41,10 @@ import org.jspecify.annotations.Nullable;
  * <io.rollcall.jgroups.ROLLCALL_PING credentials="/etc/rollcall" targets="gateway.example.org:8090"/>
  * }</pre>
  *
+ * <p>Put the values in double quotes. JGroups 5.5.7 has its own XML parser, which silently gives an attribute in single
+ * quotes the value of the next one in double quotes. It does not decode entities either, so pass a value with special
+ * characters as a system property.
+ *
  * <p>{@code JChannel.connect} blocks until the node has created or joined the cluster, or until its thread is
  * interrupted. The channel is disconnected when the node's epoch ends, or when the node is replaced or removed.
  * With {@code exit_jvm="true"}, the JVM then exits with code 1.

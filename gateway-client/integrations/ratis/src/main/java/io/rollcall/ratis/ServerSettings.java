@@ -81,6 +81,7 @@ record ServerSettings(RaftProperties properties, Parameters parameters, StateMac
                 throw new IllegalArgumentException("peer-tls cannot be combined with the parameter " + key);
             }
         }
+        // Ratis 3.3.0 does not fall back to the JDK's TLS, so its native library needs a usable java.io.tmpdir.
         GrpcTlsConfig mutual = new GrpcTlsConfig(tls.keyManager(), tls.trustManager(), true);
         return new ServerSettings(properties, parametersWith(GrpcConfigKeys.TLS.CONF_PARAMETER, mutual), stateMachines);
     }

@@ -36,6 +36,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Commands that arrive during a commit wait for the next batch, so batches grow with the store's latency and one
  * slow disk flush serves many commands. If a commit fails, its changes are discarded before any reader has seen them.
+ * Deciding the next batch during a commit would save only microseconds, and those decisions would have to be undone if
+ * the commit failed.
  *
  * <p>A commit is "in doubt" if the writer does not know whether the commit took effect. Until the outcome is known, the
  * writer refuses all other commands. The callers of the in-doubt commit get a retryable error. The audit log records a

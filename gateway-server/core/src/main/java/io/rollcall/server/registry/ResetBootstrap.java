@@ -6,7 +6,8 @@ import java.util.Map;
 
 /**
  * Allows the cluster to be bootstrapped again, at an operator's request (B4). Starts the next epoch, in which Raft
- * terms start over.
+ * terms start over. The new cluster's first election has term 1, so its leader would be refused as outdated if the old
+ * term were kept (L1).
  *
  * @param force whether to reset even if nodes are still running
  * @param expectedEpoch the epoch that must be current for the reset to proceed, or 0 to skip this check

@@ -12,7 +12,8 @@ import java.util.List;
  * @param at the wall-clock time of the restore
  * @param isWaiting whether the members have not had time to return yet
  * @param refused at most {@value #MAX_REFUSED} nodes that have returned, but whose credentials the restored gateway does
- *     not accept. The gateway cannot learn whether they are members, so it assumes that they are.
+ *     not accept. The gateway cannot learn whether they are members, so it assumes that they are. Accepting
+ *     their certificates instead would also readmit nodes that were revoked since the backup.
  */
 public record Restored(Instant at, boolean isWaiting, List<RefusedNode> refused) {
     /** One refused node is enough to prevent a grant. If these are readmitted, the others take their places. */

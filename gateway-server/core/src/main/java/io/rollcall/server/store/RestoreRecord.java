@@ -12,6 +12,9 @@ import java.util.Optional;
  * accepted with {@code rollcall-gateway adopt-restore}. The names of the components are stored as JSON field names, so
  * they must not change.
  *
+ * <p>A restored registry assigns revisions that the original has already used for other changes. It therefore gets a
+ * new id, so that a watcher that resumes with the old id receives a snapshot instead of a wrong view.
+ *
  * @param registry the new registry id
  * @param user the operating system user who ran the restore
  * @param backupTime the time at which the backup was made, or {@link Instant#EPOCH} for a snapshot

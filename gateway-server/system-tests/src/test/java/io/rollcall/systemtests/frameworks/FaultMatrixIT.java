@@ -31,6 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that a fault of 40 seconds does no lasting harm to any client or adapter with the default timeouts. All
  * subjects run at the same time, each in its own namespace. Their processes are started once and go through all faults,
  * so investigate a subject's first failure first.
+ *
+ * <p>For a new client or adapter, add a {@link FaultSubject} here, a program to {@link Programs}, and a row to
+ * {@code EndingsIT.PROGRAMS}, which tests what happens when the program ends.
  */
 @Tag("long")
 @Tag("alone")

@@ -86,6 +86,7 @@ public final class GatewayBuilder {
     /**
      * Stores the registry in the {@link SharedEtcd} server. Gateways that are built with the same {@link #certs} share
      * one registry, and so form a gateway cluster. The first of them applies the namespaces; see {@link ClusterConfig}.
+     * If a test then changes a namespace's files, it must call the gateway's {@code apply} method.
      */
     public GatewayBuilder onEtcd() {
         isOnEtcd = true;

@@ -27,6 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
  * Looks for resource leaks in a gateway process. For 30 minutes, 2,000 nodes join and leave, and the gateway reloads
  * its files every minute. The property {@code rollcall.minutes} changes the duration. The test needs Linux, and an open
  * file limit of at least 4,096.
+ *
+ * <p>Use an idle machine. On a busy one, the nodes join at a varying rate, the gateway's memory use varies with that
+ * rate, and the test can report a leak that does not exist.
  */
 @Tag("release")
 class SoakIT {

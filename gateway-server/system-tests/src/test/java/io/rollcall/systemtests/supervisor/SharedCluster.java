@@ -16,6 +16,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  *
  * <p>A JVM has only one test network, so a request for another cluster closes the current one. For the same reason, all
  * tests of the class must obtain their networked clusters here, and those of one server should run consecutively.
+ *
+ * <p>Forming a cluster is slow, so use this class wherever you can. When a test ends, the cluster must be ready and
+ * have its original settings, or the test must call {@link #discard}.
  */
 final class SharedCluster implements AfterEachCallback, AfterAllCallback {
     private ServerCluster cluster;

@@ -11,6 +11,11 @@ import java.util.random.RandomGenerator;
  * <p>A gateway has to wake up for a lone heartbeat, and needs much less CPU time for each of many heartbeats that
  * arrive together. Nodes therefore send their heartbeats at multiples of 250 ms on the wall clock, which the machines
  * of a fleet usually agree on.
+ *
+ * <p>A grid of 500 ms saves no more CPU time, and doubles the bursts behind which other tenants wait. The gateway
+ * cannot collect heartbeats itself, because it would have to delay reading all other requests too. The grid has a cost
+ * in this client: each heartbeat holds a thread until its reply arrives, so a JVM with 1,000 sessions uses about 50
+ * more threads than with evenly spread heartbeats.
  */
 final class HeartbeatGrid {
     private static final long STEP_NANOS = Duration.ofMillis(250).toNanos();

@@ -165,7 +165,7 @@ public final class Main {
     /** Applies process-wide settings. Must be called before any Netty or TLS class is loaded. */
     static void configureJvm() {
         // Use the root locale, because some libraries convert case with the default locale. In a Turkish locale, for
-        // example, Conscrypt fails to recognize "linux".
+        // example, Conscrypt 2.5.2 fails to recognize "linux".
         Locale.setDefault(Locale.ROOT);
         TlsDefaults.apply();
         NettyDiagnostics.disable();

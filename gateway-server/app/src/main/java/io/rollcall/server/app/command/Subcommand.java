@@ -32,6 +32,8 @@ import picocli.CommandLine.Spec;
  * <li>Any other exception is formatted by {@code failureMessage}, and leads to the exit code that {@code failureCode}
  *     returns.
  * </ul>
+ *
+ * <p>To add a subcommand, extend this class, and list it in {@link Main}. Its {@code --help} text becomes its man page.
  */
 abstract class Subcommand extends CommandHelp implements Callable<Integer> {
     @Spec

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Calls are intercepted on the event loops. Replies may be sent from any thread.
  *
+ * <p>Refusing heartbeats would not reduce the load: the nodes would expire and register again, which costs far more.
+ *
  * @param random the source of jitter for retry delays; must be thread-safe
  * @param maxHeaderBytes the maximum size of a call's headers
  */

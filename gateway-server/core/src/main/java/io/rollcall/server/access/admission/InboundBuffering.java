@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A partly received message counts once it is larger than {@value #SMALL_BYTES} bytes. If the quota is exceeded,
  *       the call is refused.
  *   <li>On a client stream, a complete message is delivered to the service and no longer counts.
- *   <li>On a call with a single request, gRPC holds the complete request until the client half-closes. Until then, the
- *       request counts with its estimated size in memory.
+ *   <li>On a call with a single request, grpc-java 1.85 holds the complete request until the client half-closes. Until
+ *       then, the request counts with its estimated size in memory.
  *   <li>When the call closes, all of its bytes are released.
  * </ul>
  *

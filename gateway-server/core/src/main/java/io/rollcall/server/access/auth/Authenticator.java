@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * Open connections are registered with {@link Connections}, which periodically closes any connection whose credentials
  * have been revoked. All methods are thread-safe and non-blocking, and may be called on event loops.
  *
+ * <p>The namespace in the verified client certificate selects the token's issuer and signing keys. If the token's
+ * {@code iss} claim selected them, an unverified token could choose its own verifier.
+ *
  * @param connections the open connections, used to check that each call's connection is still valid
  * @param listener notified when a connection is accepted or refused, and when a token is accepted
  */

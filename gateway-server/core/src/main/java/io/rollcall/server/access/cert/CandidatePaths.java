@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * The search is bounded because its input is untrusted. Regardless of the bundle and the chain, validating all
- * candidates costs at most {@value #MAX_SIGNATURES} signature verifications (I4).
+ * candidates costs at most {@value #MAX_SIGNATURES} signature verifications (I4). The JDK's {@code CertPathBuilder}
+ * verifies signatures while it searches, which would let an unauthenticated client control the cost.
  */
 final class CandidatePaths {
     /**

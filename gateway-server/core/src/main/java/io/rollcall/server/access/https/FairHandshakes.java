@@ -64,9 +64,9 @@ final class FairHandshakes extends ALPNServerConnectionFactory {
                     }
                 };
         new JDK9ServerALPNProcessor().configure(engine, connection);
-        // If the client offers no protocol that this port supports, Jetty closes a TLS 1.3 connection without an alert,
-        // which looks like an outage to the client. Complete the handshake without a protocol instead, so that a gRPC
-        // client can recognize that it has connected to the wrong port.
+        // If the client offers no protocol that this port supports, Jetty 12.1 closes a TLS 1.3 connection without an
+        // alert, which looks like an outage to the client. Complete the handshake without a protocol instead, so that a
+        // gRPC client can recognize that it has connected to the wrong port.
         var selector = engine.getHandshakeApplicationProtocolSelector();
         engine.setHandshakeApplicationProtocolSelector(
                 (tls, offered) -> Objects.requireNonNullElse(selector.apply(tls, offered), ""));

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Parses a JWKS (RFC 7517 §5) one key at a time. Unusable keys are ignored, and parsing fails only if the document is
  * not a JWKS. Issuers often publish keys of unsupported types or for other purposes. If one such key made the gateway
  * reject the whole document, the gateway would keep using the keys that it had loaded earlier, including any key that
- * the issuer has since revoked.
+ * the issuer has since revoked. That is why this class does not use {@code JWKSet.parse}, which in Nimbus 10.10 fails
+ * if one key is malformed.
  *
  * <p>This class is immutable and thread-safe.
  *

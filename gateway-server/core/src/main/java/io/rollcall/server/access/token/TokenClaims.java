@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Provides typed access to the claims of a token (RFC 7519 §4). This class replaces the claims parser of the Nimbus JWT
- * library, which truncates fractional seconds and turns a very large {@code exp} into a date in the past through
- * overflow.
+ * library, which in version 10.10 truncates fractional seconds and turns a very large {@code exp} into a date in the
+ * past through overflow.
  *
  * <p>Every accessor throws a {@link RefusedException} with reason TOKEN_MALFORMED if the claim has the wrong type.
  */

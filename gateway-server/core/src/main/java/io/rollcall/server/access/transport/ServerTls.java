@@ -38,8 +38,9 @@ public final class ServerTls {
             "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
 
     /**
-     * The type of the in-memory key store that passes the private key to the TLS library. JKS is used instead of the
-     * default, PKCS12, which would run 10,000 rounds of key derivation to protect a key store that is never saved.
+     * The type of the in-memory key store that passes the private key to the TLS library. JKS is used instead of Netty
+     * 4.2's default, PKCS12, which would run 10,000 rounds of key derivation to protect a key store that is never
+     * saved.
      */
     public static final String KEY_STORE_TYPE = "JKS";
 

@@ -52,7 +52,7 @@ public record HealthProbes(BooleanSupplier isLive, BooleanSupplier isReady, Bool
         return isReady.getAsBoolean() || (ALLOW_STALE.equals(ctx.queryString()) && servesStaleReads.getAsBoolean());
     }
 
-    /** Registers the handler for both GET and HEAD, because Javalin's default HEAD handler always returns 200. */
+    /** Registers the handler for both GET and HEAD, because Javalin 7.2's default HEAD handler always returns 200. */
     private static void register(RoutesConfig routes, String path, Handler handler) {
         routes.get(path, handler);
         routes.head(path, handler);

@@ -74,6 +74,10 @@ public record Readiness(
     /**
      * Updates the gRPC health status of the server and of {@code GatewayService}. Call this method several times per
      * second.
+     *
+     * <p>A gateway that cannot store changes is not ready, so that load balancers send new connections elsewhere. Its
+     * gRPC health status stays SERVING, because nodes would otherwise close connections on which heartbeats and reads
+     * still work.
      */
     public void updateGrpcHealth() {
         boolean servesReads = !isBehind();

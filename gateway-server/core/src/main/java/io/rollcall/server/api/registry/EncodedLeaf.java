@@ -16,10 +16,11 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cached protobuf encoding of one {@link NodeMap.Leaf} (a small group of nodes), with one entry per node. A node is
- * encoded again only when it changes. A node's {@code last_seen} time is handled separately, because every heartbeat
- * changes that time. The time occupies the last eight bytes of the entry, and is refreshed by copying the encoding and
- * overwriting those bytes. An entry thus has three parts:
+ * The cached protobuf encoding of one {@link NodeMap.Leaf} (a small group of nodes), with one entry per node. Building
+ * a long node list with protobuf's generated code would cost far more CPU time than sending it. A node is encoded again
+ * only when it changes. A node's {@code last_seen} time is handled separately, because every heartbeat changes that
+ * time. The time occupies the last eight bytes of the entry, and is refreshed by copying the encoding and overwriting
+ * those bytes. An entry thus has three parts:
  *
  * <pre>
  *   [tag and length of the entry] [all fields except last_seen] [last_seen]

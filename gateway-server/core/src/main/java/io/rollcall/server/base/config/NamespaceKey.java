@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * <p>To add a key, declare a constant here, and read its value from the namespace's {@link NamespaceSettings}. Files,
  * the API, the console's form, the command line and the audit log then support it. Unless its declaration says
  * otherwise, both kinds of namespace have the key, it can change, and only an administrator of all namespaces may set
- * it. Names are part of the stored format.
+ * it. Names are part of the stored format. Finally, regenerate the reference, and give the key a sample value in
+ * {@code DeclaredNamespacesIT}.
  *
  * @param <T> the type of the key's value
  */

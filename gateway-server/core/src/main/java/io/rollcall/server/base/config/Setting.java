@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * <p>To add a setting, declare a constant among the others of its {@link SettingGroup}. The configuration file,
  * the command line, {@code --help} and reloading then support the setting automatically.
  *
+ * <p>If a setting names a file that holds a secret, end its name in {@code -file}, and read the file with
+ * {@code SmallFile.secret} or {@code PemFile.privateKey}.
+ *
  * @param <T> the type of the setting's value
  */
 public final class Setting<T> {
@@ -297,8 +300,8 @@ public final class Setting<T> {
             "1s",
             "30d",
             "Time after which a client must reconnect. A random jitter of up to 10 percent is added or subtracted.");
-    // The maximum is 10 s, because Netty ends a handshake after that time even if gRPC's timeout is longer. See
-    // findings/grpc-handshake-timeout-stops-at-ten-seconds.sh.
+    // The maximum is 10 s, because Netty's TLS handler has a timeout of its own, which grpc-java 1.83 neither sets nor
+    // exposes.
     public static final Setting<Duration> HANDSHAKE_TIMEOUT = duration(
             "handshake-timeout",
             "10s",

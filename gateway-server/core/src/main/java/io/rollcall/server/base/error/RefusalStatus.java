@@ -22,7 +22,7 @@ public final class RefusalStatus {
 
     /**
      * The trailer that carries the retry delay in decimal milliseconds (gRFC A6). The built-in retry support of gRPC
-     * libraries uses this trailer and ignores {@code RetryInfo}.
+     * libraries, such as grpc-js 1.14, uses this trailer and ignores {@code RetryInfo}.
      */
     static final Metadata.Key<String> PUSHBACK =
             Metadata.Key.of("grpc-retry-pushback-ms", Metadata.ASCII_STRING_MARSHALLER);

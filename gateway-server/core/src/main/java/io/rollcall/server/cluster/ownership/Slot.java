@@ -14,7 +14,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group of namespaces with a single owner. A gateway claims a slot by writing the gateway id to the slot's etcd key
+ * A group of namespaces with a single owner. Gateways claim slots instead of namespaces, so that the number of claims
+ * does not grow with the number of namespaces. A gateway claims a slot by writing the gateway id to the slot's etcd key
  * and attaching the key to the gateway's etcd lease. From this gateway's point of view, the slot changes its state as
  * follows:
  *

@@ -60,7 +60,10 @@ public interface Etcd extends AutoCloseable {
     /** Grants a lease with the given TTL and returns the lease's id. When the lease expires, its keys are deleted. */
     long grant(long seconds) throws EtcdException;
 
-    /** Sends a keepalive for a lease. Returns the new TTL in seconds, or 0 or less if the lease no longer exists. */
+    /**
+     * Sends a keepalive for a lease. Returns the new TTL in seconds, or 0 or less if the lease no longer exists, for
+     * which etcd 3.4.23 reports no error.
+     */
     long keepAlive(long lease) throws EtcdException;
 
     /** Revokes a lease, which deletes its keys. */

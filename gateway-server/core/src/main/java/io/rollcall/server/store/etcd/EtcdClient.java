@@ -52,6 +52,10 @@ import org.jspecify.annotations.Nullable;
  * A gRPC client for etcd. It retries reads but not transactions, because only the caller knows whether a transaction is
  * safe to resend. The client stays with one etcd cluster: it checks the cluster id before it uses a connection, and in
  * every response. Thread-safe.
+ *
+ * <p>Rollcall does not use jetcd, the usual Java client, because it needs this control over retries. The version of
+ * jetcd that was evaluated also needed another version of Netty, and permanently closed its watch after a brief loss of
+ * quorum.
  */
 public final class EtcdClient implements Etcd {
     static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);

@@ -125,9 +125,8 @@ final class EtcdWatch implements Etcd.WatchHandle {
         /**
          * Returns whether the response is a progress report that can be trusted. A progress report states that the
          * watch has delivered all events up to some revision. While a new watch is still catching up, etcd 3.4.23 may
-         * send such a report before it has delivered those events (see
-         * findings/etcd-watch-progress-overtakes-events.sh). This method therefore trusts reports only after two of
-         * them have arrived without an event in between.
+         * send such a report before it has delivered those events. This method therefore trusts reports only after
+         * two of them have arrived without an event in between.
          */
         boolean reportsProgress(WatchResponse response) {
             boolean isProgress = response.getEventsCount() == 0 && !response.getCreated() && !response.getCanceled();
@@ -182,9 +181,9 @@ final class EtcdWatch implements Etcd.WatchHandle {
                     .setCreateRequest(WatchCreateRequest.newBuilder()
                             .setKey(prefix)
                             .setRangeEnd(Requests.rangeEnd(prefix))
-                            // Since 3.4.38, 3.5.22 and 3.6.2, etcd ignores progress requests while the start revision
-                            // is
-                            // in the future. Start at one that exists, and drop its events. The value 0 means "now".
+                            // Since 3.4.38, 3.5.22 and 3.6.2, etcd ignores progress requests while the start
+                            // revision is in the future. Start at one that exists, and drop its events. The value 0
+                            // means "now".
                             .setStartRevision(from > 1 ? from - 1 : from)
                             .setFragment(true)) // lets etcd split a large backlog into several messages
                     .build());

@@ -23,9 +23,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Detects that etcd lacks changes that this gateway has seen (D3). Checking that etcd's revision has not decreased is
- * not enough, because {@code etcdutl snapshot restore --bump-revision} restores old data under a higher revision. This
- * class therefore remembers the versions of the following keys, and compares them with etcd at startup and whenever the
- * watch reconnects:
+ * not enough, because {@code etcdutl snapshot restore --bump-revision} restores old data under a higher revision. The
+ * watch reveals nothing either: etcd 3.4.23 accepts a start revision that it has not reached, and stays silent until
+ * then. This class therefore remembers the versions of the following keys, and compares them with etcd at startup and
+ * whenever the watch reconnects:
  *
  * <ul>
  * <li>The key of each namespace's latest commit. After a restore, new commits may bring the namespace back to the
@@ -40,7 +41,8 @@ import org.slf4j.LoggerFactory;
  * </ul>
  *
  * <p>Once this class has detected a rollback, it reports that rollback until the process exits. It also writes a marker
- * to etcd, which stops the other gateways. Thread-safe.
+ * to etcd, which stops the other gateways. Without the marker, a gateway with a new data directory would accept the
+ * restored etcd, and could issue a second bootstrap grant. Thread-safe.
  */
 public final class RollbackDetector {
     private static final Logger log = LoggerFactory.getLogger(RollbackDetector.class);

@@ -17,7 +17,8 @@ import java.sql.SQLException;
  * {@linkplain ExpectedStore expects} it, the gateway creates a new one only if the temporary file exists. If the
  * gateway's first start crashes, that file remains, so the next start tries again. An operator who has lost the
  * database, and wants to start with an empty one, creates the file by hand. The rename removes the file, so it permits
- * only one new database.
+ * only one new database. A setting could stay in the configuration by mistake, and would then replace the next lost
+ * database too.
  *
  * <p>A restore builds the database under another temporary name, {@code registry.db.restore}. While that file exists,
  * no empty database is created.

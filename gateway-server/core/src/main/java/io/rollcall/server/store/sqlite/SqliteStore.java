@@ -27,6 +27,10 @@ import org.slf4j.event.Level;
  * records to the same transaction. The gateway reads the registry from the database only at startup, and then serves it
  * from memory.
  *
+ * <p>SQLite suits a registry that is small, must survive a crash, and should be readable with a standard tool. SQLite
+ * detects malformed pages but not altered values, so each row has a checksum. Otherwise, a flipped bit could silently
+ * change a term.
+ *
  * <p>Not thread-safe: only one thread may use the store at a time.
  */
 public final class SqliteStore implements RegistryStore {
@@ -133,7 +137,8 @@ public final class SqliteStore implements RegistryStore {
 
     /**
      * Checks the database without modifying it. The connection is read-only, because closing a writable connection
-     * would checkpoint the write-ahead log into a database that may be corrupt.
+     * would checkpoint the write-ahead log into a database that may be corrupt. After a partial restore, that log may
+     * even belong to another database.
      *
      * @return all namespaces, or null if the check did not need to read them
      */

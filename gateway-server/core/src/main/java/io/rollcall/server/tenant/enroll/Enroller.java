@@ -32,6 +32,9 @@ import org.slf4j.LoggerFactory;
  * <p>A client that has already enrolled can normally renew its credentials while the store is down, because a renewal
  * reads only from memory. There are two exceptions: if this gateway knows that it has missed changes (R2), and if the
  * renewal {@linkplain EnrolledIdentity#storesRenewalsIn must be stored}.
+ *
+ * <p>A node proves a renewal with its enrolled key instead of its certificate. A node that was switched off for days
+ * has only an expired certificate, and an administrator would otherwise have to enroll it again.
  */
 public record Enroller(
         EnrollmentState state,

@@ -21,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  * Everything that defines a namespace. This record is stored as JSON, so renaming a component changes the stored
  * format.
  *
+ * <p>The records of join tokens and enrolled identities contain the namespace's {@code id}, so a record that is left
+ * over from a deleted namespace has no effect in a new one of the same name. This isolation depends neither on a clock
+ * nor on the record of the deletion, which a gateway that was absent may never see.
+ *
  * @param id a random value that distinguishes this namespace from deleted ones of the same name
  * @param firstRevision the {@link RevisionFloor} at the time of the creation. Registry data with a lower revision
  *     belongs to an earlier namespace of the same name.
