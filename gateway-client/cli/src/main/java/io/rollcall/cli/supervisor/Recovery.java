@@ -13,6 +13,9 @@ import java.util.regex.Pattern;
  * One node's part in choosing the member from which a stopped cluster restarts (S2). An instance is valid only while
  * the node's server stays stopped. Immutable.
  *
+ * <p>Some servers, such as Galera, cannot restart their cluster on their own after all members have stopped, so their
+ * supervisors choose the member with the most recent data.
+ *
  * <p>Each member publishes an offer, which consists of its position (how recent its data is) and a random number, the
  * ticket. Once a member sees the offers of all members, it also publishes the sum of their tickets, which is called the
  * round. When all members have published the same round, the member with the highest position starts its server. The

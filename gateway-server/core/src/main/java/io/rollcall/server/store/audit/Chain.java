@@ -40,7 +40,9 @@ record Chain(String name, ChainHead head, long deletedSeq, long bytes) {
 
     /**
      * The name of the hash chain for records that belong to no namespace, and to none of the special chains above.
-     * Users cause some of them, such as sign-ins, and only their rate limits keep them from displacing older ones.
+     * Users cause some of them: sign-ins, password changes, refusals that concern no namespace, and changes to the API
+     * tokens of users without a team. These count toward the gateway's share of the log instead of a tenant's, and only
+     * the users' rate limits keep them from displacing older records.
      */
     static final String GATEWAY = "_gateway";
 
