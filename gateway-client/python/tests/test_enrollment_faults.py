@@ -298,7 +298,11 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
 
     def test_foreign_files_are_never_overwritten(self):
         self.directory.mkdir()
-        for name, message in (("cert.pem", "already contains cert.pem"), ("key.pem", "contains no private key")):
+        leftover_token = (
+            "already contains cert.pem from other credentials, so a join token cannot enroll it."
+            " To use those credentials, pass no join token, and unset ROLLCALL_JOIN_TOKEN"
+        )
+        for name, message in (("cert.pem", leftover_token), ("key.pem", "contains no private key")):
             (self.directory / name).write_text("foreign")
             self.assert_fails(message, error=CredentialsError)
             self.assertEqual({name: "foreign"}, {path.name: path.read_text() for path in self.directory.iterdir()})

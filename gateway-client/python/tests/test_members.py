@@ -624,7 +624,7 @@ class MemberTest(GatewayCase):
         eventually(lambda: member.view.leader_id == 1, "the leader is reported")
 
     @long_form
-    @needs("default-jdk-headless", "javac")
+    @needs("openjdk-25-jdk-headless", "javac")
     def test_java_and_python_members_form_one_cluster_and_share_the_file_format(self):
         source = self.directory / "Member.java"
         source.write_text(JAVA_MEMBER)

@@ -196,7 +196,8 @@ class EnrolledDirectory:
         present = [name for name in _RESERVED_NAMES if os.path.lexists(self.path / name)]
         if present and self.current() is None:
             raise EnrollmentError(
-                f"{self.path} already contains {present[0]}, which enrollment would overwrite or hide; use an"
+                f"{self.path} already contains {present[0]} from other credentials, so a join token cannot enroll it."
+                " To use those credentials, pass no join token, and unset ROLLCALL_JOIN_TOKEN. To enroll, choose an"
                 " empty directory",
                 "directory_in_use",
             )
