@@ -36,7 +36,13 @@ export const apis = [
 
 const parser = new MarkdownIt({ html: true });
 
-export const parse = (file) => parser.parse(fs.readFileSync(inCheckout(file), "utf8"), {});
+/** Returns a file's Markdown. The page on the commands continues with the reference that scripts/site has generated. */
+export function read(file) {
+  const text = fs.readFileSync(inCheckout(file), "utf8");
+  return file === "docs/reference/commands.md" ? text + fs.readFileSync("commands.md", "utf8") : text;
+}
+
+export const parse = (file) => parser.parse(read(file), {});
 
 export function textOf(inlineTokens) {
   const text = (token) => (["text", "code_inline"].includes(token.type) ? token.content : "");

@@ -1,7 +1,7 @@
 // Checks the links of every page against the checkout, and copies the pages and their images into "pages".
 import fs from "node:fs";
 import path from "node:path";
-import { INDEX, filesInDocs, headingsOf, inCheckout, indexEntries, pages, parse, resolve } from "./pages.js";
+import { INDEX, filesInDocs, headingsOf, inCheckout, indexEntries, pages, parse, read, resolve } from "./pages.js";
 
 const problems = filesInDocs
   .filter((file) => file !== INDEX && !indexEntries.has(file))
@@ -16,10 +16,10 @@ function problemWith({ file, anchor }) {
   return null;
 }
 
-const copy = (file, destination) => fs.cpSync(inCheckout(file), path.join("pages", destination));
-
 for (const [file, page] of pages) {
-  copy(file, page);
+  const destination = path.join("pages", page);
+  fs.mkdirSync(path.dirname(destination), { recursive: true });
+  fs.writeFileSync(destination, read(file));
   for (const token of parse(file).flatMap((block) => block.children ?? [])) {
     const href = token.attrGet("href") ?? token.attrGet("src");
     if (href === null) continue;
@@ -28,7 +28,7 @@ for (const [file, page] of pages) {
     if (problem) {
       problems.push(`${file}: the link to ${href} is broken, because ${problem}`);
     } else if (token.type === "image" && target) {
-      copy(target.file, path.join("images", target.file));
+      fs.cpSync(inCheckout(target.file), path.join("pages", "images", target.file));
     } else if (token.type === "image") {
       problems.push(`${file}: the image ${href} is not in the checkout, but the site must work without the internet`);
     }

@@ -35,7 +35,7 @@ export const search = {
         // Rank the common guides before the reference and the guides for special cases. Pages that touch on every
         // subject come last, because they match most questions.
         boostDocument: (id, term, { titles }) => {
-          if (/\/(changelog|contributing|architecture|design-decisions|threat-model)\.html|\/#/.test(id)) return 0.4;
+          if (/\/(changelog|contributing|architecture|releasing)\.html|\/#/.test(id)) return 0.4;
           if (/\/reference\/commands\.html/.test(id)) return 0.5;
           if (/\/reference\/|\/(identity|migration)\.html/.test(id)) return 0.7;
           const isIntroduction = titles.length === 0;

@@ -64,7 +64,7 @@ class MentionedCommandsIT {
         List<String> problems = new ArrayList<>();
         Set<String> fileTypes = new HashSet<>();
         for (SourceFile file : SourceFiles.all()) {
-            if (!file.name().matches("findings/.*|.*/(src/test|tests)/.*")) {
+            if (!file.name().matches(".*/(src/test|tests)/.*")) {
                 for (List<String> command : commandsIn(file)) {
                     fileTypes.add(file.name().replaceFirst(".*[./]", ""));
                     problemOf(command)

@@ -246,7 +246,7 @@ class EnrollCommandIT {
 
         node = Files.createDirectory(dir.resolve("foreign"));
         Files.writeString(node.resolve("cert.pem"), "mine");
-        assertThat(run(USAGE, "enroll", other)).contains("contains cert.pem");
+        assertThat(run(USAGE, "enroll", other)).contains("contains cert.pem", "unset ROLLCALL_JOIN_TOKEN");
         assertThat(EnrolledFiles.names(node)).containsExactly("cert.pem");
     }
 

@@ -14,14 +14,14 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import picocli.CommandLine;
 
 /**
- * Lists the names that the references and the API descriptions contain. Other tests keep each of those files equal to
- * the code.
+ * Lists the names that the help texts, the references and the API descriptions contain. Other tests keep each of those
+ * files equal to the code.
  */
 final class DocumentedSurface {
     private static final Pattern FIRST_CELL = Pattern.compile("^\\| (`.*?`) \\|");
-    private static final Pattern OPTION = Pattern.compile("(?<![\\w-])--?[a-z][a-z-]*");
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
     private static final Pattern VARIABLE = Pattern.compile("\\bROLLCALL_[A-Z_]*[A-Z]\\b");
     private static final Pattern JAVA_TYPE = Pattern.compile("(?:class|interface|enum|record) ([\\w.$]+)");
@@ -47,19 +47,31 @@ final class DocumentedSurface {
         return surface.entries;
     }
 
-    private void addCommands() throws IOException {
-        String command = "shared options";
-        for (String line : lines("docs/reference/commands.md")) {
-            Matcher cell = FIRST_CELL.matcher(line);
-            if (line.startsWith("### rollcall")) {
-                command = line.substring("### ".length());
-                add("command", command, "");
-            } else if (cell.find() || line.startsWith("Shared options: ")) {
-                for (String option : matches(OPTION, 0, line.startsWith("|") ? cell.group(1) : line)) {
-                    add("option", option, command);
-                }
+    private void addCommands() {
+        CommandLine client = io.rollcall.cli.Main.commandLine();
+        addCommands(client);
+        addCommands(io.rollcall.server.app.command.Main.commandLine());
+        // The released list names the options that many commands have in common only once. This command has them all.
+        addOptions(client.getSubcommands().get("status"), "shared options");
+    }
+
+    private void addCommands(CommandLine parent) {
+        for (CommandLine command : parent.getSubcommands().values()) {
+            if (command.getSubcommands().isEmpty()) {
+                String name = command.getCommandSpec().qualifiedName();
+                add("command", name, "");
+                addOptions(command, name);
+            } else {
+                addCommands(command);
             }
         }
+    }
+
+    private void addOptions(CommandLine command, String place) {
+        command.getCommandSpec().options().stream()
+                .filter(option -> !option.hidden())
+                .flatMap(option -> Stream.of(option.names()))
+                .forEach(name -> add("option", name, place));
     }
 
     /** Adds the first cell of each row of a generated table, and the labels of the metrics. */
