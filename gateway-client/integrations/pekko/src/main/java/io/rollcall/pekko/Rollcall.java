@@ -25,6 +25,10 @@ import org.apache.pekko.actor.ExtensionIdProvider;
  * <p>The gateway can list a node as ready before Pekko marks it as {@code Up}. Pekko refuses a node whose configuration
  * is incompatible with the cluster's, for example because it has another downing provider, so stop all nodes for such a
  * change.
+ *
+ * <p>If the node stops although nobody has asked it to, the extension reports a failure. However, the stop looks
+ * orderly if Pekko exits after a fatal error, such as {@link OutOfMemoryError}, or terminates the actor system because
+ * its transport or a typed system's guardian has failed. Monitor the process's exit code too.
  */
 public final class Rollcall implements ExtensionIdProvider {
     private static final ExtensionId<Membership> ID = new AbstractExtensionId<>() {
