@@ -71,7 +71,8 @@ groups:
 
       # A backup at any gateway covers the whole gateway cluster, so the rule uses the newest backup time that any
       # gateway has reported. It looks back seven days, so that a gateway that is restarting or has lost its record of
-      # the backup neither triggers nor ends the alert.
+      # the backup neither triggers nor ends the alert. An age of decades means that the file last-backup in the data
+      # directory is unreadable. The next backup replaces that file.
       - alert: RollcallBackupOld
         expr: time() - max by (job) (max_over_time(rollcall_backup_timestamp_seconds{job="rollcall"}[7d])) > 36 * 3600
         for: 1h
