@@ -1,4 +1,5 @@
 # Runs a gateway with Docker Compose. See "With Docker Compose" in docs/guides/production.md.
+# "docker compose down" keeps the keys and the data, unless you add --volumes.
 name: rollcall
 
 x-installation: &installation

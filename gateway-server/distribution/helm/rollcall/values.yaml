@@ -86,7 +86,8 @@ extraVolumes: []
 
 # Each gateway's volume, which holds its audit log (up to audit-max-size, 2 GiB by default) and the SQLite store.
 # Kubernetes does not allow an upgrade to change its size or storage class. To expand a volume, edit its
-# PersistentVolumeClaim. The volumes remain after you uninstall the chart.
+# PersistentVolumeClaim. The volumes remain after you uninstall the chart. A snapshot of a volume is no substitute for
+# a backup, because a gateway that started from it would not know that its state is outdated.
 persistence:
   # The data directory's name on the volume. Another name selects a new, empty directory, as for a restore. The chart
   # allows that change only together with "maintenance: true".
