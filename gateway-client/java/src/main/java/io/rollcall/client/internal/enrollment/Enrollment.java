@@ -271,9 +271,10 @@ public final class Enrollment {
     private EnrollmentResult useToken(
             JoinToken token, EnrollmentOptions options, Optional<String> identity, boolean acceptsAnyId) {
         directory.foreignFile().ifPresent(file -> {
-            throw inUse("contains " + file.getFileName() + " from other credentials, so a join token cannot enroll it. To"
-                    + " use those credentials, pass no join token, and unset ROLLCALL_JOIN_TOKEN. To enroll, choose an"
-                    + " empty directory");
+            throw inUse(
+                    "contains " + file.getFileName() + " from other credentials, so a join token cannot enroll it. To"
+                            + " use those credentials, pass no join token, and unset ROLLCALL_JOIN_TOKEN. To enroll, choose an"
+                            + " empty directory");
         });
         writer.createKey();
         EnrollmentReply reply = requestUntilTimeout(

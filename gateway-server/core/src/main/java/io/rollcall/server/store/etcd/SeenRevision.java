@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class SeenRevision {
     static final String FILE = "etcd.json";
     static final String KEYS_FILE = "etcd-keys.json";
+    private static final String EMPTY_REGISTRY_RISK =
+            "With an empty registry, new nodes could create a running cluster a second time.";
     private static final Row<Seen> ROW = new Row<>("seen", Seen.class);
     private static final Row<SeenKeys> KEYS_ROW = Row.acrossVersions("seen keys", SeenKeys.class);
 
@@ -121,16 +123,16 @@ public final class SeenRevision {
             throw new IOException("etcd has no registry under " + prefix
                     + ", but this gateway previously used registry " + seen.registry()
                     + "; check etcd-endpoints and etcd-prefix, and restore etcd if it has lost its"
-                    + " data. To start with an empty registry, delete " + file);
+                    + " data. " + EMPTY_REGISTRY_RISK + " To start with an empty registry, delete " + file);
         }
         Path embedded = file.resolveSibling(SqliteStore.FILE);
         if (Files.exists(embedded)) {
             String dataDir = ShellWords.quote(String.valueOf(file.getParent()));
-            throw new IOException(
-                    "etcd has no registry under " + prefix + ", but this gateway has one in " + embedded
-                            + "; copy that registry to etcd with 'rollcall-gateway backup --data-dir "
-                            + dataDir
-                            + " FILE' and 'rollcall-gateway restore'. To start with an empty registry, move the file to another directory");
+            throw new IOException("etcd has no registry under " + prefix + ", but this gateway has one in " + embedded
+                    + "; copy that registry to etcd with 'rollcall-gateway backup --data-dir "
+                    + dataDir
+                    + " FILE' and 'rollcall-gateway restore'. " + EMPTY_REGISTRY_RISK
+                    + " To start with an empty registry, move the file to another directory");
         }
     }
 
