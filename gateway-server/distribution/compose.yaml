@@ -9,6 +9,7 @@ x-installation: &installation
   # The gateway loads native libraries from /tmp, which Docker would mount with noexec.
   tmpfs: /tmp:exec,mode=1777
   volumes:
+    # The gateway's first start must be able to write to /etc/rollcall/expect-store, which init creates.
     - config:/etc/rollcall
     - data:/var/lib/rollcall
 

@@ -168,6 +168,8 @@ def main():
     mode.add_argument("--run", help="the name of a run that keeps no state; needs the bootstrap policy when-empty")
     parser.add_argument("--host", help="the IPv4 address to advertise (default: that of the route to the gateway)")
     parser.add_argument("--listen", help="the IPv4 address to listen on, as in a container (default: that of --host)")
+    # Nodes that share a host need different pairs of ports. SLURM may put several tasks or jobs on one host, so a batch
+    # script computes each task's port from SLURM_JOB_ID and SLURM_PROCID.
     parser.add_argument("--port", required=True, type=int, help="the port for Raft; gossip uses the next port")
     parser.add_argument("--parts", default=5, type=int, help="the number of parts into which the data is divided")
     parser.add_argument("--round-interval", default=1.0, type=float, help="the minimum duration of a round in seconds")

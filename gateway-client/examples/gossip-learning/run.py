@@ -1,5 +1,7 @@
 """Starts five nodes on this machine, and prints their accuracy in each round. Stop them with Ctrl-C."""
 
+# The nodes need NumPy and PySyncObj, which Debian packages as python3-numpy and python3-pysyncobj.
+
 import argparse
 import json
 import os

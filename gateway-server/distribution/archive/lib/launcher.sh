@@ -49,7 +49,8 @@ prepare_java() {
 }
 
 # Like prepare_java, but also exits if Java is a 32-bit build. The gateway's native TLS library has no such build, and the
-# JVM would fail earlier with a misleading message about an option in jvm.options.
+# JVM would fail earlier with a misleading message about an option in jvm.options. The clients do run on 32-bit ARM, but
+# slowly with Debian's Java 25, which has no JIT compiler there.
 prepare_gateway() {
   prepare_java
   # The first four patterns match a "release" file, and the last two the output of "java -version".

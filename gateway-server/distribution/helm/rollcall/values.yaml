@@ -156,4 +156,6 @@ topologySpreadConstraints: []
 affinity: {}
 
 # Stops all gateways, and runs one idle pod with the first gateway's volume, in which you can restore a backup.
+# To upgrade several gateways to a new storage format, run "helm upgrade" with this value set to true, and then again
+# without it. The same two commands finish a rolling upgrade that has stalled.
 maintenance: false

@@ -25,6 +25,9 @@ class ClusterView:
 
     ``run`` names the run that the epoch belongs to, and is None if that run is unnamed or has not begun. The view of a
     :class:`ClusterMember` omits the nodes of other runs than its own (B10).
+
+    A peer that has left the view may only have lost its connection to the gateway. Let your cluster's own failure
+    detector decide whether to remove it.
     """
 
     all_nodes: Mapping[int, Node]

@@ -10,6 +10,9 @@ import java.util.SortedMap;
  * The state of a namespace at one revision. The view of a {@link ClusterMember} omits the nodes of other runs (B10).
  * Immutable. Successive views of a watch share the nodes that have not changed.
  *
+ * <p>A peer that has left the view may only have lost its connection to the gateway. Let your cluster's own failure
+ * detector decide whether to remove it.
+ *
  * @param allNodes the nodes by id, including failed nodes that the gateway has not removed yet. To find peers, use
  *     {@link #nodes}.
  * @param leaderId the id of the node that was reported as the leader, or empty if there is none

@@ -32,6 +32,10 @@ import org.jspecify.annotations.Nullable;
  * the last endpoint disappears, a connected grpc-java 1.83 client that receives only an empty endpoint list keeps
  * calling that node. Deleting the cluster is the only way to stop those calls.
  *
+ * <p>After a forced reset, clients stop calling each member until it registers in the new epoch, but keep calling the
+ * nodes that are not leader-eligible. When a gateway with {@code store: memory} restarts, they lose all nodes until
+ * those register again, so xDS needs a durable store.
+ *
  * <p>Resources are built on demand. This class is thread-safe.
  */
 final class Resources {

@@ -185,6 +185,9 @@ public final class AuditedActions {
     /**
      * Returns the ID of the team against whose limits the user's audit records count. This is the team in which the
      * user has the highest role. Returns null for an administrator of all namespaces, and for a user without a team.
+     *
+     * <p>If a user belongs to several teams, the changes to that user's API tokens therefore all use up this team's
+     * share of the audit log, even if a token is meant for another team.
      */
     private static @Nullable String mainTeam(Viewer viewer) {
         if (viewer.access().canManageAccounts()) {

@@ -157,6 +157,11 @@ public final class RegisterCommand extends GatewayCommand implements SessionList
         output.event("warning", AdvertisedAddress.describeLoss(host));
     }
 
+    /**
+     * Ends the command if the gateway has forgotten its ephemeral node. The libraries and {@code rollcall run} keep
+     * running instead, because a restored gateway gives the same answer, and that must not stop a working cluster. This
+     * command runs no server, so nothing is lost when it exits.
+     */
     @Override
     public void outage(GatewayException cause) {
         if (cause.hasReason(Failures.MUST_RESTART)) {

@@ -8,6 +8,9 @@ import java.util.Set;
  * Everything that the supervisor remembers on a volume. It is stored as JSON, so renaming a component or a constant
  * changes the format.
  *
+ * <p>An operator never has to undo {@code rollcall volume recover}. Once a check has passed, the volume is in the phase
+ * {@code MEMBER}, and its server restarts like any other member.
+ *
  * @param owner the node that the data belongs to, such as {@code orders/node/2}
  * @param host the host that this member last advertised; see {@link LocalAddress}
  * @param peers the other members' last known addresses by node ID, for a start without the gateway

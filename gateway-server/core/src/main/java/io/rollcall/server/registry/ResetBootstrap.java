@@ -9,6 +9,10 @@ import java.util.Map;
  * terms start over. The new cluster's first election has term 1, so its leader would be refused as outdated if the old
  * term were kept (L1).
  *
+ * <p>A reset also helps a running cluster whose members are refused with {@code EPOCH_UNKNOWN}. It discards the
+ * confirmed grant of the earlier cluster, so that the registry can adopt the members' epoch (B7). A second reset could
+ * advance past that epoch, and so end it.
+ *
  * @param force whether to reset even if nodes are still running
  * @param expectedEpoch the epoch that must be current for the reset to proceed, or 0 to skip this check
  * @param reason the operator's reason, for the audit log

@@ -27,7 +27,10 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Creates channels that use mutual TLS 1.3 or 1.2, with one certificate and the token that is current at each call. */
+/**
+ * Creates channels that use mutual TLS 1.3 or 1.2, with one certificate and the token that is current at each call.
+ * They use the JDK's TLS implementation where the native library cannot be loaded, as on 32-bit ARM.
+ */
 public final class TlsDialer implements Dialer {
 
     /**

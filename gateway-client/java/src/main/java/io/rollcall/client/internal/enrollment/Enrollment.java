@@ -267,6 +267,7 @@ public final class Enrollment {
     /**
      * Enrolls with the join token. If the directory already has a key, this method reuses it. Because the key never
      * changes, one atomic rename can replace the old credentials, and the same request can be repeated after a crash.
+     * With a new key, the gateway also could not recognize a machine whose key it has revoked.
      */
     private EnrollmentResult useToken(
             JoinToken token, EnrollmentOptions options, Optional<String> identity, boolean acceptsAnyId) {

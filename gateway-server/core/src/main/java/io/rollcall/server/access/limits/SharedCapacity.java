@@ -66,7 +66,8 @@ public final class SharedCapacity {
 
     /**
      * What an account pays for: a namespace's nodes and their connections, or its stored records. A team's loans from
-     * the reserve are limited separately for each of the two.
+     * the reserve are limited separately for each of the two. A large CRL therefore does not keep a namespace from
+     * using the reserve to restart its nodes.
      */
     enum Purpose {
         NODES,

@@ -14,6 +14,8 @@ import org.slf4j.LoggerFactory;
  * may still use it. Startup calls etcd in many places, so this class repeats the whole startup instead of retrying each
  * call. A failed attempt leaves nothing open, so repeating it is as safe as restarting the process. Must be used by
  * only one thread.
+ *
+ * <p>An error that waiting cannot fix, such as a wrong password for etcd, is not retried, and the gateway exits.
  */
 public final class StartupRetry {
     private static final Logger log = LoggerFactory.getLogger(StartupRetry.class);

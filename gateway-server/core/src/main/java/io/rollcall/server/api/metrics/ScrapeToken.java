@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Unless {@code metrics-token-file} is set (see {@link ConfiguredScrapeToken}), the token is in the file
  * {@code metrics-token} in the data directory. The store keeps a copy, from which the gateway recreates a missing file,
  * so the token survives a restore. To change the token, replace the file's content and restart the gateway.
+ * In a gateway cluster, do so at every gateway, because each prefers its own file to the store's copy.
  */
 public final class ScrapeToken {
     private static final int MIN_LENGTH = 16;

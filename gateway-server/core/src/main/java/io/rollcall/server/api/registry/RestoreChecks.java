@@ -99,7 +99,8 @@ public final class RestoreChecks {
      *
      * <p>The backup may lack even the CA of such a node, and a client with an expired certificate only tries to renew
      * it. The gateway then cannot verify the node's claim. Such claims count only while the namespace waits, so that an
-     * unauthenticated client cannot prevent a bootstrap later on.
+     * unauthenticated client cannot prevent a bootstrap later on. During the wait, a false claim does count, and can
+     * keep the namespace from starting a new cluster until an operator resets it.
      */
     private Optional<RefusedNode> asEvidence(
             NamespaceName name, Map.Entry<NodeId, LastRefusal> lockout, Restored restored) {

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param namespace the Kubernetes namespace of the pods
  * @param issuer the {@code iss} claim of the tokens, or empty for the Kubernetes cluster in which the gateway runs
- * @param jwks the HTTPS URL of the issuer's key set; empty if and only if {@code issuer} is empty
+ * @param jwks the HTTPS URL of the issuer's key set; empty if and only if {@code issuer} is empty. The gateway sends no
+ *     credentials to this URL, so the other Kubernetes cluster must let anyone read its keys.
  * @param jwksCa the PEM certificates that verify {@code jwks}, or empty for the JVM's trust store
  */
 public record KubernetesRule(

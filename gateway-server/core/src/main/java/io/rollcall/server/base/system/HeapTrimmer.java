@@ -15,7 +15,8 @@ import java.time.Duration;
  * the JVM does not use G1 in a small container.
  *
  * <p>A full collection pauses the process for a few milliseconds per MiB of live data. It runs only while the gateway
- * has little to do, so a gateway with a large fleet never pauses for it.
+ * has little to do, so a gateway with a large fleet never pauses for it. An idle gateway collects if its heap has
+ * grown, and otherwise once an hour.
  */
 public final class HeapTrimmer {
     static final Duration INTERVAL = Duration.ofSeconds(20);

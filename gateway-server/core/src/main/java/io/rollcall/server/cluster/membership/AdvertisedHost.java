@@ -24,6 +24,9 @@ import java.util.Optional;
  * <li>The IP address to which the machine's host name resolves, unless that is a loopback address.
  * <li>The machine's bare host name.
  * </ol>
+ *
+ * <p>Avoid a name whose IP address changes when the gateway restarts. The other gateways could not reach this one until
+ * their DNS caches expire.
  */
 public record AdvertisedHost(String name, AdvertisedPorts ports) {
     /**

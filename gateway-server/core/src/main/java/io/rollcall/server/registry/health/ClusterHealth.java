@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * <em>missing</em>: the cluster still expects it, even after it has left the node list. Nodes that are not
  * leader-eligible, such as listed services, appear in the counts. If the namespace has members, however, only the
  * members determine whether the cluster is down.
+ *
+ * <p>If members were still running when the cluster was reset, the reset may have been a mistake. When they stop, they
+ * therefore count as missing, and the cluster is down instead of empty until a new one begins to form.
  */
 public final class ClusterHealth {
     /** How long a cluster may need to elect a leader. */

@@ -42,7 +42,8 @@ final class NamespaceSweep {
 
     /**
      * The maximum number of node status changes per commit. All namespaces share the registry's writer thread, so this
-     * limit bounds how long one sweep can delay other namespaces.
+     * limit bounds how long one sweep can delay other namespaces. It is also the number of sessions per sweep that get
+     * a changed heartbeat interval or node timeout.
      */
     static final int MAX_BATCH_SIZE = 64;
 

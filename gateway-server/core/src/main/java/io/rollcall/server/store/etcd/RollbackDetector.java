@@ -43,6 +43,10 @@ import org.slf4j.LoggerFactory;
  * <p>Once this class has detected a rollback, it reports that rollback until the process exits. It also writes a marker
  * to etcd, which stops the other gateways. Without the marker, a gateway with a new data directory would accept the
  * restored etcd, and could issue a second bootstrap grant. Thread-safe.
+ *
+ * <p>A registry with another ID is not a rollback, because a restored backup has a new ID too. If a gateway is started
+ * by mistake with the {@code etcd-prefix} from before a restore, it therefore only logs a warning, and serves the
+ * outdated state under that prefix.
  */
 public final class RollbackDetector {
     private static final Logger log = LoggerFactory.getLogger(RollbackDetector.class);

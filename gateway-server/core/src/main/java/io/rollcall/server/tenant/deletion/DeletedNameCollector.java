@@ -35,6 +35,9 @@ import java.util.concurrent.TimeoutException;
  *       deletion record.
  * </ol>
  *
+ * <p>A name is thus remembered for {@code audit-retention}, and for at least seven days, which is the longest lifetime
+ * of a credential. It can be reused in the meantime.
+ *
  * <p>Each gateway's audit log removes the name's hash chain on its own, according to its own retention.
  *
  * <p>Isolation (I1) does not depend on the waiting time, so a wrong clock or a gateway that has missed all of these

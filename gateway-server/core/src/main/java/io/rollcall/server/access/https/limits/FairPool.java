@@ -28,6 +28,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p>A user may have roles in several tenants. Among those that are below their limits, the one that holds the least is
  * then charged. One busy tenant therefore does not prevent the user from working in the others.
  *
+ * <p>A permit stays charged to the tenant that acquired it. When a team adopts a namespace, the requests that are
+ * already open therefore do not count toward the team's limit.
+ *
  * <p>Some callers, such as the gateway's administrators, use {@linkplain Requester#isReserved reserved} capacity. What
  * they hold does not count toward the pool's total, and they can acquire the resource even when tenants have filled the
  * pool.
