@@ -34,10 +34,12 @@ export const search = {
         fuzzy: (term) => (term.length > 5 ? 1 : false),
         // Rank the common guides before the reference and the guides for special cases. Pages that touch on every
         // subject come last, because they match most questions.
-        boostDocument: (id, term, { titles }) => {
+        boostDocument: (id, term, { title, titles }) => {
           if (/\/(changelog|contributing|architecture|releasing)\.html|\/#/.test(id)) return 0.4;
           if (/\/reference\/commands\.html/.test(id)) return 0.5;
           if (/\/reference\/|\/(identity|migration)\.html/.test(id)) return 0.7;
+          // Several guides have a section such as "Upgrade". A reader who names no subject means the gateway.
+          if (/\/production\.html/.test(id) && globalThis.searchTerms(title).join() === term) return 1.5;
           const isIntroduction = titles.length === 0;
           return isIntroduction ? 1.3 : 1;
         },
