@@ -1,5 +1,8 @@
 package io.rollcall.bench;
 
+import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.ListenableFuture;
+import com.google.common.util.concurrent.MoreExecutors;
 import io.grpc.ManagedChannel;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceBlockingStub;
@@ -48,25 +51,32 @@ final class Bystander implements Closeable {
     }
 
     /**
-     * Sends 100 heartbeats per second for as long as the condition holds. After a late reply, the overdue heartbeats
-     * are sent without a pause. Returns the sorted latencies in milliseconds, each measured from the time at which the
-     * heartbeat was due.
+     * Sends 100 heartbeats per second for as long as the condition holds. Returns the sorted latencies in
+     * milliseconds, each measured from the time at which the heartbeat was due.
+     *
+     * <p>A heartbeat does not wait for the previous reply. Otherwise, replies that each take a little more than 10 ms
+     * would build a backlog of many seconds, which no node experiences.
      */
     List<Double> sendHeartbeatsWhile(BooleanSupplier condition) {
         HeartbeatRequest request = HeartbeatRequest.newBuilder()
                 .setNodeId(1)
                 .setIncarnation(incarnation)
                 .build();
-        List<Double> millis = new ArrayList<>();
+        List<ListenableFuture<Double>> millis = new ArrayList<>();
         for (long due = System.nanoTime(); millis.isEmpty() || condition.getAsBoolean(); due += PERIOD.toNanos()) {
             while (System.nanoTime() - due < 0) {
                 LockSupport.parkNanos(due - System.nanoTime());
             }
-            var _ = stub.heartbeat(request);
-            millis.add((System.nanoTime() - due) / 1e6);
+            millis.add(sendHeartbeat(request, due));
         }
-        millis.sort(null);
-        return millis;
+        return Futures.getUnchecked(Futures.allAsList(millis)).stream().sorted().toList();
+    }
+
+    private ListenableFuture<Double> sendHeartbeat(HeartbeatRequest request, long dueNanos) {
+        return Futures.transform(
+                GatewayServiceGrpc.newFutureStub(channel).heartbeat(request),
+                _ -> (System.nanoTime() - dueNanos) / 1e6,
+                MoreExecutors.directExecutor());
     }
 
     static double percentile(List<Double> sorted, int percent) {

@@ -8,8 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.FutureTask;
-import java.util.function.BooleanSupplier;
 
 /**
  * Measures how 10,000 nodes reconnect after their gateway is killed with SIGKILL and restarted, and another
@@ -37,20 +35,19 @@ record ScaleBenchmark(Testbed testbed) {
             Fleet fleet = closer.register(Fleet.ofGateway(nodes));
             nodes.register((channel, id) -> fleet.keepAliveAfter(nodes.register(id), id - 1));
             fleet.awaitAcknowledgments(System.nanoTime());
-            long quietUntil = System.nanoTime() + QUIET_TIME.toNanos();
-            samples.add("before: another tenant's p99, ms", p99(port, () -> System.nanoTime() - quietUntil < 0));
+            BystanderProcess bystander = closer.register(new BystanderProcess(testbed.certs(), port));
+            bystander.start();
+            Thread.sleep(QUIET_TIME);
+            bystander.stop("before", samples);
 
             first.kill();
             long killedAt = System.nanoTime();
             double accepted = acceptedConnections();
             ServerProcess second = closer.register(ServerProcess.gateway(build, testbed.certs(), dataDir, options));
-            FutureTask<Long> returning = new FutureTask<>(() -> {
-                fleet.awaitAcknowledgments(killedAt);
-                return System.nanoTime();
-            });
-            Thread.ofPlatform().daemon().start(returning);
-            samples.add("after kill -9: another tenant's p99, ms", p99(port, () -> !returning.isDone()));
-            long backAt = returning.get();
+            bystander.start();
+            fleet.awaitAcknowledgments(killedAt);
+            long backAt = System.nanoTime();
+            bystander.stop("after kill -9", samples);
             samples.add("after kill -9: resident memory, MiB", second.residentMebibytes());
             samples.add("after kill -9: CPU per node, ms", second.cpuMicros() / 1e3 / NODES);
             samples.add("after kill -9: accepted TCP connections", acceptedConnections() - accepted);
@@ -59,13 +56,6 @@ record ScaleBenchmark(Testbed testbed) {
             fleet.awaitAcknowledgments(backAt);
             fleet.close();
             samples.add("after kill -9: time until all are back, s", (backAt - killedAt) / 1e9);
-        }
-    }
-
-    private double p99(int port, BooleanSupplier isMeasuring) throws IOException {
-        try (Bystander bystander = new Bystander(testbed.certs(), port)) {
-            bystander.register();
-            return Bystander.percentile(bystander.sendHeartbeatsWhile(isMeasuring), 99);
         }
     }
 
