@@ -69,7 +69,7 @@ final class Bystander implements Closeable {
             }
             millis.add(sendHeartbeat(request, due));
         }
-        return Futures.getUnchecked(Futures.allAsList(millis)).stream().sorted().toList();
+        return millis.stream().map(Futures::getUnchecked).sorted().toList();
     }
 
     private ListenableFuture<Double> sendHeartbeat(HeartbeatRequest request, long dueNanos) {
