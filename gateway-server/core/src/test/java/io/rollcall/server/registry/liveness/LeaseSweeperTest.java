@@ -392,7 +392,7 @@ class LeaseSweeperTest {
     }
 
     /**
-     * A lease ends only once its expiry is committed. Otherwise, a failed commit would give the node {@code not_found}
+     * A lease expires only once that is committed. Otherwise, a failed commit would give the node {@code not_found}
      * although it cannot register again, and a restarted gateway would acknowledge the same session's heartbeats again.
      */
     @Test
