@@ -436,14 +436,14 @@ public final class NamespaceEditor {
             List<String> regressions = new ArrayList<>(trust.omittedChecks(active));
             regressions.addAll(material.checkReplacement(
                     TrustPolicyLoader.stored(active, true), managed.clock().instant()));
-            // To force the change, the definition's force option must contain the ID of the currently stored CAs, CRL
-            // and token options. That ID is their hash, so a force option that is left in the file has no effect once
-            // they have changed. If the same configuration is ever stored again, however, the option matches again, and
-            // turns off these checks.
-            if (!regressions.isEmpty() && !previous.id().equals(trust.options().get(ExternalTrust.FORCE))) {
+            if (regressions.isEmpty()) {
+                return;
+            }
+            String approval = previous.approvalOf(regressions);
+            if (!approval.equals(trust.options().get(ExternalTrust.FORCE))) {
                 throw new IllegalArgumentException(
                         String.join("; ", regressions) + ". If the change is intended, repeat it with '"
-                                + ExternalTrust.FORCE + ": " + previous.id() + "' among the namespace's keys");
+                                + ExternalTrust.FORCE + ": " + approval + "' among the namespace's keys");
             }
         } else if (draft.next().source() == Source.API) {
             material.checkReplacement(

@@ -345,6 +345,23 @@ class NamespaceEditorTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"apply", "reload", "restart"})
+    void i3_aLeftoverForceLine_permitsNoOtherLoss_whenTheOldTrustReturns(String path) throws IOException {
+        TestNamespaces gateway = start();
+        String crl = TestCrls.numbered(ca, 2, node);
+        section.put("require-token-binding", false);
+        update(path, gateway, crl);
+        String issuer = section.remove("issuer").asText();
+        followAdvice(catchThrowable(() -> update(path, gateway, crl)));
+        update(path, gateway, crl);
+        section.put("issuer", issuer);
+        update(path, gateway, crl);
+
+        assertThatThrownBy(() -> update(path, gateway, TestCrls.numbered(ca, 1)))
+                .hasMessageContaining("is older");
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                                           | {"azp": "secret"}              | adds token-claims
             {"azp": "secret"}             | {"azp": "secret2"}             | the entry azp

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -111,16 +112,24 @@ public record StoredTrust(Map<String, String> options, Map<String, Content> file
         return new ExternalTrust(name, options, loaded);
     }
 
-    /**
-     * Returns an ID that is derived from the options and files, and so changes whenever they do. If the gateway refuses
-     * an update, for example because it undoes a revocation, the user can apply it anyway by setting
-     * {@code force-replace} to this ID in the namespace's YAML definition. The prefix {@code trust-} keeps YAML from
-     * reading the ID as a number.
-     */
+    /** Returns an ID that is derived from the options and files, and so changes whenever they do. */
     public String id() {
-        String content = StoredRecords.toJson(new StoredTrust(new TreeMap<>(options), new TreeMap<>(files)));
-        return "trust-"
-                + Hashing.sha256().hashUnencodedChars(content).toString().substring(0, 12);
+        return digest(StoredRecords.toJson(new StoredTrust(new TreeMap<>(options), new TreeMap<>(files))));
+    }
+
+    /**
+     * Returns the value of {@code force-replace} that permits an update of this trust despite these regressions. It is a
+     * hash of both, so a line that is left in a definition permits no other regression, even if this trust is stored
+     * again later. The prefix {@code trust-} keeps YAML from reading the value as a number.
+     *
+     * @param regressions the sentences that describe what the update would undo, in any order
+     */
+    public String approvalOf(List<String> regressions) {
+        return "trust-" + digest(id() + new TreeSet<>(regressions));
+    }
+
+    private static String digest(String text) {
+        return Hashing.sha256().hashUnencodedChars(text).toString().substring(0, 12);
     }
 
     private static String withoutSecrets(String key, String file) {
