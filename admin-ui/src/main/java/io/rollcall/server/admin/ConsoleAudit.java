@@ -10,6 +10,7 @@ import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.audit.AuditEvent;
 import io.rollcall.server.store.audit.AuditEvent.Kind;
 import io.rollcall.server.store.audit.AuditRateLimiter;
+import io.rollcall.server.store.audit.FailureCause;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -119,16 +120,6 @@ public record ConsoleAudit(Audit audit, Clock clock) {
         FAILED
     }
 
-    /** Why an action has {@linkplain RefusalReason#FAILED failed}. The constant names are written to the audit log. */
-    public enum FailureCause {
-        /** The gateway refused the change, and the record's message says why. */
-        REFUSED,
-        /** The change was not confirmed, and may have been applied. */
-        OUTCOME_UNKNOWN,
-        /** The action ended with an unexpected exception, which the gateway has logged. */
-        INTERNAL_ERROR
-    }
-
     public void signedIn(Sender sender) {
         enqueueAccepted(sender, Kind.SIGN_IN);
     }
@@ -174,10 +165,7 @@ public record ConsoleAudit(Audit audit, Clock clock) {
 
         /** @param message the explanation that the user has received */
         public void failed(FailureCause cause, String message) {
-            recordOutcome(permitted(sender, action)
-                    .refused(RefusalReason.FAILED.name())
-                    .with("cause", cause.name())
-                    .with("message", message));
+            recordOutcome(permitted(sender, action).failed(cause).with("message", message));
         }
 
         /** Begins the history of the namespace that this action has created. */

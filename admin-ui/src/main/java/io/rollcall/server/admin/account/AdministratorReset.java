@@ -5,10 +5,10 @@ import static io.rollcall.server.admin.account.FirstAdministrator.USER;
 
 import io.rollcall.server.admin.AccountChange;
 import io.rollcall.server.admin.ConsoleAudit;
-import io.rollcall.server.admin.ConsoleAudit.FailureCause;
 import io.rollcall.server.admin.ConsoleAudit.RunningAction;
 import io.rollcall.server.admin.ConsoleAudit.Sender;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
+import io.rollcall.server.store.audit.FailureCause;
 import java.io.IOException;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -68,15 +68,13 @@ public final class AdministratorReset {
             return Optional.of("the request is damaged; run the command again");
         }
         try (RunningAction running = audit.recordAction(new Sender(REQUESTER, ""), ACTION)) {
-            Optional<String> failure = store(hash);
-            failure.ifPresent(message -> running.failed(FailureCause.OUTCOME_UNKNOWN, message));
-            return failure;
+            return store(hash, running);
         } catch (IOException e) {
             return Optional.of("the audit log cannot be written: " + e.getMessage());
         }
     }
 
-    private Optional<String> store(String hash) {
+    private Optional<String> store(String hash, RunningAction running) {
         try {
             Optional<Account> admin = accounts.find(USER);
             if (admin.isPresent()) {
@@ -86,7 +84,9 @@ public final class AdministratorReset {
             }
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of("the store did not confirm the change (" + e.getMessage() + "); run the command again");
+            String message = "the store did not confirm the change (" + e.getMessage() + "); run the command again";
+            running.failed(FailureCause.of(e), message);
+            return Optional.of(message);
         }
     }
 }

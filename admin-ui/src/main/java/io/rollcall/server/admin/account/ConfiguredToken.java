@@ -2,11 +2,11 @@ package io.rollcall.server.admin.account;
 
 import io.rollcall.server.admin.AccountChange;
 import io.rollcall.server.admin.ConsoleAudit;
-import io.rollcall.server.admin.ConsoleAudit.FailureCause;
 import io.rollcall.server.admin.ConsoleAudit.RunningAction;
 import io.rollcall.server.admin.ConsoleAudit.Sender;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.store.audit.FailureCause;
 import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.change.Creator;
 import java.io.IOException;
@@ -60,11 +60,8 @@ public final class ConfiguredToken {
                         new ApiToken(name, TokenOwner.GATEWAY, access, new Creator(CREATOR), now, now.plus(LIFETIME)));
                 log.info("Imported the API token {}, which is valid for {} days", name, LIFETIME.toDays());
             } catch (IOException e) {
-                boolean isConflict = e instanceof WriteConflictException;
-                running.failed(
-                        isConflict ? FailureCause.REFUSED : FailureCause.OUTCOME_UNKNOWN,
-                        String.valueOf(e.getMessage()));
-                if (!isConflict || !tokens.wasImported(fingerprint)) {
+                running.failed(FailureCause.of(e), String.valueOf(e.getMessage()));
+                if (!(e instanceof WriteConflictException) || !tokens.wasImported(fingerprint)) {
                     throw e;
                 }
                 log.info("Another gateway has just imported the API token {}", name);

@@ -1,7 +1,7 @@
 package io.rollcall.server.admin.view;
 
-import io.rollcall.server.admin.ConsoleAudit.FailureCause;
 import io.rollcall.server.registry.advice.Severity;
+import io.rollcall.server.store.audit.FailureCause;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

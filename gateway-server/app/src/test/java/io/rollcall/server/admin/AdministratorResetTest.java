@@ -79,7 +79,11 @@ class AdministratorResetTest extends GatewayConsoleTest {
         store.setFailing(true);
         reset();
         assertThat(request().failure().orElseThrow()).startsWith("the store did not confirm the change");
-        assertThat(fixture.audit.entries()).last().asString().endsWith("reset-password: FAILED");
+        assertThat(fixture.audit.entries())
+                .last()
+                .asString()
+                .startsWith("action unconfirmed: ")
+                .endsWith("reset-password: FAILED");
         assertThat(store.get(Kind.ACCOUNT, "admin")).isEqualTo(account);
 
         store.setFailing(false);

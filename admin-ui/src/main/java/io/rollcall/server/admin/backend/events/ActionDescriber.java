@@ -2,8 +2,8 @@ package io.rollcall.server.admin.backend.events;
 
 import static java.util.Map.entry;
 
-import io.rollcall.server.admin.ConsoleAudit.FailureCause;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
+import io.rollcall.server.store.audit.FailureCause;
 import java.util.Map;
 
 /**

@@ -211,7 +211,7 @@ final class EventDescriber {
                         ? "this gateway gave up the namespace, so that another gateway can take it over"
                         : "the gateway stopped serving the namespace";
             case NAMESPACE_IDLE ->
-                isRefused ? "the idle namespace could not be deleted" : "the idle namespace was deleted";
+                "the idle namespace " + byOutcome("was deleted", "could not be deleted", "may have been deleted");
             case NAMESPACE_ERASED -> "the nodes and history of the deleted namespace were erased";
             case CHECKPOINT -> "a checkpoint was written to the audit log";
             case CHAIN_BROKEN -> "the audit log was modified or corrupted";
@@ -234,18 +234,10 @@ final class EventDescriber {
             case DISCONNECTED -> callerName("a caller") + " was disconnected";
             case CERTIFICATE_REFUSED -> "a certificate was refused";
             case TOKEN -> "a token from " + callerName("a caller") + " was accepted";
-            case ENROLLMENT ->
-                isRefused
-                        ? "a request for credentials from " + callerName("a caller")
-                                + (text("join_token").isEmpty() ? "" : " with join token " + text("join_token"))
-                                + " was refused"
-                        : callerName("a caller") + " enrolled "
-                                + (text("replaced_key").isEmpty() ? "" : "a new key ")
-                                + (text("pod").isEmpty()
-                                        ? "with join token " + text("join_token")
-                                        : "as pod " + text("pod"));
+            case ENROLLMENT -> enrollment();
             case IDENTITY_FORGOTTEN ->
-                callerName("an identity") + (isRefused ? " could not be removed" : " was removed automatically");
+                callerName("an identity") + " "
+                        + byOutcome("was removed automatically", "could not be removed", "may have been removed");
             case NACK -> callerName("an xDS client") + " rejected the " + text("resources") + " that it received";
             case SIGN_IN -> isRefused ? refusedSignIn() + " was refused" : user() + " signed in";
             case SIGN_OUT -> user() + " signed out";
@@ -255,6 +247,23 @@ final class EventDescriber {
             case CONFIGURATION ->
                 (isRefused ? "the gateway cannot use the new " : "the gateway loaded the new ")
                         + text("type").replace('_', ' ');
+        };
+    }
+
+    private String enrollment() {
+        String caller = callerName("a caller");
+        String token = text("join_token").isEmpty() ? "" : " with join token " + text("join_token");
+        String request = "a request for credentials from " + caller + token;
+        String enrolled = caller + " enrolled" + (text("replaced_key").isEmpty() ? "" : " a new key")
+                + (text("pod").isEmpty() ? token : " as pod " + text("pod"));
+        return byOutcome(enrolled, request + " was refused", request + " was not confirmed");
+    }
+
+    private String byOutcome(String accepted, String refused, String unknown) {
+        return switch (text("outcome")) {
+            case "refused" -> refused;
+            case "unknown" -> unknown;
+            default -> accepted;
         };
     }
 

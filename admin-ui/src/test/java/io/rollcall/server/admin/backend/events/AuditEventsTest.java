@@ -25,7 +25,9 @@ import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.audit.AuditEvent;
 import io.rollcall.server.store.audit.AuditEvent.Kind;
 import io.rollcall.server.store.audit.AuditTrailFixture;
+import io.rollcall.server.store.audit.FailureCause;
 import io.rollcall.server.store.audit.TestLog;
+import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.testing.FakeRegistryStore;
 import io.rollcall.server.testing.ForwardingStore;
 import java.io.IOException;
@@ -291,6 +293,27 @@ class AuditEventsTest extends AuditTrailFixture {
         assertThat(find(EventQuery.newest(9).ofKind(kind)).events()).hasSize(1);
         assertThat(find(EventQuery.newest(9).ofKinds(EventKind.ACTIVITY)).events())
                 .hasSize(isActivity ? 1 : 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            CONSOLE_ACTION,     conflict, refused, failed to
+            CONSOLE_ACTION,     timeout,  unknown, (outcome unknown)
+            ENROLLMENT,         conflict, refused, was refused
+            ENROLLMENT,         timeout,  unknown, was not confirmed
+            IDENTITY_FORGOTTEN, conflict, refused, could not be removed
+            IDENTITY_FORGOTTEN, timeout,  unknown, may have been removed
+            NAMESPACE_IDLE,     conflict, refused, could not be deleted
+            NAMESPACE_IDLE,     timeout,  unknown, may have been deleted
+            """)
+    void aFailedWrite_isRecordedAsRefused_onlyIfItHadNoEffect(Kind type, String failure, String outcome, String words)
+            throws Exception {
+        IOException error = failure.equals("conflict") ? new WriteConflictException() : new IOException(failure);
+
+        trail.record(AuditEvent.of(clock.instant(), type).in(ALPHA).failed(FailureCause.of(error)));
+
+        assertThat(log.with("outcome", outcome)).hasSize(1);
+        assertThat(find(EventQuery.newest(1)).events().getFirst().summary()).contains(words);
     }
 
     @Test

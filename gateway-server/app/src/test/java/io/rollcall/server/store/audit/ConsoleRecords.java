@@ -52,6 +52,7 @@ public record ConsoleRecords(Audit audit, Path dataDir) {
             case "console-action accepted" ->
                 Optional.of(("action: " + action + " " + record.path("details").asText()).strip());
             case "console-action refused" -> Optional.of("action refused: " + action + reason);
+            case "console-action unknown" -> Optional.of("action unconfirmed: " + action + reason);
             default -> Optional.empty();
         };
     }

@@ -31,8 +31,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code token}: the token's ID, never the token itself.
  *   <li>{@code display_name}: the readable name of an OIDC user, who may have chosen it.
  *   <li>{@code action_id}: the ID that an action's record shares with the record of its outcome.
- *   <li>{@code cause} and {@code message}: why an action has failed. The cause is {@code REFUSED},
- *       {@code INTERNAL_ERROR} or {@code OUTCOME_UNKNOWN}. An action with an unknown outcome may have been applied.
+ *   <li>{@code cause} and {@code message}: why a permitted request has failed. The cause is a {@link FailureCause}.
  *   <li>{@code node}: the node that a {@code console-action} concerns.
  *   <li>{@code request.explanation} and {@code failure}: in a {@code change}, the node's own text on why it is not
  *       ready or has failed. Each has up to 200 characters, which the gateway does not verify.
@@ -236,6 +235,16 @@ public final class AuditEvent {
     /** Records that the audited request was refused. {@code reason} is a stable, machine-readable code. */
     public AuditEvent refused(String reason) {
         return with("outcome", "refused").with("reason", reason);
+    }
+
+    /**
+     * Records that a request has failed after it was recorded as accepted. The outcome is {@code refused} only if the
+     * request is known to have had no effect, and otherwise {@code unknown}.
+     */
+    public AuditEvent failed(FailureCause cause) {
+        return with("outcome", cause == FailureCause.REFUSED ? "refused" : "unknown")
+                .with("reason", "FAILED")
+                .with("cause", cause.name());
     }
 
     public AuditEvent with(String name, Object value) {

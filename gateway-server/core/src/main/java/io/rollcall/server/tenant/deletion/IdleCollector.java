@@ -10,6 +10,7 @@ import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.audit.AuditEvent;
+import io.rollcall.server.store.audit.FailureCause;
 import io.rollcall.server.tenant.deletion.IdleRule.Elapsed;
 import io.rollcall.server.tenant.deletion.IdleRule.Observation;
 import io.rollcall.server.tenant.deletion.IdleRule.Verdict;
@@ -244,7 +245,7 @@ final class IdleCollector {
         try {
             deleter.startIfUnchanged(DELETED_BY, marked);
         } catch (IOException e) {
-            audit.trail().enqueue(event.get().refused("FAILED"));
+            audit.trail().enqueue(event.get().failed(FailureCause.of(e)));
             throw e;
         }
     }

@@ -7,6 +7,7 @@ import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.audit.AuditEvent;
 import io.rollcall.server.store.audit.AuditRateLimiter;
+import io.rollcall.server.store.audit.FailureCause;
 import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.authority.SigningKeys;
 import io.rollcall.server.tenant.identity.EnrolledIdentity;
@@ -56,7 +57,7 @@ record EnrollmentAudit(Audit audit, Supplier<IdentityConfig> config, AtomicLongM
             String outcome = e instanceof WriteConflictException
                     ? "another request changed the join token or the identity first"
                     : "the store did not confirm the change";
-            audit.trail().enqueue(event.get().refused("FAILED").with("message", outcome));
+            audit.trail().enqueue(event.get().failed(FailureCause.of(e)).with("message", outcome));
             throw e;
         }
     }
