@@ -43,6 +43,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -243,7 +244,9 @@ public final class StatusCommand extends EitherPortCommand.OnCluster {
         }
         AdminClient api = client();
         Reply<NamespaceList> all = await(
-                () -> api.get("/namespaces?order=severity", NamespaceList.class), list -> areHealthy(list.value()));
+                () -> api.get("/namespaces?order=severity", NamespaceList.class),
+                list -> unhealthy(list.value()).isEmpty(),
+                list -> "these clusters to become healthy or empty: " + String.join(", ", unhealthy(list.value())));
         List<String> damaged = damaged(all.value());
         if (output.isJson()) {
             damaged.forEach(name ->
@@ -263,7 +266,8 @@ public final class StatusCommand extends EitherPortCommand.OnCluster {
                 () -> api.get(path("status"), Status.class),
                 reply -> isHealthy(
                         reply.value().cluster().health(),
-                        reply.value().cluster().nodes()));
+                        reply.value().cluster().nodes()),
+                _ -> describeGoal());
         print(status, () -> api.get(path("nodes"), NodeList.class).value().nodes(), api.age());
         if (!output.isJson() && status.value().cluster().epoch() > 1) {
             new StatusText(output).printRuns(runs(api));
@@ -290,7 +294,8 @@ public final class StatusCommand extends EitherPortCommand.OnCluster {
                     client.stats();
                     return ClusterJson.summary(client);
                 },
-                cluster -> isHealthy(cluster.health(), cluster.nodes()));
+                cluster -> isHealthy(cluster.health(), cluster.nodes()),
+                _ -> describeGoal());
         Stats stats = stats(client);
         ClusterView view = snapshot(client);
         print(
@@ -318,14 +323,21 @@ public final class StatusCommand extends EitherPortCommand.OnCluster {
         return health.equals("healthy") && nodes.ready() >= minReady;
     }
 
+    private String describeGoal() {
+        return "the cluster to be healthy" + (minReady > 1 ? " with " + minReady + " ready nodes" : "");
+    }
+
     /** A script that waits needs the clusters to work, so a mute applies only to {@code --check}. */
     private boolean passes(NamespaceSummary namespace) {
         boolean isMuted = wait == null && namespace.faultsMuted();
         return namespace.cluster().health().matches(isMuted ? "healthy|empty|degraded|down" : "healthy|empty");
     }
 
-    private boolean areHealthy(NamespaceList all) {
-        return damaged(all).isEmpty() && all.namespaces().stream().allMatch(this::passes);
+    private List<String> unhealthy(NamespaceList all) {
+        Stream<String> failing = all.namespaces().stream()
+                .filter(namespace -> !passes(namespace))
+                .map(NamespaceSummary::name);
+        return Stream.concat(damaged(all).stream(), failing).toList();
     }
 
     /** Returns the damaged namespaces, of which the gateway knows nothing but the names. */
@@ -339,9 +351,12 @@ public final class StatusCommand extends EitherPortCommand.OnCluster {
     /**
      * Calls {@code read} repeatedly until it returns a healthy status or the time given by {@code --wait} has elapsed.
      * Returns the last result, and sets the command's exit code accordingly.
+     *
+     * @param awaited describes what an unhealthy result lacks
      */
-    private <T> T await(Supplier<T> read, Predicate<T> isHealthy) {
+    private <T> T await(Supplier<T> read, Predicate<T> isHealthy, Function<T, String> awaited) {
         long start = System.nanoTime();
+        boolean hasResponded = false;
         BooleanSupplier isOver = () -> wait == null
                 || Thread.currentThread().isInterrupted()
                 || wait.compareTo(Duration.ofNanos(System.nanoTime() - start)) <= 0;
@@ -350,7 +365,12 @@ public final class StatusCommand extends EitherPortCommand.OnCluster {
                 T result = read.get();
                 if (isHealthy.test(result)) {
                     return result;
-                } else if (isOver.getAsBoolean()) {
+                }
+                if (wait != null && !hasResponded) {
+                    hasResponded = true;
+                    output.note("The gateway is ready. Waiting for " + awaited.apply(result) + "...");
+                }
+                if (isOver.getAsBoolean()) {
                     exitCode = isChecked || wait != null || minReady > 0 ? ExitCode.CHECK_FAILED : ExitCode.OK;
                     return result;
                 }

@@ -71,7 +71,9 @@ class StatusCommandIT {
         assertThat(cluster.admin
                         .run("status " + cluster.name + " --wait 1s --nodes 5")
                         .err())
-                .contains("3 of the 5 required nodes are missing");
+                .contains(
+                        "Waiting for the cluster to be healthy with 5 ready nodes",
+                        "3 of the 5 required nodes are missing");
         cluster.admin.ok("status --check");
 
         crash(cluster, 2, "disk full");
@@ -98,8 +100,10 @@ class StatusCommandIT {
                 cluster.admin.ok("cluster mute " + name + " --for 1h --reason test");
             }
             cluster.admin.ok("status --check");
-            assertThat(List.of("status --wait 1s", "status " + worse.name + " --check"))
-                    .allMatch(command -> cluster.admin.run(command).exitCode() == NOT_HEALTHY);
+            Result waited = cluster.admin.run("status --wait 1s");
+            assertThat(waited.err()).contains("healthy or empty: " + worse.name + ", " + cluster.name + "...");
+            assertThat(List.of(waited, cluster.admin.run("status " + worse.name + " --check")))
+                    .allMatch(result -> result.exitCode() == NOT_HEALTHY);
         }
     }
 
