@@ -115,10 +115,10 @@
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-admin-api</artifactId>
     </dependency>
-    <!-- Discard the client library's log, because the command-line client prints its own messages. -->
+    <!-- The examples run on this module's libraries, and log why they are waiting. Main turns this logger off. -->
     <dependency>
       <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-nop</artifactId>
+      <artifactId>slf4j-simple</artifactId>
       <scope>runtime</scope>
     </dependency>
     <dependency>

@@ -80,7 +80,7 @@
     </dependency>
     <dependency>
       <!-- Both programs share lib/. This scope keeps the jars that only the client needs off the gateway's class
-           path, above all slf4j-nop, which would compete with Logback. -->
+           path, above all slf4j-simple, which would compete with Logback. -->
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-cli</artifactId>
       <scope>provided</scope>

@@ -128,10 +128,10 @@
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-cli</artifactId>
       <exclusions>
-        <!-- Exclude the CLI module's no-op logger, which would discard the log of the gateways under test. -->
+        <!-- Exclude the CLI module's logger, which would compete with that of the gateways under test. -->
         <exclusion>
           <groupId>org.slf4j</groupId>
-          <artifactId>slf4j-nop</artifactId>
+          <artifactId>slf4j-simple</artifactId>
         </exclusion>
       </exclusions>
     </dependency>

@@ -319,7 +319,7 @@ public final class GatewayClient implements AutoCloseable {
     /**
      * A handler for uncaught exceptions, which prints the stack trace and makes the JVM exit with code 1. If a shutdown
      * hook then closes a client or an adapter, its node is listed as failed, as with {@link ClusterMember#fail}. If the
-     * JVM is already shutting down, this method only prints the stack trace.
+     * JVM is already shutting down, this method only prints the exception.
      *
      * <pre>{@code
      * Thread.setDefaultUncaughtExceptionHandler(GatewayClient::exitWithFailure);

@@ -50,9 +50,9 @@ class ClassPathIT {
         assertThat(classPath(lib.resolve("rollcall-gateway.jar")))
                 .anyMatch(name -> name.startsWith("rollcall-xds-"))
                 .anyMatch(name -> name.startsWith("logback-classic-"))
-                .noneMatch(name -> name.startsWith("slf4j-nop-"));
+                .noneMatch(name -> name.startsWith("slf4j-simple-"));
         assertThat(classPath(lib.resolve("rollcall.jar")))
-                .anyMatch(name -> name.startsWith("slf4j-nop-"))
+                .anyMatch(name -> name.startsWith("slf4j-simple-"))
                 .noneMatch(name -> name.startsWith("logback-"));
     }
 }

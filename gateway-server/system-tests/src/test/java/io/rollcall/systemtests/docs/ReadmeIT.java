@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.client.ClusterMember;
 import io.rollcall.client.GatewayClient;
+import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionState;
 import io.rollcall.server.testing.Checkout;
@@ -13,6 +14,8 @@ import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.JvmSetup;
+import io.rollcall.testing.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +23,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the README's program. {@link ReadmeClusterIT} runs its commands. */
 @Tag("e2e")
@@ -41,6 +46,31 @@ class ReadmeIT {
                         "5001")) {
             node.awaitLine("bootstrapping the cluster in epoch 1");
             node.awaitLine("node 1 is ready");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, Node 2 is waiting for", "false, Connection refused"})
+    void theSampleProgram_logsWhyItWaits_andStopsWithoutAStackTrace(boolean isReachable, String log, @TempDir Path dir)
+            throws Exception {
+        try (InProcessGateway gateway = InProcessGateway.start(dir);
+                GatewayClient first = GatewayClient.builder()
+                        .target(gateway.target())
+                        .credentials(NodeCredentials.fromDirectory(
+                                gateway.certs().namespace("alpha").nodeDirectory(1)))
+                        .build()) {
+            first.join(NodeDescription.of("10.0.0.8", 5000)).awaitStart(JvmSetup.TIMEOUT);
+            Map<String, String> environment = Map.of(
+                    "ROLLCALL_TARGET",
+                    isReachable ? gateway.target() : "localhost:" + TestPorts.reserve(),
+                    "ROLLCALL_CREDENTIALS",
+                    gateway.certs().namespace("alpha").nodeDirectory(2).toString());
+
+            try (ChildProcess second = example("JoinCluster.java", environment)) {
+                second.awaitText(log);
+                second.terminate();
+                assertThat(second.lines()).noneMatch(line -> line.startsWith("\tat "));
+            }
         }
     }
 

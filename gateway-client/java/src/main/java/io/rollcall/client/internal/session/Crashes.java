@@ -1,5 +1,6 @@
 package io.rollcall.client.internal.session;
 
+import io.rollcall.client.GatewayException;
 import io.rollcall.text.Printable;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -47,7 +48,13 @@ public final class Crashes {
     public static void exit(Thread thread, Throwable cause) {
         // An exception during the shutdown is no failure. After SIGTERM, the shutdown hooks close what other threads
         // still use, which makes those threads throw.
-        boolean isFirst = !isShuttingDown() && UNCAUGHT.compareAndSet("", typeOf(cause));
+        boolean isShuttingDown = isShuttingDown();
+        if (isShuttingDown && (cause instanceof IllegalStateException || cause instanceof GatewayException)) {
+            // A closed client throws these. With a stack trace, Ctrl-C would look like a crash.
+            System.err.println("Thread \"" + thread.getName() + "\" ended during the shutdown: " + cause);
+            return;
+        }
+        boolean isFirst = !isShuttingDown && UNCAUGHT.compareAndSet("", typeOf(cause));
         // The program may have no logging provider, so print what the JVM would have printed.
         System.err.print("Exception in thread \"" + thread.getName() + "\" ");
         cause.printStackTrace(System.err);
