@@ -205,7 +205,7 @@ class SessionNotifier:
         for validity in expiring:
             if validity not in self._warned:
                 path, expires_at = str(validity.path), validity.expires_at
-                _log.warning("%s expires at %s and has not been renewed yet", path, expires_at.isoformat())
+                _log.warning("%s has not been renewed yet, and is valid only until %s", path, expires_at.isoformat())
                 self._notify(functools.partial(self._listener.credentials_expire_soon, path, expires_at))
         self._warned = expiring
 

@@ -400,8 +400,9 @@ public final class ClusterMember implements AutoCloseable {
     /**
      * Reports which node leads the cluster. Never blocks, so a framework's callback may call it. The latest report is
      * sent once this node is ready, and again after each registration or if an operator clears the leader.
-     * A report without a term is also repeated every
-     * heartbeat interval, so that the gateway can detect a split (L5).
+     * A report without a term is also repeated every heartbeat interval, so that the gateway can detect a split (L5).
+     * The gateway keeps its leader if the report has an older term, or names another node for the same term. That is no
+     * error, and {@link #view} shows the recorded leader.
      *
      * @param leaderId the id of this node or of another member
      * @param term the Raft term in which the leader was elected, at least 1, or empty if the cluster has no terms

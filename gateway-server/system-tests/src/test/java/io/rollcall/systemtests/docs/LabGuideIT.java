@@ -31,11 +31,19 @@ import org.junit.jupiter.api.io.TempDir;
 class LabGuideIT {
     private static final String PAGE = "lab.md";
 
+    /** Leaves a newly installed package, and the two saved files in root's home directory. */
+    private static final String LOSE_THE_SERVER = """
+            cd
+            systemctl disable --now rollcall-gateway
+            install -m 600 /var/backups/rollcall/*.zip BACKUP.zip
+            find /etc/rollcall /var/lib/rollcall /var/backups/rollcall -mindepth 1 -delete
+            """;
+
     @TempDir
     private Path dir;
 
     @Test
-    void aStudent_runsAnExperimentThreeTimes_andTheGatewayIsBackedUp() throws Exception {
+    void aStudent_runsAnExperimentThreeTimes_andTheGatewayIsBackedUpAndRestored() throws Exception {
         try (TestNetwork network = new TestNetwork()) {
             Host host = network.add();
             Map<String, String> environment =
@@ -64,6 +72,9 @@ class LabGuideIT {
                 server.sh(GuideText.block(PAGE, "Back up", 0));
                 assertThat(server.sh("ls /var/backups/rollcall; tar -tf ~/rollcall-keys.tar.gz"))
                         .contains(".zip", "master.key");
+
+                server.sh(LOSE_THE_SERVER + GuideText.block(PAGE, "Back up", 1));
+                assertThat(server.sh("rollcall namespace list --timeout 5m")).contains("ada-mnist");
             }
         }
     }

@@ -698,7 +698,7 @@ public final class SessionLoop {
             return true;
         } catch (Throwable e) { // The application's interceptors can throw anything.
             log.warn(
-                    "Node {} could not deregister, so it stays registered until its lease expires: {}",
+                    "Node {} could not deregister, so it may stay registered until its lease expires: {}",
                     nodeId,
                     e.getMessage());
             return false;

@@ -74,7 +74,10 @@ final class SessionNotifier {
         Instant now = Instant.now();
         for (Validity credential : credentials) {
             if (credential.expiresSoon(now) && warned.add(credential)) {
-                log.warn("{} expires at {} and has not been renewed yet", credential.file(), credential.expiresAt());
+                log.warn(
+                        "{} has not been renewed yet, and is valid only until {}",
+                        credential.file(),
+                        credential.expiresAt());
                 invokeListener(() -> listener.credentialsExpireSoon(credential.file(), credential.expiresAt()));
             }
         }
