@@ -311,8 +311,8 @@ use_class_archive() {
 #
 # The archive is built from a list of classes, which COMMAND must produce. COMMAND is called with a temporary directory
 # DIR, followed by the ARGUMENTs. COMMAND must run the module's program once and write the loaded classes to DIR/list.
-# The simpler -XX:ArchiveClassesAtExit is not used, because in JDK 17 it omits classes compiled for Java 5, such as
-# those of picocli 4.7.
+# The simpler -XX:ArchiveClassesAtExit is not used, because it omits linked classes that were compiled for Java 5, such
+# as those of picocli 4.7.
 #
 # A failure to create the archive is ignored. The program then starts without an archive, which is only slower.
 archive_classes() {
@@ -329,8 +329,10 @@ archive_classes() {
     # archive is being created, the jar is then newer, and the archive counts as out of date.
     touch "$scratch/began" "$scratch/output"
     "$1" "$scratch" "${@:2}" 9<&- &&
+      sh -c '. "$0" && archivable_classes "$1"' "$ROOT/gateway-server/distribution/archive/lib/launcher.sh" \
+        "$scratch/list" >"$scratch/copy" &&
       java "-XX:SharedArchiveFile=$scratch/classes" -Xshare:dump -XX:+UseG1GC -Xlog:disable \
-        "-XX:SharedClassListFile=$scratch/list" -cp "$(class_path "$module")" >"$scratch/output" 2>&1 9<&- || exit 0
+        "-XX:SharedClassListFile=$scratch/copy" -cp "$(class_path "$module")" >"$scratch/output" 2>&1 9<&- || exit 0
     touch -r "$scratch/began" "$scratch/classes"
     rm -f "$ROOT/$module"/target/classes-*.jsa
     # Rename the finished archive into place atomically. A JVM that loads a partly written archive crashes with SIGBUS.

@@ -178,7 +178,7 @@ use_class_cache() {
   [ -n "$1" ] || return 0
   [ -n "$runtime" ] || prepare_java
   # The cache is optional, and a minimal image may lack the programs that it needs.
-  for program in cksum cp find id ls mkdir mv nice rm sleep wc; do
+  for program in cksum find id ls mkdir mv nice rm sed sleep wc; do
     command -v "$program" >/dev/null || return 0
   done
   # The JVM executes what is in an archive, so use only the current user's own cache. After "sudo -E", root still has
@@ -221,13 +221,20 @@ describe_class_path() {
   cat "$@"
 }
 
+# archivable_classes LIST: prints the JVM's list of loaded classes, without the entries that would keep picocli out of an
+# archive. picocli 4.7 is compiled for Java 5, and JDK 25 omits such a class if it had to link it while dumping. It does
+# that for the resolved constants (@cp) and the lambdas that refer to the class.
+archivable_classes() {
+  sed -E '\#^@cp (picocli|io/rollcall/cli|io/rollcall/server/app)/#d; /^@lambda-proxy .*picocli/d' "$1"
+}
+
 # fill_class_cache KIND CLASS_PATH
 fill_class_cache() {
   cd /
   unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
   while [ ! -e "$entry/$1" ] && kill -0 $$; do sleep 1; done
   [ -e "$entry/$1" ] || exec rm -r "$entry"
-  cp "$entry/list" "$entry/copy" # A gateway keeps adding to its list.
+  archivable_classes "$entry/list" >"$entry/copy"
   nice "$java" -Xshare:dump -Xmx128m -XX:+UseSerialGC "-XX:SharedClassListFile=$entry/copy" \
     "-XX:SharedArchiveFile=$entry/new" -cp "$2" && mv "$entry/new" "$entry/$(($(wc -c <"$entry/new")))"
   rm -f "$entry/list" "$entry/copy" "$entry/new"

@@ -29,11 +29,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /**
  * Prints a one-line error message for a failed command to standard error, and selects the exit code. With
  * {@code --json}, the line is a JSON object.
- *
- * <p>The two picocli handler interfaces are implemented by a class, because lambdas would slow down startup. The
- * launcher scripts rely on a class data sharing (CDS) archive to start quickly, and picocli's interfaces are compiled
- * for Java 5. If a lambda implemented such an interface, JDK 17 would exclude the interface and all its implementations
- * from the archive.
  */
 final class ErrorHandler implements IParameterExceptionHandler, IExecutionExceptionHandler {
     private static final List<String> NODE_OPTIONS = List.of("--credentials", "--target", "--server-name");

@@ -83,7 +83,10 @@ class ClassCacheIT {
         awaitArchives(1);
         ShellCommand.lines(dir, serve, Distribution.tree());
 
-        assertThat(dir.resolve("loaded")).content().contains("ServeCommand source: shared objects file");
+        assertThat(dir.resolve("loaded"))
+                .content()
+                .contains(
+                        "ServeCommand source: shared objects file", "picocli.CommandLine source: shared objects file");
     }
 
     @Test

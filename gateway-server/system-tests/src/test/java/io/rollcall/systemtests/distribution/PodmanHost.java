@@ -1,5 +1,6 @@
 package io.rollcall.systemtests.distribution;
 
+import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.ChildProcess;
 import java.io.IOException;
@@ -27,7 +28,10 @@ final class PodmanHost implements AutoCloseable {
 
     /** The final cat exits with this JVM, which holds its standard input. Until then, the shell reaps orphans. */
     private static final String SET_UP = """
+            # The checkout may be below one of the directories that are hidden here.
+            mkdir checkout && mount --rbind "$1" checkout
             for directory in /run /var/lib /var/tmp /dev/shm; do mount -t tmpfs tmpfs $directory; done
+            mkdir -p "$1" && mount --move checkout "$1"
             # crun refuses a host that mixes both versions of cgroups.
             [[ -e /sys/fs/cgroup/cgroup.controllers ]] || mount -t cgroup2 -o ro none /sys/fs/cgroup
             mount --bind hosts /etc/hosts
@@ -49,10 +53,11 @@ final class PodmanHost implements AutoCloseable {
         Files.writeString(dir.resolve("hosts"), "127.0.0.1 localhost gateway.example.org\n");
         holder = ShellCommand.start(
                 dir,
-                "exec \"$1\" --mount-proc --net --pid --kill-child bash -ec \"$2\" \"$3\"",
+                "exec \"$1\" --mount-proc --net --pid --kill-child bash -ec \"$2\" \"$3\" \"$4\"",
                 Tool.UNSHARE.path(),
                 SET_UP,
-                Tool.IP.path());
+                Tool.IP.path(),
+                Checkout.path(""));
         holder.awaitLine("started");
     }
 

@@ -214,9 +214,6 @@ public final class Main {
     /**
      * Converts a command-line argument. If the argument is invalid, the error message omits the exception's class name,
      * which picocli would otherwise print.
-     *
-     * <p>This converter must not be a lambda. With a lambda, the JVM would leave picocli's classes out of the class
-     * data sharing (CDS) archive, which would slow down every start.
      */
     private record Converter<T>(Function<String, T> parser) implements ITypeConverter<T> {
         @Override
