@@ -144,9 +144,9 @@ public final class RollbackDetector {
                     "etcd holds an older copy of the registry than this gateway has seen: etcd is at revision "
                             + revision + ", but this gateway has seen revision " + expectedRevision);
         }
-        // A rollback may have affected several keys, but only one loss is reported. A lost commit or a lost change to a
-        // record tells the operator more than a lost change of a slot's owner, so report a slot only if the loop finds
-        // no other loss.
+        // A rollback may have affected several keys, but only the most informative loss is reported. That is a commit,
+        // which names its namespace, or else a change to a record, or else a change of a slot's owner.
+        Optional<String> recordLoss = Optional.empty();
         Optional<String> slotLoss = Optional.empty();
         long forgottenUpTo = EtcdKeys.forgottenUpTo(stored.getOrDefault(keys.forgotten(), KeyValue.getDefaultInstance())
                 .getValue());
@@ -159,7 +159,11 @@ public final class RollbackDetector {
                 seen.remove(entry.getKey(), entry.getValue());
             } else if (!key.startsWith(keys.slots())) {
                 if (value == null || !includes(value, entry.getValue())) {
-                    return Optional.of(describeLoss(key, entry.getValue()));
+                    Optional<String> loss = Optional.of(describeLoss(key, entry.getValue()));
+                    if (keys.commitNamespace(key).isPresent()) {
+                        return loss;
+                    }
+                    recordLoss = loss;
                 }
             } else if (value != null && !includes(value, entry.getValue())) {
                 // A slot's key counts as lost only if it exists in an older version. A missing key proves nothing,
@@ -167,7 +171,7 @@ public final class RollbackDetector {
                 slotLoss = Optional.of("etcd has lost a change of a slot's owner");
             }
         }
-        return slotLoss;
+        return recordLoss.isPresent() ? recordLoss : slotLoss;
     }
 
     private static String valueOf(@Nullable KeyValue value) {
