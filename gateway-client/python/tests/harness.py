@@ -168,6 +168,13 @@ class DevCerts:
         atexit.register(shutil.rmtree, self.directory)
         self.certs = self.directory / "certs"
         self._issue(self.certs, *namespaces)
+        self._master_key = self.directory / "master.key"
+        self.replace_master_key()
+
+    def replace_master_key(self) -> None:
+        """Writes a new master key. Never do that to shared files, whose gateway would load it at its next restart."""
+        self._master_key.touch(0o600)
+        self._master_key.write_bytes(base64.b64encode(secrets.token_bytes(32)))
 
     @staticmethod
     def _issue(certs: Path, *namespaces: str) -> None:
@@ -187,12 +194,9 @@ class DevCerts:
         return self.certs / namespace / f"node-{node_id}"
 
     def enrollment_options(self) -> Tuple[str, ...]:
-        """Writes a new master key, and returns the options that enable enrollment and :meth:`Gateway.administer`."""
-        master_key = self.directory / "master.key"
-        master_key.touch(0o600)
-        master_key.write_bytes(base64.b64encode(secrets.token_bytes(32)))
+        """Returns the options that enable enrollment and :meth:`Gateway.administer`."""
         return (
-            *("--master-key-file", str(master_key), "--tls-ca", str(self.certs / "gateway" / "ca.pem")),
+            *("--master-key-file", str(self._master_key), "--tls-ca", str(self.certs / "gateway" / "ca.pem")),
             *("--public-addresses", "localhost", "--enroll-port", "0"),
             *("--admin-token-sha256", hashlib.sha256(_ADMIN_TOKEN.encode()).hexdigest()),
         )

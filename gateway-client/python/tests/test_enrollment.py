@@ -323,6 +323,6 @@ class EnrollmentTest(GatewayCase):
         self.use(gateway)
         token = self.token()
         with self.killed(gateway):
-            files.enrollment_options()
+            files.replace_master_key()
         token = with_addresses(token, f"localhost:{gateway.enroll_port}")
         self.assert_fails(token, "wrong_master_key", "master key", timeout=10)

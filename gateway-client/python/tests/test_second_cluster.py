@@ -101,6 +101,8 @@ class SecondClusterTest(GatewayCase):
 
     @long_form
     @mock.patch("rollcall._internal.session.epoch_requester._MIN_PAUSE", 0.1)
+    # A node on the member's own machine would look up its process instead of probing it.
+    @mock.patch("rollcall._internal.session.local_processes.own", lambda: None)
     def test_b4_the_probes_of_a_paused_http_server_do_not_end_its_epoch(self):
         gateway = self.start(*SHORT_LEASES, "--bootstrap-policy", "when-empty")
         command = [sys.executable, "-c", HTTP_MEMBER, gateway.target, self.node(1)]
