@@ -439,7 +439,7 @@ public final class NamespaceEditor {
             if (regressions.isEmpty()) {
                 return;
             }
-            String approval = previous.approvalOf(regressions);
+            String approval = previous.approvalOf(regressions, trust.tokenClaims());
             if (!approval.equals(trust.options().get(ExternalTrust.FORCE))) {
                 throw new IllegalArgumentException(
                         String.join("; ", regressions) + ". If the change is intended, repeat it with '"

@@ -344,6 +344,19 @@ class NamespaceEditorTest {
                 .hasMessageContaining("is older");
     }
 
+    @Test
+    void i3_aForceLineForSomeClaims_permitsNoOtherClaims() throws IOException {
+        TestNamespaces gateway = start();
+        String crl = TestCrls.numbered(ca, 2, node);
+        update("apply", gateway, crl);
+        section.putObject("token-claims").put("group", "ml");
+        followAdvice(catchThrowable(() -> update("apply", gateway, crl)));
+
+        section.putObject("token-claims").put("group", "everyone");
+
+        assertThatThrownBy(() -> update("apply", gateway, crl)).hasMessageContaining("adds token-claims");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"apply", "reload", "restart"})
     void i3_aLeftoverForceLine_permitsNoOtherLoss_whenTheOldTrustReturns(String path) throws IOException {

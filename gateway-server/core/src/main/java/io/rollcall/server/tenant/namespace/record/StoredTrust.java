@@ -118,14 +118,15 @@ public record StoredTrust(Map<String, String> options, Map<String, Content> file
     }
 
     /**
-     * Returns the value of {@code force-replace} that permits an update of this trust despite these regressions. It is a
-     * hash of both, so a line that is left in a definition permits no other regression, even if this trust is stored
+     * Returns the value of {@code force-replace} that permits an update of this trust despite its regressions. It is a
+     * hash of all three, so a line that is left in a definition permits no other regression, even if this trust is stored
      * again later. The prefix {@code trust-} keeps YAML from reading the value as a number.
      *
      * @param regressions the sentences that describe what the update would undo, in any order
+     * @param tokenClaims the update's {@code token-claims}, whose values those sentences omit
      */
-    public String approvalOf(List<String> regressions) {
-        return "trust-" + digest(id() + new TreeSet<>(regressions));
+    public String approvalOf(List<String> regressions, Map<String, String> tokenClaims) {
+        return "trust-" + digest(id() + new TreeSet<>(regressions) + new TreeMap<>(tokenClaims));
     }
 
     private static String digest(String text) {
