@@ -84,8 +84,9 @@ public final class AdministratorReset {
             }
             return Optional.empty();
         } catch (IOException e) {
-            String message = "the store did not confirm the change (" + e.getMessage() + "); run the command again";
-            running.failed(FailureCause.of(e), message);
+            FailureCause cause = FailureCause.of(e);
+            String message = cause.describeWrite() + " (" + e.getMessage() + "); run the command again";
+            running.failed(cause, message);
             return Optional.of(message);
         }
     }

@@ -104,7 +104,7 @@ public record GatewayEvent(
 
     /** Returns whether the gateway refused the request. An action whose outcome is unknown was not refused. */
     public boolean isRefused() {
-        return !reason.isEmpty() && !cause.equals(FailureCause.OUTCOME_UNKNOWN.name());
+        return !reason.isEmpty() && !FailureCause.isInDoubt(cause);
     }
 
     /** Returns the path of the event's page. */

@@ -65,7 +65,7 @@ record ActionDescriber(String name, String namespace, String details) {
         Phrase phrase = PHRASES.getOrDefault(name, new Phrase("request", "requested", name));
         String subject = user.isEmpty() ? "an unknown caller" : user;
         String object = objectAndDetails(phrase.object());
-        if (cause.equals(FailureCause.OUTCOME_UNKNOWN.name())) {
+        if (FailureCause.isInDoubt(cause)) {
             return subject + " tried to " + phrase.verb() + " " + object + " (outcome unknown)";
         }
         String verb = refusal.isEmpty()

@@ -299,6 +299,7 @@ class AuditEventsTest extends AuditTrailFixture {
     @CsvSource(textBlock = """
             CONSOLE_ACTION,     conflict, refused, failed to
             CONSOLE_ACTION,     timeout,  unknown, (outcome unknown)
+            CONSOLE_ACTION,     bug,      unknown, (outcome unknown)
             ENROLLMENT,         conflict, refused, was refused
             ENROLLMENT,         timeout,  unknown, was not confirmed
             IDENTITY_FORGOTTEN, conflict, refused, could not be removed
@@ -308,9 +309,13 @@ class AuditEventsTest extends AuditTrailFixture {
             """)
     void aFailedWrite_isRecordedAsRefused_onlyIfItHadNoEffect(Kind type, String failure, String outcome, String words)
             throws Exception {
-        IOException error = failure.equals("conflict") ? new WriteConflictException() : new IOException(failure);
+        FailureCause cause = switch (failure) {
+            case "conflict" -> FailureCause.of(new WriteConflictException());
+            case "timeout" -> FailureCause.of(new IOException(failure));
+            default -> FailureCause.INTERNAL_ERROR;
+        };
 
-        trail.record(AuditEvent.of(clock.instant(), type).in(ALPHA).failed(FailureCause.of(error)));
+        trail.record(AuditEvent.of(clock.instant(), type).in(ALPHA).failed(cause));
 
         assertThat(log.with("outcome", outcome)).hasSize(1);
         assertThat(find(EventQuery.newest(1)).events().getFirst().summary()).contains(words);

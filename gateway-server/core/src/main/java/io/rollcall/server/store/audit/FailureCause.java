@@ -13,6 +13,16 @@ public enum FailureCause {
     /** The request ended with an unexpected exception, which the gateway has logged. It may have been applied. */
     INTERNAL_ERROR;
 
+    /** Returns whether a record with this {@code cause} field describes a request that may have been applied. */
+    public static boolean isInDoubt(String cause) {
+        return cause.equals(OUTCOME_UNKNOWN.name()) || cause.equals(INTERNAL_ERROR.name());
+    }
+
+    /** Describes a write to the store that has failed with this cause, as a clause. */
+    public String describeWrite() {
+        return this == REFUSED ? "the store refused the change" : "the store did not confirm the change";
+    }
+
     /** Classifies a failed write to the store. */
     public static FailureCause of(IOException failure) {
         return failure instanceof WriteConflictException || failure instanceof StoreFullException

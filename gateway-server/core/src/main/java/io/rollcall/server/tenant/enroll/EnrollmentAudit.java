@@ -56,7 +56,7 @@ record EnrollmentAudit(Audit audit, Supplier<IdentityConfig> config, AtomicLongM
         } catch (IOException e) {
             String outcome = e instanceof WriteConflictException
                     ? "another request changed the join token or the identity first"
-                    : "the store did not confirm the change";
+                    : FailureCause.of(e).describeWrite();
             audit.trail().enqueue(event.get().failed(FailureCause.of(e)).with("message", outcome));
             throw e;
         }
