@@ -84,12 +84,12 @@ def needs(packages: str, *parts: str):
 
 
 def interruptible(*command: str) -> List[str]:
-    """Returns a command line that runs the command with the default SIGINT handler, so that a test can interrupt it.
+    """Returns a command line that runs the command with default signal handlers, so that a test can interrupt it.
 
-    Tests that run as a background job of a shell ignore SIGINT, and their child processes inherit that setting.
+    Tests ignore SIGINT in a shell's background job, and SIGHUP under nohup. Their child processes inherit that.
     """
     program = "import os, signal, sys; signal.signal(signal.SIGINT, signal.SIG_DFL); "
-    program += "os.execvp(sys.argv[1], sys.argv[1:])"
+    program += "signal.signal(signal.SIGHUP, signal.SIG_DFL); os.execvp(sys.argv[1], sys.argv[1:])"
     return [sys.executable, "-c", program, *command]
 
 

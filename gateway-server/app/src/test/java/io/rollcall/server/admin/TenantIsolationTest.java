@@ -45,7 +45,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
             "\\d{4}-\\d\\d-\\d\\d",
             "\\d\\d:\\d\\d(:\\d\\d)?(\\.\\d+)?",
             "( ?[\\d.]+ (ms|s|min|h|days?)\\b)+",
-            " (d|x|x1|x2|width|data-hash)=\"[^\"]*\""));
+            " (d|x|x1|x2|width|data-hash|data-end)=\"[^\"]*\""));
 
     private TestEnrollment enrollment;
     private Browser globalAdmin;

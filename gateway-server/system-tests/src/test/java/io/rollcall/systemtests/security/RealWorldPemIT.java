@@ -103,7 +103,9 @@ class RealWorldPemIT {
                 // The server must send the leaf, the intermediate CA and the root once each, in that order.
                 assertThat(output.lines().filter(line -> line.matches("\\s*\\d s:.*")))
                         .hasSize(3);
-                assertThat(output).containsSubsequence("0 s:CN = gateway", "1 s:CN = middle", "2 s:CN = root");
+                // OpenSSL 3.0 prints spaces around the equals sign, and 3.5 does not.
+                assertThat(output.replace(" = ", "="))
+                        .containsSubsequence("0 s:CN=gateway", "1 s:CN=middle", "2 s:CN=root");
             }
         }
     }
