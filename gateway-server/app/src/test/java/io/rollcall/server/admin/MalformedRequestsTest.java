@@ -52,7 +52,8 @@ class MalformedRequestsTest extends GatewayConsoleTest {
         expect(415, "POST /account", "Content-Type: Multipart/Form-Data; boundary=b", "--b\r\ncsrf");
         expect(401, "POST /signin", "Content-Type: application/json", "{\"user\":");
         expect(401, "POST /signin", FORM + "; charset=\"UTF-8\"", "user=a");
-        expect(401, "POST /signin", FORM, "user=%ff%00&password=%ed%a0%80&&=&next");
+        expect(400, "POST /signin", FORM, "user=%ff&password=%ed%a0%80");
+        expect(401, "POST /signin", FORM, "user=%00&password=%00&&=&next");
     }
 
     private void sendMalformedUrls() throws IOException {
@@ -69,7 +70,8 @@ class MalformedRequestsTest extends GatewayConsoleTest {
         expect(400, "GET /namespaces/alpha/remove-nodes?node=-1", "", "");
         expect(200, "GET /namespaces?page=2147483647&text=%00", "", "");
         expect(200, "GET /namespaces/alpha?page=2147483647", "", "");
-        expect(200, "GET /search?q=%0d%0a&q=%ff", "", "");
+        expect(200, "GET /search?q=%0d%0a&q=%00", "", "");
+        expect(400, "GET /search?q=%ff", "", "");
     }
 
     private void sendMalformedHeaders() throws IOException {

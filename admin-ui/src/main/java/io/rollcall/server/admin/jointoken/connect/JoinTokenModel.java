@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.jointoken.connect;
 
+import com.google.common.base.Ascii;
 import io.rollcall.server.admin.jointoken.JoinTokenFacade;
 import io.rollcall.server.admin.node.IdentityFacade;
 import io.rollcall.server.admin.node.JoinStep;
@@ -94,7 +95,7 @@ public record JoinTokenModel(JoinTokenRecord token, BootstrapPolicy policy, List
         IdentityName identity = token.options().identity();
         return "~/" + token.namespace().name() + "-"
                 + (identity == null
-                        ? "node-" + token.id().substring(0, 4)
+                        ? "node-" + Ascii.truncate(token.id(), 4, "")
                         : identity.toString().replace('/', '-'));
     }
 
