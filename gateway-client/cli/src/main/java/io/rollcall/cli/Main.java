@@ -33,7 +33,6 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.helpers.NOP_FallbackServiceProvider;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help;
@@ -109,7 +108,7 @@ public final class Main {
     public static void main(String... args) {
         // Discard the client library's log, because the commands print their own messages. Without the second property,
         // SLF4J 2.0 would announce the provider.
-        System.getProperties().putIfAbsent("slf4j.provider", NOP_FallbackServiceProvider.class.getName());
+        System.getProperties().putIfAbsent("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
         System.getProperties().putIfAbsent("slf4j.internal.verbosity", "WARN");
         // Netty would otherwise initialize Java Flight Recorder, which slows down each command.
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");

@@ -24,7 +24,9 @@ class ClassArchiveIT {
             #!/bin/sh
             case "$*" in *"${FAIL_AT:-never}"*) echo "Failed at $FAIL_AT"; exit 1 ;; esac
             case "$*" in
-              *-XX:DumpLoadedClassList*) echo 'Gateway ready'; exec sleep 60 ;;
+              *-XX:DumpLoadedClassList*)
+                for option; do case $option in -XX:DumpLoadedClassList=*) : >"${option#*=}" ;; esac; done
+                echo 'Gateway ready'; exec sleep 60 ;;
               -Xshare:dump*) for option; do case $option in -XX:SharedArchiveFile=*) : >"${option#*=}" ;; esac; done ;;
               *) printf '%s\\n' "$@" ;;
             esac
