@@ -20,6 +20,7 @@ import io.rollcall.server.tenant.change.Creator;
 import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -350,7 +351,7 @@ class RoleMatrixTest {
         }
         HttpResponse<String> response = caller.isToken()
                 ? caller.browser().sendJson(method, path, body.replace('\'', '"'), headers)
-                : caller.browser().post(path, TeamSetup.fields(body, caller.secret()));
+                : caller.browser().post(path, decoded(TeamSetup.fields(body, caller.secret())));
         return new Response(
                 response.statusCode(), response.headers().firstValue("Location").orElse("") + " " + response.body());
     }
@@ -436,6 +437,11 @@ class RoleMatrixTest {
 
     private String encoded(String file) throws IOException {
         return URLEncoder.encode(Files.readString(fixture.certs.dir().resolve(file)), StandardCharsets.UTF_8);
+    }
+
+    /** The browser encodes a form's values itself. */
+    private static Map<String, String> decoded(Map<String, String> fields) {
+        return Maps.transformValues(fields, value -> URLDecoder.decode(value, StandardCharsets.UTF_8));
     }
 
     private String base64(String file) throws IOException {
