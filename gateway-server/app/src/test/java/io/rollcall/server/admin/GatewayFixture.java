@@ -375,6 +375,7 @@ public final class GatewayFixture implements AutoCloseable {
     /** Waits until the console has announced all earlier changes, and dropped the cached pages that they outdate. */
     public void awaitAnnounced() throws IOException {
         audit.flush();
+        gateway.storeRuns();
         console.broadcaster().tickNow().join();
     }
 

@@ -228,6 +228,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
             await().until(() -> stream.lines().contains("data: {\"revision\":" + ownRevision + "}"));
             fixture.join(OTHER, TestNode.node(2));
             fixture.raiseAlarm("another canary fact");
+            fixture.awaitAnnounced(); // Otherwise, one event could cover the changes of both tenants.
             fixture.join("alpha", TestNode.node(2));
             awaitChange(stream);
             assertThat(stream.lines()).filteredOn("event: changed"::equals).hasSize(1);

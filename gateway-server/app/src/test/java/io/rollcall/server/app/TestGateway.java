@@ -101,6 +101,11 @@ public final class TestGateway implements AutoCloseable {
                 .recordReport(namespace, report, namespace.submit(report).join());
     }
 
+    /** Stores the changed runs now. The gateway would do so within a second, and then announce a change. */
+    public void storeRuns() {
+        gateway.adminListeners.runs().flush().join();
+    }
+
     /** Adds samples to the history, each with a latency of 1.7 ms. */
     public void sample(int count) {
         for (int i = 0; i < count; i++) {

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -101,6 +102,11 @@ public final class RunRecorder implements RegistryListener, AutoCloseable {
         if (tracker != null) {
             tracker.committed(after, entries, clock.instant().truncatedTo(ChronoUnit.MILLIS));
         }
+    }
+
+    /** Stores the changed runs without waiting for the limits. The result completes when the writes have ended. */
+    public CompletableFuture<Void> flush() {
+        return CompletableFuture.runAsync(() -> write(writes::flush), thread);
     }
 
     private void write(Runnable step) {
