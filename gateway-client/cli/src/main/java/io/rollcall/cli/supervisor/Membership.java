@@ -7,6 +7,7 @@ import io.rollcall.client.ClusterStart;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionState;
+import io.rollcall.client.internal.connection.Failures;
 import io.rollcall.client.internal.session.ExclusiveClaim;
 import io.rollcall.client.internal.session.MemberReports;
 import io.rollcall.client.internal.session.MemberSession;
@@ -69,8 +70,10 @@ final class Membership {
         } else if (claim.isContested()) {
             return claim.isDuplicate() ? Session.DUPLICATE : Session.CONTESTED;
         }
-        boolean hasFailed =
-                loop.outage().filter(cause -> !OVERLOAD.contains(cause.code())).isPresent();
+        // A gateway that refuses the credentials is not down, and the renewal may show that this machine was replaced.
+        boolean hasFailed = loop.outage()
+                .filter(cause -> !OVERLOAD.contains(cause.code()) && !Failures.awaitsRenewal(cause))
+                .isPresent();
         return hasFailed ? Session.UNAVAILABLE : Session.CONNECTING;
     }
 

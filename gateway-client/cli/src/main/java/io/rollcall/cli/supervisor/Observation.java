@@ -32,7 +32,10 @@ record Observation(
 
     enum Session {
         NONE,
-        /** The gateway has not responded yet. That need not be an outage, because either machine may just be slow. */
+        /**
+         * The gateway has not responded yet, to the registration or to a renewal of refused credentials. That need not
+         * be an outage, because either machine may just be slow.
+         */
         CONNECTING,
         /**
          * The gateway is unreachable, or has refused the node for a reason that is not final. For example, a gateway

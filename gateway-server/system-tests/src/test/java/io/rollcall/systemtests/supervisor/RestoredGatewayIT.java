@@ -11,8 +11,12 @@ import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -116,6 +120,24 @@ class RestoredGatewayIT {
         await().untilAsserted(() ->
                 assertThat(dir.resolve("new/data/roles")).content().startsWith("join\nrestart\n"));
         assertThat(dir.resolve("new/credentials/key.pem")).hasContent(key);
+    }
+
+    /** The renewal could reveal that the machine was replaced, so the shorter wait for an outage must not apply. */
+    @Test
+    void s2_aRefusedMember_doesNotStartItsServer_whileItsRenewalIsUndecided() throws Exception {
+        replacement.terminate();
+        Path state = dir.resolve("new/credentials/enrollment.json");
+        String enrollPort = admin.gateway().enrollAddress().replaceFirst(".*:", ":");
+        try (Socket closedPort = new Socket()) {
+            closedPort.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            Files.writeString(state, Files.readString(state).replace(enrollPort, ":" + closedPort.getLocalPort()));
+
+            run("new", 7004, "").awaitText("refuses the credentials of node/3");
+
+            await().during(Duration.ofSeconds(15))
+                    .untilAsserted(
+                            () -> assertThat(dir.resolve("new/data/roles")).hasContent("join"));
+        }
     }
 
     private String refusal(String token, String reason) throws Exception {
