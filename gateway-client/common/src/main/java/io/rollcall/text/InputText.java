@@ -88,7 +88,8 @@ public final class InputText {
      */
     public static String requireDecoded(String name, String text) {
         if (text.indexOf(REPLACEMENT_CHARACTER) >= 0) {
-            throw new IllegalArgumentException(name + " " + NOT_UTF8 + ", or the locale does not use UTF-8");
+            throw new IllegalArgumentException(
+                    name + " " + NOT_UTF8 + ", or the locale does not use UTF-8; in that case, set LC_ALL=C.UTF-8");
         }
         return text;
     }

@@ -24,8 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 class NonAsciiPathIT {
-    private static final String REMEDY =
-            "cannot be represented in the file name encoding ANSI_X3.4-1968 of the current locale; set LC_ALL=C.UTF-8";
+    private static final String REMEDY = "set LC_ALL=C.UTF-8";
+    private static final String UNREPRESENTABLE =
+            "cannot be represented in the file name encoding ANSI_X3.4-1968 of the current locale; " + REMEDY;
 
     @TempDir
     private Path dir;
@@ -64,14 +65,14 @@ class NonAsciiPathIT {
 
     @Test
     void aNonAsciiConfigPath_isRefused() throws Exception {
-        assertRefused(gateway(List.of(), "--config", yaml), 2, "Invalid value for option '--config': '");
+        assertRefused(gateway(List.of(), "--config", yaml), 2, "argument 3 is not UTF-8");
     }
 
     @Test
     void aNonAsciiPathOption_isRefused() throws Exception {
         Path plain = Files.createDirectories(dir.resolve("plain")).resolve("gateway.yaml");
         Files.writeString(plain, Files.readString(yaml));
-        assertRefused(gateway(List.of(), "--config", plain, "--data-dir", nonAsciiDir), 2, "data-dir: '");
+        assertRefused(gateway(List.of(), "--config", plain, "--data-dir", nonAsciiDir), 2, "argument 5 is not UTF-8");
     }
 
     @Test
@@ -86,6 +87,7 @@ class NonAsciiPathIT {
         assertRefused(
                 gateway(List.of(), "--config", plain),
                 2,
+                UNREPRESENTABLE,
                 "namespaces.alpha.trust-bundle: '",
                 "namespaces.alpha.crl: '",
                 "namespaces.alpha.jwks: '",
@@ -97,14 +99,15 @@ class NonAsciiPathIT {
         assertRefused(
                 gateway(List.of("env", "-C", nonAsciiDir.toString()), "--config", "certs/gateway.yaml"),
                 2,
+                UNREPRESENTABLE,
                 "'certs/gateway.yaml' (the path is relative, and the working directory's name has characters");
     }
 
     @Test
     void backupAndAuditVerify_refuseNonAsciiPaths() throws Exception {
         String data = nonAsciiDir.resolve("data").toString();
-        assertRefused(inLocale("C").command("backup", "--data-dir", data, "copy.db"), 2, "(the path has characters");
-        assertRefused(inLocale("C").command("audit", "verify", data), 2, "(the path has characters");
+        assertRefused(inLocale("C").command("backup", "--data-dir", data, "copy.db"), 2, "argument 3 is not UTF-8");
+        assertRefused(inLocale("C").command("audit", "verify", data), 2, "argument 3 is not UTF-8");
     }
 
     @Test
