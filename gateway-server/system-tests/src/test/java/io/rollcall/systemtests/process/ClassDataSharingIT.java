@@ -45,9 +45,11 @@ class ClassDataSharingIT {
         Files.createDirectories(target.resolve("lib"));
         Files.createFile(target.resolve("rollcall-gateway-server.jar"));
         Files.createFile(target.resolve("lib/one.jar"));
-        Files.createDirectory(root.resolve("scripts"));
-        Files.copy(Checkout.path("scripts/lib.sh"), root.resolve("scripts/lib.sh"));
-        javaHome = jdk("17");
+        for (String script : List.of("scripts/lib.sh", "gateway-server/distribution/archive/lib/launcher.sh")) {
+            Files.createDirectories(root.resolve(script).getParent());
+            Files.copy(Checkout.path(script), root.resolve(script));
+        }
+        javaHome = jdk("25");
     }
 
     /**
@@ -62,6 +64,7 @@ class ClassDataSharingIT {
                   exit
                 fi
                 [ ! -e cannot-start ] || exit 1
+                echo java/lang/Object >"${1#*=}"
                 echo "Gateway ready: nodes localhost:1, console https://localhost:2"
                 exec sleep 600
                 """);
@@ -100,7 +103,7 @@ class ClassDataSharingIT {
         assertThat(createArchive()).as("only lib/one.jar is newer").isEqualTo(first);
         assertThat(Files.getLastModifiedTime(archive)).isGreaterThan(beforeTheJars);
 
-        javaHome = jdk("25");
+        javaHome = jdk("26");
         assertThat(createArchive()).isNotEqualTo(first);
         assertThat(archives()).hasSize(1).doesNotContain(archive.getFileName().toString());
     }

@@ -50,7 +50,7 @@ class GatewayProcessIT {
             assertThat(process.exitCode()).isEqualTo(2);
             assertThat(String.join("\n", process.lines()))
                     .contains("prot: unknown key; did you mean 'port'?")
-                    .contains("node-timeout: 'soon' (expected a duration such as 4s, 5m or 30d)")
+                    .contains("node-timeout: 'soon' (expected a duration from 100ms to 1d)")
                     .contains("namespaces.Alpha.trust-bundel: unknown key; did you mean 'trust-bundle'?")
                     .contains("namespaces.Alpha.jwks: missing")
                     .contains("trust-domain: missing")

@@ -229,6 +229,7 @@ class StartFailureIT {
                         dir.resolve("copy").toString())) {
             assertThat(backup.exitCode()).isEqualTo(1);
             assertThat(backup.lines())
+                    .filteredOn(line -> !line.startsWith("WARNING: java.io.tmpdir")) // Java 25 prints this itself.
                     .singleElement()
                     .asString()
                     .startsWith("No backup was made: the native library of SQLite")
