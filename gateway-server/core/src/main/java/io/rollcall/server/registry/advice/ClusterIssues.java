@@ -96,10 +96,13 @@ public record ClusterIssues(
         }
         issues.addAll(ofFlapping(cluster.flapping()));
         DuplicateAddresses.find(cluster.state()).ifPresent(issues::add);
+        // While the cluster runs, nobody waits for a grant, so one issue about a refused node is enough.
+        boolean isRunning = cluster.state().activeMembers().findAny().isPresent();
         cluster.state()
                 .bootstrap()
                 .restored()
                 .filter(restored -> !restored.refused().isEmpty() && wait.isEmpty())
+                .filter(restored -> !(isRunning && explained.containsAll(restored.refusedIds())))
                 .ifPresent(restored -> issues.add(ofRefusedAfterRestore(restored)));
         return issues;
     }
