@@ -119,6 +119,18 @@ class CrashIT {
             Files.move(dir.resolve("data"), dir.resolve("old-data"));
             backups.restore(backup, new EnrollmentRestore(null, false));
         }
+        // A restored namespace refuses new nodes until its members have had time to return (B11), or until a reset.
+        try (InProcessGateway restored = gateway().start()) {
+            for (String namespace : tenants.keySet()) {
+                try (MemberChannel channel = operator(restored, namespace)) {
+                    GatewayServiceGrpc.newBlockingStub(channel.channel())
+                            .resetBootstrap(ResetBootstrapRequest.newBuilder()
+                                    .setForce(true)
+                                    .setReason("no cluster is running")
+                                    .build());
+                }
+            }
+        }
         surviveCrashes(2);
     }
 
