@@ -43,13 +43,6 @@ final class Subprocess {
      */
     private static final String LOG_RELAY = "trap '' HUP INT QUIT PIPE TERM USR1 USR2 ALRM; cat || exec cat >/dev/null";
 
-    static {
-        // Start processes with fork. By default, Java starts them through the JRE's helper program jspawnhelper. If the
-        // JRE is updated while the supervisor is running, the new helper rejects the old JVM, and the supervisor could
-        // no longer run any health check.
-        System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
-    }
-
     private final Process process;
 
     /** @param lines the end of the hook's standard output and standard error, without blank lines */
