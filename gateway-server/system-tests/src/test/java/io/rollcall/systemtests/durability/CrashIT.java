@@ -121,6 +121,7 @@ class CrashIT {
         }
         // A restored namespace refuses new nodes until its members have had time to return (B11), or until a reset.
         try (InProcessGateway restored = gateway().start()) {
+            check(restored); // The watchers must see every change, including the resets.
             for (String namespace : tenants.keySet()) {
                 try (MemberChannel channel = operator(restored, namespace)) {
                     GatewayServiceGrpc.newBlockingStub(channel.channel())
