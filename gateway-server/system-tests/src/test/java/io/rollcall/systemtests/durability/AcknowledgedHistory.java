@@ -165,12 +165,14 @@ final class AcknowledgedHistory {
      * Asserts that every acknowledged operation appears in the change history, no later than the revision in the
      * operation's reply (D1). Then discards these operations, so that they are not checked again.
      *
-     * @param history all changes in order, with revision n at index n - 1
+     * @param history the changes since the watcher's first snapshot, in order
      */
     synchronized void check(List<WatchChange> history) {
         for (Acknowledgment reply : acknowledged) {
-            assertThat(history.subList(0, (int) reply.revision()))
+            assertThat(history)
                     .as("D1: %s, acknowledged at revision %d", reply.description(), reply.revision())
+                    .anyMatch(change -> change.getRevision() == reply.revision())
+                    .filteredOn(change -> change.getRevision() <= reply.revision())
                     .anyMatch(reply.change());
         }
         acknowledged.clear();
