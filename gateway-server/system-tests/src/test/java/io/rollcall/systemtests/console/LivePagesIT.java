@@ -105,7 +105,7 @@ class LivePagesIT extends ChromiumIT {
 
         fixture.join("alpha", TestNode.node(1));
         assertThat(page.getByTestId("revision")).hasText("1");
-        assertThat(page.getByTestId("command")).containsText("rollcall enroll");
+        assertThat(page.getByTestId("command")).containsText("ROLLCALL_JOIN_TOKEN=rollcall1.");
     }
 
     @Test

@@ -52,6 +52,7 @@ class TeamBrowserIT {
             page.click("#create-namespace");
             check(page, "creation", "starting with ml-");
             page.fill("#name", page.inputValue("#name") + "db");
+            page.check("[name=bootstrap-policy][value=once]");
             page.click("main button.primary");
             page.waitForURL(Pattern.compile("/connect"));
             try (MemberChannel member = new EnrollmentClient("ml-db")
