@@ -145,7 +145,7 @@ public final class NamespaceIssues {
                 name,
                 cluster,
                 views.policies().apply(name),
-                node -> views.leases().lastSeen(name, node, now),
+                node -> views.leases().renewedAt(name, node, now),
                 now);
     }
 

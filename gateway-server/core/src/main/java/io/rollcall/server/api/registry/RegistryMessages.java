@@ -114,7 +114,7 @@ public record RegistryMessages(Leases leases, Clock clock) {
                 Instant now = clock.instant();
                 left = holder.timing()
                         .nodeTimeout()
-                        .minus(Duration.between(leases.lastSeen(namespace, holder, now), now));
+                        .minus(Duration.between(leases.renewedAt(namespace, holder, now), now));
             } else if (left.isZero()) {
                 response.setProbeId(wait.probeId());
                 Precautions precautions = result.state().bootstrap().precautions();

@@ -378,7 +378,7 @@ public record RegistryService(
         NamespaceName name = namespace.name();
         Instant now = clock.instant();
         Leases leases = lists.messages().leases();
-        var issues = new ClusterIssues(name, cluster, policy, node -> leases.lastSeen(name, node, now), now);
+        var issues = new ClusterIssues(name, cluster, policy, node -> leases.renewedAt(name, node, now), now);
         List<Issue> found = new ArrayList<>(issues.find(Set.of()));
         found.addAll(new UnreachableAddresses(new LocalNetwork()::isRemote).find(cluster.state()));
         return stats(cluster.state(), policy).toBuilder()

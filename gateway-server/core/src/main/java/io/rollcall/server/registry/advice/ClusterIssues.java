@@ -37,13 +37,13 @@ import java.util.stream.Collectors;
  *
  * <p>Even a healthy cluster can have warnings, such as that about {@link DuplicateAddresses}.
  *
- * @param lastSeen returns the time of a node's last heartbeat
+ * @param renewedAt returns the time from which a node's lease runs
  */
 public record ClusterIssues(
         NamespaceName namespace,
         ClusterHealth cluster,
         BootstrapPolicy policy,
-        Function<Node, Instant> lastSeen,
+        Function<Node, Instant> renewedAt,
         Instant now) {
 
     /** A node that stays in a normal step of joining for longer than this is reported as an issue. */
@@ -189,7 +189,7 @@ public record ClusterIssues(
                 .map(node -> cluster.state()
                         .node(NodeId.of(node.id()))
                         .map(listed -> Comparators.max(
-                                node.since(), Comparators.min(lastSeen.apply(listed), listed.statusSince())))
+                                node.since(), Comparators.min(renewedAt.apply(listed), listed.statusSince())))
                         .orElse(node.since()))
                 .min(Comparator.naturalOrder())
                 .orElseThrow();
@@ -331,7 +331,7 @@ public record ClusterIssues(
     private String outlook(EpochWait wait, NodeHealth longestWaiting) {
         Node holder = wait.leaseHolder();
         if (holder != null) {
-            return "without a heartbeat, that node's lease expires in " + secondsLeft(holder, lastSeen.apply(holder))
+            return "without a heartbeat, that node's lease expires in " + secondsLeft(holder, renewedAt.apply(holder))
                     + " s";
         }
         if (wait.kind() == EpochWait.Kind.RESTORE) {

@@ -199,12 +199,20 @@ public final class Leases implements RegistryListener {
      * the node's status: an active node is assumed to have just sent a heartbeat.
      */
     public Instant lastSeen(NamespaceName namespace, Node node, Instant now) {
+        Instant renewal = renewedAt(namespace, node, now);
+        // A renewal of a silent node's lease comes from a restart or a failover, and is no heartbeat.
+        return node.status() == NodeStatus.ACTIVE ? renewal : Comparators.min(renewal, node.statusSince());
+    }
+
+    /**
+     * Returns the time from which the node's lease runs, or an estimate like that of {@link #lastSeen}. Heartbeats are
+     * not stored (D1), so after a restart or a failover, every lease dates from that moment.
+     */
+    public Instant renewedAt(NamespaceName namespace, Node node, Instant now) {
         NamespaceLeases owned = namespaces.get(namespace);
         Lease lease = owned == null ? null : owned.byNode().get(node.id());
         if (lease != null && lease.session().equals(node.session())) {
-            Instant renewal = now.minusNanos(lease.heartbeatAge(ticker.read()));
-            // Heartbeats are not stored (D1), so after a restart or a failover, every lease dates from that moment.
-            return node.status() == NodeStatus.ACTIVE ? renewal : Comparators.min(renewal, node.statusSince());
+            return now.minusNanos(lease.heartbeatAge(ticker.read()));
         }
         Optional<Duration> remoteAge = owned == null ? remoteAges.heartbeatAge(namespace, node.id()) : Optional.empty();
         if (remoteAge.isPresent() && node.isLive()) {

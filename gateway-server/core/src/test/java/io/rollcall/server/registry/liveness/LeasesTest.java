@@ -125,6 +125,30 @@ class LeasesTest {
     }
 
     @Test
+    void theLeaseOfASuspectedNode_canBeNewerThanItsLastHeartbeat() {
+        Node active = alpha.state().node(NODE_1).orElseThrow();
+        Instant now = active.joinedAt().plusSeconds(100);
+        Node suspected = suspectedSince(active, now.minusSeconds(30));
+        ticker.advance(Duration.ofSeconds(7));
+
+        assertThat(leases.lastSeen(ALPHA, suspected, now)).isEqualTo(now.minusSeconds(30));
+        assertThat(leases.renewedAt(ALPHA, suspected, now)).isEqualTo(now.minusSeconds(7));
+    }
+
+    private static Node suspectedSince(Node active, Instant since) {
+        return new Node(
+                active.session(),
+                active.details(),
+                NodeStatus.SUSPECTED,
+                since,
+                1,
+                active.joinedAt(),
+                active.revision(),
+                NodeRole.MEMBER,
+                TestSettings.TIMING);
+    }
+
+    @Test
     void lastSeen_onAStandby_comesFromTheStatusOrTheOwnersReport() {
         Node active = alpha.state().node(NODE_1).orElseThrow();
         Instant now = active.joinedAt().plusSeconds(100);
@@ -132,16 +156,7 @@ class LeasesTest {
         assertThat(leases.lastSeen(ALPHA, active, now)).isEqualTo(now.minusSeconds(7));
         leases.demoted(ALPHA);
         assertThat(leases.lastSeen(ALPHA, active, now)).isEqualTo(now);
-        Node suspected = new Node(
-                active.session(),
-                active.details(),
-                NodeStatus.SUSPECTED,
-                now.minusSeconds(30),
-                1,
-                active.joinedAt(),
-                active.revision(),
-                NodeRole.MEMBER,
-                TestSettings.TIMING);
+        Node suspected = suspectedSince(active, now.minusSeconds(30));
         assertThat(leases.lastSeen(ALPHA, suspected, now)).isEqualTo(now.minusSeconds(30));
 
         leases.remoteAges().update(ALPHA, Map.of(NODE_1, Duration.ofSeconds(45)));
