@@ -36,15 +36,6 @@
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <compilerArgs combine.children="append">
-            <!-- The code that protoc 37 generates for a oneof falls through. Error Prone checks our own switches. -->
-            <arg>-Xlint:-fallthrough</arg>
-          </compilerArgs>
-        </configuration>
-      </plugin>
-      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
@@ -58,7 +49,8 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protoc>${protobuf.version}</protoc>
+          <!-- Generated code refuses an older runtime, and Spring Boot 4.1.3 gives its applications this version. -->
+          <protoc>4.36.2</protoc>
           <sourceDirectories>
             <sourceDirectory>src/main/proto</sourceDirectory>
           </sourceDirectories>
