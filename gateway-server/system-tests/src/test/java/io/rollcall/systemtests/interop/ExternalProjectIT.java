@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,7 +31,8 @@ class ExternalProjectIT {
     private static final Path ROOT = Checkout.path("");
     private static final Pattern COORDINATES =
             Pattern.compile("```xml\n(<dependencyManagement>.*?</dependencies>)\n```", Pattern.DOTALL);
-    private static final Pattern PROGRAM = Pattern.compile("```java\n(.*?public class (\\w+).*?)```", Pattern.DOTALL);
+    private static final Pattern PROGRAM = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
+    private static final String MAIN_CLASS = "JoinCluster";
 
     @TempDir
     private Path dir;
@@ -74,24 +74,24 @@ class ExternalProjectIT {
     private void buildAndRunProject(String pomElements) throws Exception {
         String readme = Files.readString(ROOT.resolve("README.md"));
         Path project = Files.createDirectories(dir.resolve("project/src/main/java"));
-        Matcher program = find(PROGRAM, readme);
-        Files.writeString(project.resolve(program.group(2) + ".java"), program.group(1));
+        String program = find(PROGRAM, readme).group(1);
+        Files.writeString(project.resolve(MAIN_CLASS + ".java"), program);
         String classPath =
                 maven.build(dir.resolve("project"), find(COORDINATES, guide).group(1) + pomElements);
 
         try (EnrollingGateway gateway = EnrollingGateway.start(GatewayBuilder.in(dir.resolve("gateway")))) {
-            runProgram(gateway, classPath, program.group(2));
+            runProgram(gateway, classPath);
         }
     }
 
-    private void runProgram(EnrollingGateway gateway, String classPath, String main) throws Exception {
+    private void runProgram(EnrollingGateway gateway, String classPath) throws Exception {
         String token = gateway.token(gateway.newNamespace(), 2).format();
         Path watcher = dir.resolve("watcher");
         GatewayClient.builder().enroll(token, watcher).nodeId(2).build().close();
         Map<String, String> environment = Map.of("ROLLCALL_JOIN_TOKEN", token, "ROLLCALL_CREDENTIALS", dir + "/node");
         try (ChildProcess watch = gateway.gateway().commandLine(watcher, "node", "watch", "--json")) {
             watch.awaitLine("{\"event\":\"view\"");
-            try (ChildProcess node = ChildProcess.java(List.of(), classPath, main, List.of(), environment)) {
+            try (ChildProcess node = ChildProcess.java(List.of(), classPath, MAIN_CLASS, List.of(), environment)) {
                 node.awaitLine("node 1 is ready");
                 watch.awaitText("{\"identity\":\"node/1\",\"node_id\":1,\"state\":\"ready\"");
                 node.terminate();
