@@ -107,8 +107,8 @@ public final class Main {
     /** Runs the command and exits the JVM. */
     public static void main(String... args) {
         // Start processes with fork instead of the JRE's helper program jspawnhelper. After an update of the JRE, the
-        // new helper rejects a running JVM, so a supervisor could no longer run its health checks. This must come first,
-        // because Java 25 reads the property at the first call of System.getenv.
+        // new helper rejects a running JVM, so a supervisor could no longer run its health checks. This must come
+        // first, because Java 25 reads the property at the first call of System.getenv.
         System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
         // Discard the client library's log, because the commands print their own messages. Without the second property,
         // SLF4J 2.0 would announce the provider.

@@ -7,7 +7,6 @@ import io.rollcall.client.ClusterStart;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionState;
-import io.rollcall.client.internal.connection.Failures;
 import io.rollcall.client.internal.session.ExclusiveClaim;
 import io.rollcall.client.internal.session.MemberReports;
 import io.rollcall.client.internal.session.MemberSession;
@@ -71,8 +70,8 @@ final class Membership {
             return claim.isDuplicate() ? Session.DUPLICATE : Session.CONTESTED;
         }
         // A gateway that refuses the credentials is not down, and the renewal may show that this machine was replaced.
-        boolean hasFailed = loop.outage()
-                .filter(cause -> !OVERLOAD.contains(cause.code()) && !Failures.awaitsRenewal(cause))
+        boolean hasFailed = loop.outageUnlessRenewing()
+                .filter(cause -> !OVERLOAD.contains(cause.code()))
                 .isPresent();
         return hasFailed ? Session.UNAVAILABLE : Session.CONNECTING;
     }

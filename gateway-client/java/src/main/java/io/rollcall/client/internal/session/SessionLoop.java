@@ -791,6 +791,11 @@ public final class SessionLoop {
         return notifier.outage();
     }
 
+    /** Returns the cause of the current outage, unless the gateway only waits for a renewal of refused credentials. */
+    public Optional<GatewayException> outageUnlessRenewing() {
+        return outage().filter(cause -> !Failures.awaitsRenewal(cause));
+    }
+
     public long incarnation() {
         return incarnation;
     }
