@@ -120,7 +120,8 @@ public record NodeModel(
                         + timeout + ".";
             case SUSPECTED ->
                 "No heartbeat for " + heartbeatAge + ". The node's lease will expire " + timeout
-                        + " after its last heartbeat. If a heartbeat arrives first, the node keeps its lease.";
+                        + " after its last heartbeat or a failover of the gateway. If a heartbeat arrives first, the"
+                        + " node keeps its lease.";
             case FAILED ->
                 "This node sent no heartbeat for " + timeout + ", so its lease expired. Other nodes no longer see it.";
         };
