@@ -27,6 +27,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backs up a gateway, replaces member 3, restores the backup, and follows the advice for the refused member. */
 @Tag("long")
@@ -123,16 +125,20 @@ class RestoredGatewayIT {
     }
 
     /** The renewal could reveal that the machine was replaced, so the shorter wait for an outage must not apply. */
-    @Test
-    void s2_aRefusedMember_doesNotStartItsServer_whileItsRenewalIsUndecided() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void s2_aRefusedMember_doesNotStartItsServer_whileItsRenewalIsUndecided(boolean isAnotherGatewayDown)
+            throws Exception {
         replacement.terminate();
         Path state = dir.resolve("new/credentials/enrollment.json");
         String enrollPort = admin.gateway().enrollAddress().replaceFirst(".*:", ":");
         try (Socket closedPort = new Socket()) {
             closedPort.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             Files.writeString(state, Files.readString(state).replace(enrollPort, ":" + closedPort.getLocalPort()));
+            String targets =
+                    admin.gateway().target() + (isAnotherGatewayDown ? ",localhost:" + closedPort.getLocalPort() : "");
 
-            run("new", 7004, "").awaitText("refuses the credentials of node/3");
+            run("new", 7004, Map.of("ROLLCALL_TARGET", targets)).awaitText("refuses the credentials of node/3");
 
             await().during(Duration.ofSeconds(15))
                     .untilAsserted(
@@ -172,12 +178,16 @@ class RestoredGatewayIT {
         return "--credentials=" + dir.resolve(volume).resolve("credentials");
     }
 
-    /** The server's data is the list of the roles in which it has started. */
     private ChildProcess run(String volume, int port, String token) throws IOException {
+        return run(volume, port, Map.of("ROLLCALL_JOIN_TOKEN", token));
+    }
+
+    /** The server's data is the list of the roles in which it has started. */
+    private ChildProcess run(String volume, int port, Map<String, String> environment) throws IOException {
         ChildProcess member = ChildProcess.rollcall(
                 List.of(),
                 List.of(),
-                Map.of("ROLLCALL_JOIN_TOKEN", token),
+                environment,
                 "run",
                 credentials(volume),
                 "--volume=" + Files.createDirectories(dir.resolve(volume)),

@@ -124,16 +124,6 @@ public final class Failures {
     }
 
     /**
-     * Returns whether a gateway has refused the node's credentials, and it is still open whether a renewal will help or
-     * will reveal a revocation.
-     */
-    public static boolean awaitsRenewal(GatewayException failure) {
-        return failure.isTransient()
-                && failure.getCause() instanceof StatusRuntimeException call
-                && ConnectionFault.refusesCredentials(call);
-    }
-
-    /**
      * Returns whether retries will keep failing until someone changes the credential files, the gateway address or the
      * gateway's configuration.
      */

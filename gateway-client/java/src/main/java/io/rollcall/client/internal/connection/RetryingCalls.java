@@ -50,6 +50,7 @@ public final class RetryingCalls {
     private final CallLimits limits;
     private final CopyOnWriteArrayList<ReplyObserver> observers = new CopyOnWriteArrayList<>();
     private final ReadPosition position = new ReadPosition();
+    private volatile boolean isRefusalUndecided;
 
     /** A reply, and the channel on which it arrived. */
     record Response<R>(ServerChannel server, R reply) {}
@@ -130,11 +131,13 @@ public final class RetryingCalls {
                 ServerChannel server = attempt.server();
                 try {
                     R reply = attempt.reply();
+                    isRefusalUndecided = false;
                     recordResponse(server, reply);
                     return new Response<>(server, reply);
                 } catch (StatusRuntimeException e) {
                     Status.Code code = e.getStatus().getCode();
                     GatewayException failure = server.describe(e);
+                    trackRefusal(failure);
                     // Record the failure only for the latest attempt. An earlier attempt was already recorded as failed
                     // when it used up its part of the deadline.
                     if (server == current) {
@@ -155,6 +158,23 @@ public final class RetryingCalls {
                 }
             }
         }
+    }
+
+    /** An unreachable address decides nothing, and a revocation keeps the mark until it has ended the session. */
+    private void trackRefusal(GatewayException failure) {
+        if (Failures.mayBeFixedByRenewal(failure)) {
+            isRefusalUndecided = true;
+        } else if (!failure.isTransient() && !failure.hasReason(Failures.REVOKED)) {
+            isRefusalUndecided = false;
+        }
+    }
+
+    /**
+     * Returns whether some gateway has refused the credentials, and a renewal may still replace them or reveal a
+     * revocation.
+     */
+    public boolean isRefusalUndecided() {
+        return isRefusalUndecided;
     }
 
     /** Returns the time at which to try the next address if {@code server} has not responded. */

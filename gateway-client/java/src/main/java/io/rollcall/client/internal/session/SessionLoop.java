@@ -791,9 +791,9 @@ public final class SessionLoop {
         return notifier.outage();
     }
 
-    /** Returns the cause of the current outage, unless the gateway only waits for a renewal of refused credentials. */
+    /** Returns the cause of the current outage, unless a gateway has refused credentials that may be renewed. */
     public Optional<GatewayException> outageUnlessRenewing() {
-        return outage().filter(cause -> !Failures.awaitsRenewal(cause));
+        return outage().filter(cause -> !calls.isRefusalUndecided());
     }
 
     public long incarnation() {
