@@ -12,11 +12,14 @@ import io.rollcall.testing.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,9 +34,13 @@ import org.slf4j.Logger;
  * exceed the default timeouts.
  */
 @Tag("long")
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
 class ArmIT {
     private static final String ARM64 = "arm64";
     private static final String ARM32 = "armhf";
+
+    /** Debian's 32-bit Java 25 has no compiler, and its first P-256 key alone takes over a minute in the emulator. */
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
 
     /**
      * Runs the command $3 on the system in $1, with the installation in $2. The command runs as another user, because
@@ -54,7 +61,8 @@ class ArmIT {
 
             public class Member {
                 public static void main(String[] args) throws InterruptedException {
-                    ClusterMember member = GatewayClient.builder().build().join(NodeDescription.of("127.0.0.1", 5000));
+                    GatewayClient client = GatewayClient.builder().deadline(java.time.Duration.ofMinutes(5)).build();
+                    ClusterMember member = client.join(NodeDescription.of("127.0.0.1", 5000));
                     member.start(start -> {});
                     System.out.println("ready on " + System.getProperty("os.arch"));
                     member.awaitEnd();
@@ -149,6 +157,7 @@ class ArmIT {
                 : "PYTHONPATH=client.whl exec python member.py";
         String namespace = language + "-" + system;
         try (ChildProcess node = startNode(system, namespace, program)) {
+            awaitReady(node, namespace);
             assertThat(node.awaitLine("ready on ")).isEqualTo("ready on " + machine);
             assertRenewsInItsSession(node, namespace);
         }
@@ -159,11 +168,10 @@ class ArmIT {
     void theCommandLine_enrollsRegistersAndRenews(String system) throws Exception {
         String namespace = "cli-" + system;
         try (ChildProcess node = startNode(system, namespace, """
-                rollcall enroll --timeout 2m
-                exec rollcall register --timeout 2m --address 127.0.0.1:5000
+                rollcall enroll --timeout 8m
+                exec rollcall register --timeout 8m --address 127.0.0.1:5000
                 """)) {
-            await().failFast(() -> !node.isAlive())
-                    .until(() -> !readyNodes(namespace).isEmpty());
+            awaitReady(node, namespace);
             assertRenewsInItsSession(node, namespace);
         }
     }
@@ -194,6 +202,13 @@ class ArmIT {
                 .strip();
         String variables = "JAVA_OPTS=-Xmx128m ROLLCALL_JOIN_TOKEN=" + token + " ROLLCALL_CREDENTIALS=" + namespace;
         return start(system, "export " + variables + "; " + program);
+    }
+
+    private static void awaitReady(ChildProcess node, String namespace) {
+        await().atMost(START_TIMEOUT)
+                .pollInterval(Duration.ofSeconds(5))
+                .failFast(() -> !node.isAlive())
+                .until(() -> !readyNodes(namespace).isEmpty());
     }
 
     /** A rotation of the namespace's CA makes the node renew without waiting for its certificate to age. */
