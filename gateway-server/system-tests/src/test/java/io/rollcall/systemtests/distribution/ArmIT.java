@@ -168,8 +168,8 @@ class ArmIT {
     void theCommandLine_enrollsRegistersAndRenews(String system) throws Exception {
         String namespace = "cli-" + system;
         try (ChildProcess node = startNode(system, namespace, """
-                rollcall enroll --timeout 8m
-                exec rollcall register --timeout 8m --address 127.0.0.1:5000
+                rollcall enroll --timeout 5m
+                exec rollcall register --timeout 5m --address 127.0.0.1:5000
                 """)) {
             awaitReady(node, namespace);
             assertRenewsInItsSession(node, namespace);
