@@ -14,7 +14,7 @@ replicate() {
 
 backup() {
   at "$HOST/?directConnection=true" 'db.fsyncLock()'
-  tar -C "$VOLUME/data" --exclude=diagnostic.data -cf "$1" .
+  tar -C "$VOLUME/data" --exclude=diagnostic.data -cf "$1" . || test $? = 1 # The journal can grow despite the lock.
   at "$HOST/?directConnection=true" 'db.fsyncUnlock()'
 }
 
