@@ -39,7 +39,7 @@ class ArmIT {
     private static final String ARM64 = "arm64";
     private static final String ARM32 = "armhf";
 
-    /** Debian's 32-bit Java 25 has no compiler, and its first P-256 key alone takes over a minute in the emulator. */
+    /** Debian's 32-bit Java 25 has no JIT compiler, and its first P-256 key alone takes over a minute in QEMU. */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
 
     /**
