@@ -1,10 +1,15 @@
 # shellcheck shell=bash
 # Defines which phases make up the default run of scripts/test, and each of its parts.
 
-# Two tables assign the system tests to the parts of --all. Each part must take at most 30 minutes on two cores. A class
+# Three tables assign the Java tests to the parts of --all. Each part must take at most 30 minutes on two cores. A class
 # belongs to the first row that matches it. The last row matches every class, so a new test cannot be left out.
 #
-# The first table is for the tests that can share the machine and need no browser. Keep the classes that form MongoDB
+# The randomized tests in the first two rows use more CPU than all other unit tests together.
+UNIT_PARTS='
+simulations   BootstrapSimulationTest,MemberSimulationTest
+models        ClusterSimulationTest,HealthPropertiesTest
+unit          *Test'
+# This table is for the system tests that can share the machine and need no browser. Keep the classes that form MongoDB
 # clusters in separate parts, because the checks of joining members time out when they compete for the cores.
 SYSTEM_PARTS='
 mongodb       MongoRecipeIT
@@ -31,11 +36,12 @@ client-load   **/frameworks/*IT,**/interop/*IT
 gateway-load  *IT,*Test'
 # These parts use none of the files that scripts/package builds, which takes three minutes.
 # shellcheck disable=SC2034 # scripts/test reads this variable.
-UNPACKAGED_PARTS='lint|e2e|upgrade|unit|mongodb|recipes|addresses|disasters|recovery|health|supervisor|frameworks|slurm'
+UNPACKAGED_PARTS='lint|e2e|upgrade|unit|simulations|models|slurm'
+UNPACKAGED_PARTS+='|mongodb|recipes|addresses|disasters|recovery|health|supervisor|frameworks'
 
 # Prints the parts of --all. The part e2e is not among them, because the others include its tests.
 list_parts() {
-  printf '%s\n' lint unit python slurm browser etcd upgrade
+  printf '%s\n' lint unit simulations models python slurm browser etcd upgrade
   awk 'NF { print $1 }' <<<"$SYSTEM_PARTS$LOAD_PARTS"
 }
 
@@ -70,6 +76,10 @@ run_parts() {
   fi
 }
 
+run_unit_tests() {
+  phase "$1" java_tests "$(classes_of "$1" "$UNIT_PARTS")" '!(lint | lincheck | fuzz | alone)' -T 2 -Dtest.jvms=2
+}
+
 run_part() {
   local classes
   case $1 in
@@ -83,11 +93,12 @@ run_part() {
         "phase e2e-system java_tests '*IT' 'e2e & !(long | upgrade)' -Dtest.jvms=2"
       ;;
     unit)
-      phase unit java_tests '*Test' '!(lint | lincheck | fuzz | alone)' -T 2 -Dtest.jvms=2
+      run_unit_tests unit
       # Lincheck and Jazzer instrument every class that is loaded, so each needs a separate JVM.
       phase concurrency java_tests '*LincheckTest' ''
       phase fuzz java_tests '*FuzzTest' ''
       ;;
+    simulations | models) run_unit_tests "$1" ;;
     python) side_by_side "phase python python_tests all" "phase python-newest python_tests newest" ;;
     slurm) phase slurm python_tests slurm ;;
     browser) phase browser java_tests '*IT' browser -Dtest.jvms=2 ;;
