@@ -34,6 +34,9 @@ fleet-load    LargeFleetIT
 cluster-load  **/cluster/*IT,**/enrollment/*IT
 client-load   **/frameworks/*IT,**/interop/*IT
 gateway-load  *IT,*Test'
+# The Python modules that have a part of their own. The part python runs all others.
+PYTHON_NETWORK=(test_addresses test_gossip_sites)
+PYTHON_TRAINING=(test_agent_crashes test_gossip_learning test_relaunch test_rendezvous test_torchrun)
 # These parts use none of the files that scripts/package builds, which takes three minutes.
 # shellcheck disable=SC2034 # scripts/test reads this variable.
 UNPACKAGED_PARTS='lint|e2e|upgrade|unit|simulations|models|slurm'
@@ -41,7 +44,7 @@ UNPACKAGED_PARTS+='|mongodb|recipes|addresses|disasters|recovery|health|supervis
 
 # Prints the parts of --all. The part e2e is not among them, because the others include its tests.
 list_parts() {
-  printf '%s\n' lint unit simulations models python slurm browser etcd upgrade
+  printf '%s\n' lint unit simulations models python python-network python-training slurm browser etcd upgrade
   awk 'NF { print $1 }' <<<"$SYSTEM_PARTS$LOAD_PARTS"
 }
 
@@ -53,6 +56,14 @@ classes_of() {
     earlier+=${name:+,!${patterns//,/,!}}
   done <<<"$2"
   return 1
+}
+
+other_python_modules() {
+  local file module
+  for file in gateway-client/python/tests/test_*.py; do
+    module=$(basename "$file" .py)
+    [[ " ${PYTHON_NETWORK[*]} ${PYTHON_TRAINING[*]} " == *" $module "* ]] || printf '%s ' "$module"
+  done
 }
 
 # The three suites run together, so that each can use the cores while the others wait for a server.
@@ -99,7 +110,11 @@ run_part() {
       phase fuzz java_tests '*FuzzTest' ''
       ;;
     simulations | models) run_unit_tests "$1" ;;
-    python) side_by_side "phase python python_tests all" "phase python-newest python_tests newest" ;;
+    python)
+      side_by_side "phase python python_tests all $(other_python_modules)" "phase python-newest python_tests newest"
+      ;;
+    python-network) phase "$1" python_tests all "${PYTHON_NETWORK[@]}" ;;
+    python-training) phase "$1" python_tests all "${PYTHON_TRAINING[@]}" ;;
     slurm) phase slurm python_tests slurm ;;
     browser) phase browser java_tests '*IT' browser -Dtest.jvms=2 ;;
     etcd) phase etcd java_tests '*IT' etcd -Drollcall.store=etcd ;;

@@ -114,10 +114,10 @@ print_java_failures() {
     "$reports/output.log"
 }
 
-# python_tests TIER: runs the Python tests of a tier of scripts/test-python.
+# python_tests TIER [MODULE]...: runs the Python tests of a tier of scripts/test-python.
 python_tests() {
   echo "scripts/test-python $1" >"$reports/repeat"
-  scripts/test-python "$1"
+  scripts/test-python "$@"
 }
 
 # java_tests CLASSES TAGS [MAVEN_OPTION]...: runs the tests of this run's tier that match both Surefire's patterns
