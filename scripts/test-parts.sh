@@ -4,7 +4,7 @@
 # Three tables assign the Java tests to the parts of --all. Each part must take at most 30 minutes on two cores. A class
 # belongs to the first row that matches it. The last row matches every class, so a new test cannot be left out.
 #
-# The randomized tests in the first two rows use more CPU than all other unit tests together.
+# The randomized tests in the first two rows each take many minutes, so they would make the part unit too long.
 UNIT_PARTS='
 simulations   BootstrapSimulationTest,MemberSimulationTest
 models        ClusterSimulationTest,HealthPropertiesTest
