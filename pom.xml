@@ -698,6 +698,11 @@
           </executions>
         </plugin>
         <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>3.8.1</version>
+        </plugin>
+        <plugin>
           <!-- Modules declare this plugin in the profiles that scripts/mutate activates. -->
           <groupId>org.pitest</groupId>
           <artifactId>pitest-maven</artifactId>

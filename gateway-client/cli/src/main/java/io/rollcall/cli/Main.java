@@ -17,8 +17,8 @@ import io.rollcall.cli.run.VolumeCommand;
 import io.rollcall.cli.status.StatusCommand;
 import io.rollcall.cli.team.TeamCommand;
 import io.rollcall.cli.xds.XdsCommand;
+import io.rollcall.process.Build;
 import io.rollcall.process.Terminal;
-import io.rollcall.process.Version;
 import io.rollcall.text.InputText;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -188,7 +188,7 @@ public final class Main {
      */
     public static CommandLine commandLine(String... args) {
         CommandLine line = new CommandLine(new Main());
-        line.getCommandSpec().versionProvider(() -> new String[] {"rollcall " + Version.current()});
+        line.getCommandSpec().versionProvider(() -> new String[] {"rollcall " + Build.current()});
         String first = args.length == 0 ? "" : args[0];
         boolean needsOneCommand = COMMANDS.containsKey(first) && !first.equals("completion") && !first.equals("help");
         boolean needsNoCommand = first.equals("--version") || first.equals("-V");

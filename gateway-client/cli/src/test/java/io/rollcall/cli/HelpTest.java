@@ -3,7 +3,7 @@ package io.rollcall.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.cli.output.ExitCode;
-import io.rollcall.process.Version;
+import io.rollcall.process.Build;
 import io.rollcall.testing.BashCompletion;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -138,7 +138,7 @@ class HelpTest {
     @Test
     void theVersion_isACommandAndAnOption() {
         assertThat(List.of(output("version"), output("--version")))
-                .containsOnly("rollcall " + Version.current() + "\n");
+                .containsOnly("rollcall " + Build.current() + "\n");
     }
 
     @ParameterizedTest

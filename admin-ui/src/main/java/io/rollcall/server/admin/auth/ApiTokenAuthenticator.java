@@ -4,7 +4,7 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.http.Context;
 import io.javalin.http.Header;
 import io.javalin.http.HttpStatus;
-import io.rollcall.process.Version;
+import io.rollcall.process.Build;
 import io.rollcall.server.access.https.ClientNetwork;
 import io.rollcall.server.access.https.Problem;
 import io.rollcall.server.admin.ConsoleAudit;
@@ -28,7 +28,7 @@ import java.util.Optional;
  * cookie, is never sent automatically by a browser.
  */
 public final class ApiTokenAuthenticator {
-    private static final String VERSION = Version.current();
+    private static final Build BUILD = Build.current();
 
     private final ApiTokens tokens;
     private final AdminFacade.Factory facades;
@@ -55,7 +55,8 @@ public final class ApiTokenAuthenticator {
         if (found.isPresent()) {
             ApiToken token = found.get();
             tokens.recordUse(secret);
-            ctx.header("Rollcall-Version", VERSION);
+            ctx.header("Rollcall-Version", BUILD.version());
+            BUILD.commit().ifPresent(commit -> ctx.header("Rollcall-Commit", commit));
             if (tokens.expiresSoon(token)) {
                 ctx.header(
                         "Rollcall-Token-Expires",

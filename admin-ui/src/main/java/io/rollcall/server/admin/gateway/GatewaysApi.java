@@ -3,6 +3,7 @@ package io.rollcall.server.admin.gateway;
 import io.javalin.config.RoutesConfig;
 import io.rollcall.admin.GatewayTypes.Gateway;
 import io.rollcall.admin.GatewayTypes.GatewayList;
+import io.rollcall.process.Build;
 import io.rollcall.server.admin.view.GatewayMemberView;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.AuditedActions;
@@ -30,7 +31,7 @@ public record GatewaysApi(AuditedActions actions) {
                 member.state().label(),
                 member.nodeAddress(),
                 member.consoleUrl(),
-                member.version(),
+                Build.parse(member.version()).version(),
                 member.startedAt(),
                 member.ownedNamespaces().size(),
                 member.isSelf(),

@@ -1,7 +1,7 @@
 package io.rollcall.server.admin.viewer;
 
 import io.rollcall.admin.ClusterTypes.LeaderConflict;
-import io.rollcall.process.Version;
+import io.rollcall.process.Build;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.backend.advice.NamespaceIssues;
 import io.rollcall.server.admin.view.BootstrapPhase;
@@ -37,6 +37,8 @@ import java.util.Optional;
  * For example, the nodes, counts and leader in a {@link NamespaceDetail} all come from the same revision.
  */
 public final class AdminFacade {
+    private static final String BUILD = Build.current().toString();
+
     private final Backend backend;
     private final RoleBindings granted;
     private final RoleBindings access;
@@ -146,7 +148,7 @@ public final class AdminFacade {
      */
     public GatewayView gateway() {
         return new GatewayView(
-                Version.current(),
+                BUILD,
                 backend.tenants()
                         .enrollment()
                         .publicAddress()

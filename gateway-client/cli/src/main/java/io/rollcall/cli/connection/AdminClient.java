@@ -11,7 +11,7 @@ import io.rollcall.client.internal.https.HttpsConnection;
 import io.rollcall.client.internal.https.HttpsConnection.Response;
 import io.rollcall.net.HostPort;
 import io.rollcall.net.Route;
-import io.rollcall.process.Version;
+import io.rollcall.process.Build;
 import io.rollcall.tls.ServerTrust;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -340,14 +340,16 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /**
-     * Returns a sentence for a request that the gateway has not understood, or an empty string if the gateway has this
-     * program's version. A gateway of another version may lack a field, a key or a value.
+     * Returns a sentence for a request that the gateway has not understood, or an empty string if the gateway and this
+     * program are of the same build. A gateway of another build may lack a field, a key or a value.
      */
     private static String describeVersions(Response response) {
-        String gateway = response.header("Rollcall-Version").orElse(FIRST_RELEASE);
-        return gateway.equals(Version.current())
+        Build own = Build.current();
+        Build gateway =
+                new Build(response.header("Rollcall-Version").orElse(FIRST_RELEASE), response.header("Rollcall-Commit"));
+        return gateway.equals(own)
                 ? ""
-                : " (This program has version " + Version.current() + ", but the gateway has version " + gateway
+                : " (This program has version " + own + ", but the gateway has version " + gateway
                         + ". If the command is correct, upgrade the older one.)";
     }
 

@@ -14,7 +14,7 @@ import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
 import io.rollcall.pem.Pem;
-import io.rollcall.process.Version;
+import io.rollcall.process.Build;
 import io.rollcall.testing.TestPorts;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -326,13 +326,23 @@ class AdminClientTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"Rollcall-Version: 7.1.0, 7.1.0", "Server: the first release, 3d02498fc", "Rollcall-Version: OWN,"})
-    void aRequestThatAnotherVersionRefuses_namesBothVersions(String header, String other) throws Exception {
+    @CsvSource({
+        "Rollcall-Version: 7.1.0, 7.1.0.",
+        "Server: the first release, 3d02498fc.",
+        "Rollcall-Version: VERSION;Rollcall-Commit: 0123abcde, VERSION (commit 0123abcde).",
+        "Rollcall-Version: VERSION;COMMIT,"
+    })
+    void aRequestThatAnotherBuildRefuses_namesBothBuilds(String header, String other) throws Exception {
         CertificateAuthority ca =
                 CertificateAuthority.selfSigned(CertificateSpec.authority("CN=CA"), Clock.systemUTC());
         try (ServerSocket server = tlsServer(ca.certificate(CertificateSpec.server("CN=gateway")))
                 .createServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-            String headers = header.replace("OWN", Version.current()) + "\r\n\r\n";
+            Build own = Build.current();
+            String commit = own.commit().map(id -> ";Rollcall-Commit: " + id).orElse("");
+            String headers = header.replace("VERSION", own.version())
+                            .replace(";COMMIT", commit)
+                            .replace(";", "\r\n")
+                    + "\r\n\r\n";
             FutureTask<Void> response = new FutureTask<>(() -> {
                 respond(server, "400 X\r\n" + headers + "{\"message\": \"note: unknown field\"}");
                 return null;
@@ -348,7 +358,7 @@ class AdminClientTest {
                 failure.hasMessage("note: unknown field");
             } else {
                 failure.hasMessageStartingWith("note: unknown field")
-                        .hasMessageContaining(Version.current() + ", but the gateway has version " + other);
+                        .hasMessageContaining(own + ", but the gateway has version " + other.replace("VERSION", own.version()));
             }
             response.get();
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.process.Build;
 import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.MemberChannel;
@@ -197,7 +198,7 @@ class DebianPackageIT {
         assertThat(sh("dpkg -i /tmp/rollcall.deb 2>&1"))
                 .contains("it needs 64 bits")
                 .doesNotContain("rollcall-gateway init", "class-data archive");
-        assertThat(sh("rollcall --version")).isEqualTo("rollcall " + Distribution.VERSION);
+        assertThat(sh("rollcall --version")).isEqualTo("rollcall " + Build.current());
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.rollcall.systemtests.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.process.Build;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.Script.Result;
 import java.io.IOException;
@@ -68,7 +69,7 @@ class LauncherIT {
                 """, TREE, "Daten\u00e4\u4e2d");
 
         assertThat(output)
-                .containsExactly("rollcall " + Distribution.VERSION, "rollcall-gateway " + Distribution.VERSION);
+                .containsExactly("rollcall " + Build.current(), "rollcall-gateway " + Build.current());
     }
 
     @ParameterizedTest

@@ -18,13 +18,15 @@ import org.junit.jupiter.api.io.TempDir;
 class ReproducibleBuildIT {
     /**
      * The copy of the sources has another version throughout. The checksums therefore match only if {@code --version}
-     * replaces every occurrence that reaches a release file.
+     * replaces every occurrence that reaches a release file. The copy has no Git directory, so it names its commit as the
+     * output of {@code git archive} does.
      */
     private static final String BUILD = """
             umask 077
             mkdir 'other checkout' && cd 'other checkout'
             (cd "$1" && git ls-files -z --cached --others --exclude-standard | tar -cf - --null -T -) |
               tar -xmf - --no-same-permissions
+            git -C "$1" describe --always --dirty --abbrev=40 --exclude='*' >.mvn/commit
             grep -rlZF -- "$2" . | xargs -0 sed -i "s/$2/9.9.9/"
             export TZ=Pacific/Chatham LC_ALL=C JAVA_TOOL_OPTIONS='-Duser.language=de -Duser.country=DE'
             exec scripts/package --version "$2"

@@ -14,8 +14,9 @@ info:
     durations in the largest unit that gives a whole number, so `24h` is returned as `1d`. The secret of a new token
     appears only in the response that creates it.
 
-    Each response to a valid API token has the gateway's version in the header `Rollcall-Version`. The header
-    `Rollcall-Token-Expires` appears during the last tenth of the token's lifetime, but at most for its last 30 days.
+    Each response to a valid API token has the gateway's version in the header `Rollcall-Version`, and its commit, if
+    known, in `Rollcall-Commit`. The header `Rollcall-Token-Expires` appears during the last tenth of the token's
+    lifetime, but at most for its last 30 days.
 
     A gateway that has lost etcd answers reads from its last state, whose age in seconds is in the header `Age`. Once it
     learns that another gateway has newer state, it answers with status 503. If a change fails with status 503 or the

@@ -1,6 +1,7 @@
 package io.rollcall.server.app.command;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.rollcall.process.Build;
 import io.rollcall.process.ClassCache;
 import io.rollcall.server.api.health.StartupChecks;
 import io.rollcall.server.app.Gateway;
@@ -160,6 +161,7 @@ final class ServeCommand extends Subcommand {
         GatewayConfig config = ConfigOptions.read(source);
         DataDirectory.requireNotRootForOtherUser(config.get(Setting.DATA_DIR));
         LogLevel.set(config.get(Setting.LOG_LEVEL));
+        log.info("starting version {}", Build.current());
         if (source.file() != null) {
             log.info("using the configuration in {}", source.file().toAbsolutePath());
         }

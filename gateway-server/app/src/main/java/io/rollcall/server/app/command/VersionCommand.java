@@ -1,12 +1,12 @@
 package io.rollcall.server.app.command;
 
-import io.rollcall.process.Version;
+import io.rollcall.process.Build;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 
 @Command(
         name = "version",
-        description = "Prints the version.",
+        description = "Prints the version and the commit.",
         exitCodeList = "0:success",
         footer = "  rollcall-gateway version")
 final class VersionCommand extends Subcommand implements IVersionProvider {
@@ -17,6 +17,6 @@ final class VersionCommand extends Subcommand implements IVersionProvider {
 
     @Override
     public String[] getVersion() {
-        return new String[] {Main.NAME + " " + Version.current()};
+        return new String[] {Main.NAME + " " + Build.current()};
     }
 }

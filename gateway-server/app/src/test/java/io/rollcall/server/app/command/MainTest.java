@@ -3,7 +3,7 @@ package io.rollcall.server.app.command;
 import static io.rollcall.server.app.command.CommandResult.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.process.Version;
+import io.rollcall.process.Build;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.testing.BashCompletion;
 import java.io.IOException;
@@ -107,7 +107,7 @@ class MainTest {
     void theVersion_isACommandAndAnOption() {
         assertThat(run("version"))
                 .isEqualTo(run("--version"))
-                .isEqualTo(new CommandResult(0, "rollcall-gateway " + Version.current() + "\n", ""));
+                .isEqualTo(new CommandResult(0, "rollcall-gateway " + Build.current() + "\n", ""));
     }
 
     @Test

@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
 import io.rollcall.net.HostPort;
-import io.rollcall.process.Version;
+import io.rollcall.process.Build;
 import io.rollcall.server.store.StorageFormat;
 import io.rollcall.server.store.etcd.Etcd;
 import io.rollcall.server.store.etcd.EtcdKeys;
@@ -31,6 +31,8 @@ public final class MemberPublisher {
      * lag up to date.
      */
     static final Duration PUBLISH_INTERVAL = Duration.ofSeconds(5);
+
+    private static final String BUILD = Build.current().toString();
 
     private final Etcd etcd;
     private final EtcdKeys keys;
@@ -128,7 +130,7 @@ public final class MemberPublisher {
                 consoleUrl,
                 peerAddress,
                 peerId,
-                Version.current(),
+                BUILD,
                 StorageFormat.ETCD.newest(),
                 startedAt,
                 settings,

@@ -2,7 +2,7 @@ package io.rollcall.server.store.audit;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.rollcall.process.Version;
+import io.rollcall.process.Build;
 import io.rollcall.server.access.auth.IdentityListener;
 import io.rollcall.server.access.auth.LastRefusals;
 import io.rollcall.server.access.cert.HandshakeFailure;
@@ -122,7 +122,7 @@ public final class Audit implements AutoCloseable {
             if (settings.isStreamed()) {
                 audit.stream = new AuditStream(audit.reader, System.out, dataDir, CLOSE_TIMEOUT);
             }
-            audit.recordStartup(Version.current());
+            audit.recordStartup(Build.current().toString());
         } catch (IOException | RuntimeException | Error e) {
             try {
                 audit.release();
