@@ -249,7 +249,7 @@ build_with_progress() {
     ! command -v flock >/dev/null || flock 9
     say "building Rollcall (log: $log)"
     : >"$log"
-    show_progress "$log" 9<&- &
+    show_progress 5 build_progress "$log" 9<&- &
     progress=$!
     trap 'kill "$progress" 2>/dev/null || true' EXIT
     trap 'exit 130' INT TERM
@@ -259,17 +259,24 @@ build_with_progress() {
   ) 9<pom.xml || exit 1
 }
 
-# show_progress LOG: prints a summary of Maven's log every five seconds. Runs until killed or until the script exits.
+# show_progress SECONDS COMMAND...: prints the elapsed time and the command's output at that interval. Runs until it is
+# killed, or until the script exits.
 show_progress() {
-  local ticks=0
+  local due=$1
   SECONDS=0
   # Sleep one second at a time. Killing this function does not kill its sleep process, so a long sleep would linger.
   while sleep 1 >/dev/null 2>&1 && kill -0 $$ 2>/dev/null; do
-    ((++ticks % 5)) || awk -v seconds="$SECONDS" '
-      /Downloaded from/ { files++ }
-      /Building Rollcall.*\[[0-9]+\/[0-9]+\]/ { module = substr($NF, 2, length($NF) - 2) }
-      END { printf "    %3d s: %s%s\n", seconds, module ? "module " module : "preparing", files ? ", " files " files downloaded" : "" }' "$1"
+    ((SECONDS >= due)) || continue
+    due=$((SECONDS + $1))
+    printf '  %5d s: %s\n' "$SECONDS" "$("${@:2}")"
   done
+}
+
+# build_progress LOG: prints how far the Maven run that writes LOG has come.
+build_progress() {
+  awk '/Downloaded from/ { files++ }
+    /Building Rollcall.*\[[0-9]+\/[0-9]+\]/ { module = substr($NF, 2, length($NF) - 2) }
+    END { print (module ? "module " module : "preparing") (files ? ", " files " files downloaded" : "") }' "$1"
 }
 
 # class_path MODULE: prints the class path of a program that has been built.

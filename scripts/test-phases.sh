@@ -8,7 +8,10 @@ LOGS=$ROOT/target/test-logs
 begin_phases() {
   rm -rf "$LOGS"
   mkdir -p "$LOGS"
-  say "each phase prints a line when it ends (logs: $LOGS)"
+  say "testing Rollcall (logs: $LOGS)"
+  show_progress 15 running_phases &
+  progress=$!
+  trap 'kill "$progress" 2>/dev/null' EXIT
   trap 'echo && exit 130' INT # Make Ctrl-C stop the whole run instead of only the current phase.
   set +e                      # After a failed phase, the remaining ones should still run.
 }
@@ -29,6 +32,26 @@ phase() {
     rm "$reports/failed"
   fi
   return "$status"
+}
+
+# Prints one line that names each running phase, with the number of tests that it has finished or its build's state.
+running_phases() {
+  local directory tests state line=
+  for directory in "$LOGS"/*; do
+    [[ -e $directory/output.log && ! -s $directory/time ]] || continue
+    # Surefire prints a line for each class, and unittest one for each test.
+    tests=$(awk '/Tests run: .* -- in / { count += $4 } /(^| \.\.\. )(ok|FAIL|ERROR)$/ { count++ } END { print count + 0 }' \
+      "$directory/output.log")
+    if ((tests)); then
+      state="$tests tests"
+    elif [[ ! -e $directory/repeat ]] && grep -q 'Scanning for projects' "$directory/output.log"; then
+      state=$(build_progress "$directory/output.log")
+    else
+      state=running
+    fi
+    line+="${line:+, }${directory##*/} ($state)"
+  done
+  echo "${line:-between two phases}"
 }
 
 # side_by_side COMMAND...: runs the commands at the same time, and fails if any of them fails. Background jobs would

@@ -21,15 +21,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Checks that {@code scripts/test} does not report success for tests that have failed or have not run, and that it
- * says how to repeat the failed ones.
+ * Checks that {@code scripts/test} shows its progress, does not report success for tests that have failed or have not
+ * run, and says how to repeat the failed ones.
  */
 @Tag("e2e")
 class TestScriptIT {
     /** Replaces the build and Maven. The reports of skipped, failed and crashed tests are those of Surefire 3.6.0. */
     private static final String LIBRARY = """
-            ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-            cd "$ROOT"
+            source "$(dirname "${BASH_SOURCE[0]}")/real-lib.sh"
+            STAMP=${TEST_STAMP:-$ROOT}
+            sleep() { SECONDS=$((SECONDS + ${SPEEDUP:-0})) && command sleep 0.05; }
             say() { true; }
             need_maven() { MAVEN_OPTS=; }
             stamped_build() { eval "${BUILD:-}"; }
@@ -61,6 +62,7 @@ class TestScriptIT {
         for (String name : List.of("test", "test-phases.sh", "test-parts.sh")) {
             Files.copy(Checkout.path("scripts/" + name), scripts.resolve(name));
         }
+        Files.copy(Checkout.path("scripts/lib.sh"), scripts.resolve("real-lib.sh"));
         Files.writeString(scripts.resolve("lib.sh"), LIBRARY);
         Map<String, String> variables = Map.of(
                 "install-test-tools",
@@ -107,7 +109,7 @@ class TestScriptIT {
             scripts/test --part unit --release            | 2 | cannot be combined
             scripts/test --part unit --default            | 2 | cannot be combined
             scripts/test --part unit ReloadIT             | 2 | cannot be combined
-            STAMP=missing scripts/test --no-build         | 2 | there is no previous build
+            TEST_STAMP=missing scripts/test --no-build    | 2 | there is no previous build
             """)
     void theExitCodeAndTheSummary_followThePhases(String command, int exitCode, String message) throws Exception {
         try (ChildProcess run = start(command)) {
@@ -157,8 +159,32 @@ class TestScriptIT {
         }
     }
 
+    /** The phase cannot end before its progress has appeared. The script's clock runs fast. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            BUILD        | [INFO] Scanning for projects; [INFO] Building Rollcall core [7/26]      | build (module 7/26)
+            INSTALL      | installing etcd                                                         | tools (running)
+            MAVEN        | [INFO] Tests run: 4, Errors: 0 -- in A; [INFO] Tests run: 3, ... -- in B | unit (7 tests)
+            PYTHON_TESTS | test_a (m.A.test_a) ... ok; test_b (m.A.test_b) ... FAIL                | python (2 tests)
+            """)
+    void withoutATerminal_eachRunningPhaseReportsItsProgress(String phase, String log, String progress)
+            throws Exception {
+        Files.writeString(root.resolve("log"), log.replace("; ", "\n") + "\n");
+        String hang = "cat log; until [ -e finish ]; do command sleep 0.05; done";
+
+        try (ChildProcess run = start("SPEEDUP=5 " + phase + "='" + hang + "' scripts/test")) {
+            try {
+                run.awaitText(progress);
+            } finally {
+                Files.createFile(root.resolve("finish"));
+            }
+            run.exitCode();
+            assertThat(run.lines()).filteredOn(line -> line.contains(progress)).allMatch(line -> line.matches(" +\\d+ s: .*"));
+        }
+    }
+
     private ChildProcess start(String command) throws IOException {
         List<String> shell = List.of("bash", "-c", "cd \"$0\" && " + command, root.toString());
-        return ChildProcess.command(shell, Map.of("CI", "", "STAMP", root.toString()));
+        return ChildProcess.command(shell, Map.of("CI", ""));
     }
 }
