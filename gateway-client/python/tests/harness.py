@@ -178,9 +178,11 @@ class DevCerts:
 
     @staticmethod
     def _issue(certs: Path, *namespaces: str) -> None:
-        options = [f"--namespace={name}:0-3" for name in namespaces]
-        command = [str(ROOT / "scripts" / "dev-certs"), str(certs), *options]
-        subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
+        """Runs the tests' variant of dev-certs, which needs much less time for a namespace per test."""
+        built = ROOT / "certs-dev" / "target"
+        command = ["java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", f"{built}/*:{built}/lib/*"]
+        command += ["io.rollcall.devcerts.QuickDevDirectory", str(certs), *(f"{name}:0-3" for name in namespaces)]
+        subprocess.run(command, check=True)
 
     def reissue(self, node_id: int, namespace: str) -> Path:
         """Returns a directory with a new key, certificate and token for a node, from the same issuers."""

@@ -158,7 +158,7 @@ public class DevDirectory {
     }
 
     private List<Path> renew(Collection<NodeRange> ranges, Collection<String> addedNames) {
-        OutputDirectory output = new OutputDirectory(dir);
+        OutputDirectory output = openOutput();
         IssuerFiles issuers = new IssuerFiles(output, clock);
         NavigableMap<NamespaceName, NavigableSet<Integer>> nodes = plan(output, issuers, ranges);
 
@@ -177,12 +177,23 @@ public class DevDirectory {
         }
         new CredentialFiles(output, "gateway/").renew(spec, server, clock);
         new CredentialFiles(output, "gateway/peer/").renew(peer("dev"), server, clock);
-        nodes.forEach((name, ids) -> new NamespaceFiles(
-                        output, name, issuers.renewCa(name.value()), issuers.loadOrCreateTokenSigner(name), clock)
-                .renew(ids, gatewayCa));
+        nodes.forEach((name, ids) -> renewNamespace(
+                new NamespaceFiles(
+                        output, name, issuers.renewCa(name.value()), issuers.loadOrCreateTokenSigner(name), clock),
+                ids,
+                gatewayCa));
         // Write gateway.yaml last, so that it never refers to files that do not exist yet.
         output.writePublic(GatewayYaml.FILE, configurationText(nodes.keySet()));
         return output.written();
+    }
+
+    OutputDirectory openOutput() {
+        return new OutputDirectory(dir);
+    }
+
+    void renewNamespace(NamespaceFiles files, NavigableSet<Integer> nodes, String gatewayCa) {
+        files.renew(nodes, gatewayCa);
+        files.renewRefused(gatewayCa);
     }
 
     String configurationText(Collection<NamespaceName> namespaces) {

@@ -55,7 +55,7 @@ record NamespaceFiles(
     }
 
     /**
-     * Writes this namespace's trust bundle, CRL and JWKS, and the credentials directories. Files that are already up to
+     * Writes this namespace's trust bundle, CRL and JWKS, and the valid credentials. Files that are already up to
      * date are left unchanged.
      *
      * @param gatewayCa the PEM certificate with which clients verify the gateway
@@ -69,6 +69,10 @@ record NamespaceFiles(
         for (int id : nodes) {
             renew("node-" + id, nodeSpec(id), name.node(id), gatewayCa, Expired.NOTHING);
         }
+    }
+
+    /** Writes the credentials directories that a gateway must refuse, with which users test their error handling. */
+    void renewRefused(String gatewayCa) {
         CertificateSpec refused = nodeSpec(REFUSED_NODE);
         String id = name.node(REFUSED_NODE);
         renew("expired-certificate", refused.validity(daysAgo(2), daysAgo(1)), id, gatewayCa, Expired.CERTIFICATE);

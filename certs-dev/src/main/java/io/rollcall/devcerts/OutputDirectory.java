@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * changes. Writes are atomic: a temporary file is created with the final permissions and then renamed. File names are
  * relative to the root and use {@code /} as the separator. Requires a POSIX file system. Not thread-safe.
  */
-final class OutputDirectory {
+class OutputDirectory {
     private final Path root;
     private final List<Path> written = new ArrayList<>();
 
@@ -47,8 +48,7 @@ final class OutputDirectory {
     byte @Nullable [] readBytes(String name) {
         Path file = path(name);
         try {
-            new KeyDirectory(root).requireOwn(file);
-            return Files.readAllBytes(file);
+            return load(file);
         } catch (NoSuchFileException e) {
             return null;
         } catch (IOException e) {
@@ -94,14 +94,25 @@ final class OutputDirectory {
             return;
         }
         Path file = path(name);
-        Path directory = root.resolve(name).resolveSibling("");
         try {
-            new KeyDirectory(root).create(directory);
-            DurableFiles.write(
-                    file, content, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode)));
+            store(file, content, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode)));
             written.add(file);
         } catch (IOException e) {
             throw new DevCertsException("Cannot write " + file + " (" + e + ")", e);
         }
+    }
+
+    byte[] load(Path file) throws IOException {
+        new KeyDirectory(root).requireOwn(file);
+        return Files.readAllBytes(file);
+    }
+
+    void store(Path file, byte[] content, FileAttribute<?> permissions) throws IOException {
+        createDirectory(file.resolveSibling(""));
+        DurableFiles.write(file, content, permissions);
+    }
+
+    void createDirectory(Path directory) throws IOException {
+        new KeyDirectory(root).create(directory);
     }
 }

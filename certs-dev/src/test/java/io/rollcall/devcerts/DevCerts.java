@@ -9,6 +9,7 @@ import java.security.interfaces.ECPrivateKey;
 import java.time.Clock;
 import java.util.Collection;
 import java.util.List;
+import java.util.NavigableSet;
 
 /**
  * Lets tests read a directory of development certificates, and create credentials that the gateway must refuse.
@@ -20,7 +21,7 @@ import java.util.List;
  * String unbound = alpha.tokens().token(alpha.tokens().specFor(expired.certificate()).unbound());
  * }</pre>
  */
-public final class DevCerts extends DevDirectory {
+public final class DevCerts extends QuickDevDirectory {
     private DevCerts(Path dir, Clock clock) {
         super(dir, clock);
     }
@@ -61,13 +62,30 @@ public final class DevCerts extends DevDirectory {
         return issue(List.of(ranges));
     }
 
+    /** Adds a namespace. Unlike {@link #issue}, this does not verify and renew the credentials of all others. */
+    public void add(NodeRange range) {
+        new QuickDevDirectory(dir, clock) {
+            @Override
+            void renewNamespace(NamespaceFiles files, NavigableSet<Integer> nodes, String gatewayCa) {
+                if (files.name().equals(range.namespace())) {
+                    super.renewNamespace(files, nodes, gatewayCa);
+                }
+            }
+
+            @Override
+            String configurationText(Collection<NamespaceName> namespaces) {
+                return DevCerts.this.configurationText(namespaces);
+            }
+        }.issue(List.of(range));
+    }
+
     /**
      * Returns the namespace with the given name.
      *
      * @throws DevCertsException if the directory has no such namespace
      */
     public DevNamespace namespace(String name) {
-        OutputDirectory output = new OutputDirectory(dir);
+        OutputDirectory output = openOutput();
         NamespaceName namespace = new NamespaceName(name);
         CertificateAuthority ca = loadCa(name);
         String file = IssuerFiles.tokenFile(namespace);
@@ -84,12 +102,11 @@ public final class DevCerts extends DevDirectory {
 
     /** Returns the gateway's server certificate and its private key. */
     public Credential server() {
-        return load(new OutputDirectory(dir), "gateway/");
+        return load(openOutput(), "gateway/");
     }
 
     private CertificateAuthority loadCa(String name) {
-        return new CertificateAuthority(
-                load(new OutputDirectory(dir), IssuerFiles.DIRECTORY + "/" + name + "/"), clock);
+        return new CertificateAuthority(load(openOutput(), IssuerFiles.DIRECTORY + "/" + name + "/"), clock);
     }
 
     static Credential load(OutputDirectory output, String prefix) {

@@ -57,7 +57,7 @@ class DevCertsTest {
 
     @Test
     void issue_writesTheDocumentedLayout() throws IOException {
-        certs.issue(ALPHA, BETA);
+        issue(ALPHA, BETA);
 
         List<String> expected = new ArrayList<>(List.of(
                 "gateway.yaml",
@@ -88,7 +88,7 @@ class DevCertsTest {
 
     @Test
     void privateFiles_areAccessibleOnlyToTheirOwner() throws IOException {
-        certs.issue(ALPHA);
+        issue(ALPHA);
 
         assertThat(mode(".issuer")).isEqualTo("rwx------");
         assertThat(files().keySet().stream().filter(name -> name.matches(".*(key.pem|\\.jwt|\\.p12)")))
@@ -100,17 +100,17 @@ class DevCertsTest {
 
     @Test
     void aWorldReadableIssuerDirectory_isMadePrivate() throws IOException {
-        certs.issue(ALPHA);
+        issue(ALPHA);
         Files.setPosixFilePermissions(dir.resolve(".issuer"), PosixFilePermissions.fromString("rwxr-xr-x"));
 
-        certs.issue(ALPHA);
+        issue(ALPHA);
 
         assertThat(mode(".issuer")).isEqualTo("rwx------");
     }
 
     @Test
     void gatewayYaml_listsEveryNamespace() throws IOException {
-        certs.issue(ALPHA, NodeRange.of("0", 1, 1), NodeRange.of("no", 1, 1));
+        issue(ALPHA, NodeRange.of("0", 1, 1), NodeRange.of("no", 1, 1));
 
         assertThat(Files.readString(dir.resolve("gateway.yaml")).lines().filter(line -> !line.startsWith("#")))
                 .containsExactly(
@@ -126,34 +126,37 @@ class DevCertsTest {
                         "namespaces:",
                         "  \"0\":",
                         "    trust-bundle: 0/ca.pem",
+                        "    crl: 0/crl.pem",
                         "    jwks: 0/jwks.json",
                         "    issuer: https://issuer.rollcall.dev/0",
                         "  alpha:",
                         "    trust-bundle: alpha/ca.pem",
+                        "    crl: alpha/crl.pem",
                         "    jwks: alpha/jwks.json",
                         "    issuer: https://issuer.rollcall.dev/alpha",
                         "  \"no\":",
                         "    trust-bundle: no/ca.pem",
+                        "    crl: no/crl.pem",
                         "    jwks: no/jwks.json",
                         "    issuer: https://issuer.rollcall.dev/no");
     }
 
     @Test
     void aSecondRun_changesNothing() throws IOException {
-        assertThat(certs.issue(ALPHA, BETA)).hasSize(files().size() - 1); // Every file except the lock file.
+        assertThat(issue(ALPHA, BETA)).hasSize(files().size() - 1); // Every file except the lock file.
         Map<String, String> before = files();
 
-        assertThat(certs.issue(ALPHA, BETA)).isEmpty();
+        assertThat(issue(ALPHA, BETA)).isEmpty();
 
         assertThat(files()).isEqualTo(before);
     }
 
     @Test
     void addingNodesAndNamespaces_leavesExistingFilesUnchanged() throws IOException {
-        certs.issue(ALPHA);
+        issue(ALPHA);
         Map<String, String> before = files();
 
-        certs.issue(NodeRange.of("alpha", 3, 4), BETA);
+        issue(NodeRange.of("alpha", 3, 4), BETA);
 
         Map<String, String> after = files();
         assertThat(after).containsKeys("alpha/node-4/cert.pem", "beta/node-1/token.jwt");
@@ -165,23 +168,23 @@ class DevCertsTest {
 
     @Test
     void moreThanADayBeforeExpiry_nothingIsRenewed() throws IOException {
-        certs.issue(ALPHA);
+        issue(ALPHA);
         Map<String, String> before = files();
 
         clock.advance(Duration.ofDays(29).minusSeconds(5));
-        certs.issue(ALPHA);
+        issue(ALPHA);
 
         assertThat(files()).isEqualTo(before);
     }
 
     @Test
     void withinADayOfExpiry_allCertificatesAndTokensAreRenewed() throws Exception {
-        certs.issue(ALPHA, BETA);
+        issue(ALPHA, BETA);
         Map<String, String> before = files();
         X509Certificate oldLeaf = alpha().node(1).credential().certificate();
 
         clock.advance(Duration.ofDays(29).plusHours(1));
-        certs.issue(BETA); // Only beta is requested, but the existing namespace alpha must be renewed as well.
+        issue(BETA); // Only beta is requested, but the existing namespace alpha must be renewed as well.
 
         Map<String, String> after = files();
         assertThat(after.keySet()).isEqualTo(before.keySet());
@@ -204,37 +207,35 @@ class DevCertsTest {
 
     @Test
     void aTokenFile_isUsableVerbatimAsAHeaderValue() throws Exception {
-        certs.issue(ALPHA);
+        issue(ALPHA);
 
         assertThat(Files.readString(token())).doesNotContainAnyWhitespaces();
 
         Files.writeString(token(), Files.readString(token()) + "\n");
-        assertThat(certs.issue(ALPHA))
-                .as("a token with a trailing newline is kept")
-                .isEmpty();
+        assertThat(issue(ALPHA)).as("a token with a trailing newline is kept").isEmpty();
         assertBound(alpha(), alpha().node(1));
     }
 
     @Test
     void aTokenNotBoundToTheCertificate_isReissued() throws Exception {
-        certs.issue(ALPHA);
+        issue(ALPHA);
         Files.copy(dir.resolve("alpha/node-2/token.jwt"), token(), StandardCopyOption.REPLACE_EXISTING);
 
-        assertThat(certs.issue(ALPHA)).containsExactly(token());
+        assertThat(issue(ALPHA)).containsExactly(token());
         assertBound(alpha(), alpha().node(1));
 
         Files.writeString(token(), "rubbish");
-        assertThat(certs.issue(ALPHA)).containsExactly(token());
+        assertThat(issue(ALPHA)).containsExactly(token());
     }
 
     @Test
     void aRunInterruptedBetweenKeyAndCertificate_isRepaired() throws Exception {
-        certs.issue(ALPHA);
+        issue(ALPHA);
         Files.writeString(
                 dir.resolve("alpha/node-1/key.pem"), PemText.of(Keys.generate().getPrivate()));
         Files.delete(dir.resolve("alpha/node-2/cert.pem"));
 
-        assertThat(certs.issue(ALPHA)).hasSize(8);
+        assertThat(issue(ALPHA)).hasSize(8);
 
         assertThat(CredentialFiles.matches(alpha().node(1).credential())).isTrue();
         assertBound(alpha(), alpha().node(1));
@@ -243,11 +244,11 @@ class DevCertsTest {
 
     @Test
     void aLostCa_isReplacedAlongWithItsCertificates() throws Exception {
-        certs.issue(ALPHA, BETA);
+        issue(ALPHA, BETA);
         Files.delete(dir.resolve(".issuer/alpha/key.pem"));
         Map<String, String> before = files();
 
-        certs.issue(ALPHA);
+        issue(ALPHA);
 
         Verifiers.path(
                 alpha().issuer().authority(),
@@ -259,10 +260,10 @@ class DevCertsTest {
 
     @Test
     void aDamagedCertificate_isReportedWithItsPath() throws IOException {
-        certs.issue(ALPHA);
+        issue(ALPHA);
         Files.writeString(dir.resolve("alpha/node-1/cert.pem"), "rubbish");
 
-        assertThatThrownBy(() -> certs.issue(ALPHA))
+        assertThatThrownBy(() -> issue(ALPHA))
                 .isInstanceOf(DevCertsException.class)
                 .hasMessageContaining("alpha/node-1/cert.pem is damaged")
                 .hasMessageContaining("delete the file and run the command again");
@@ -270,17 +271,17 @@ class DevCertsTest {
 
     @Test
     void anInvalidKey_isReportedWithItsPath() throws Exception {
-        certs.issue(ALPHA);
+        issue(ALPHA);
         Path key = dir.resolve("alpha/node-1/key.pem");
         Files.writeString(key, "rubbish");
-        assertThatThrownBy(() -> certs.issue(ALPHA))
+        assertThatThrownBy(() -> issue(ALPHA))
                 .isInstanceOf(DevCertsException.class)
                 .hasMessageContaining("alpha/node-1/key.pem is damaged (contains no private key");
 
         KeyPairGenerator rsa = KeyPairGenerator.getInstance("RSA");
         rsa.initialize(1024); // Only the key type matters, and a short key is generated faster.
         Files.writeString(key, PemText.of(rsa.generateKeyPair().getPrivate()));
-        assertThatThrownBy(() -> certs.issue(ALPHA))
+        assertThatThrownBy(() -> issue(ALPHA))
                 .isInstanceOf(DevCertsException.class)
                 .hasMessageContaining("alpha/node-1/key.pem is damaged (the private key is not an EC key)");
     }
@@ -290,7 +291,7 @@ class DevCertsTest {
         Files.createDirectories(dir.resolve("gateway"));
         Files.writeString(dir.resolve("gateway/cert.pem"), "precious");
 
-        assertThatThrownBy(() -> certs.issue(ALPHA))
+        assertThatThrownBy(() -> issue(ALPHA))
                 .isInstanceOf(DevCertsException.class)
                 .hasMessageContaining("are not development credentials (gateway)");
         assertThat(files()).containsOnlyKeys("gateway/cert.pem");
@@ -298,7 +299,7 @@ class DevCertsTest {
 
     @Test
     void concurrentRuns_writeTheFilesOnlyOnce() throws Exception {
-        Callable<List<Path>> run = () -> DevCerts.in(dir, clock).issue(ALPHA);
+        Callable<List<Path>> run = () -> issue(ALPHA);
         var threads = Executors.newFixedThreadPool(4);
         try {
             int runsThatWrote = 0;
@@ -313,7 +314,7 @@ class DevCertsTest {
 
     @Test
     void nodeCredentials_meetTheGatewaysRequirements() throws Exception {
-        certs.issue(ALPHA);
+        issue(ALPHA);
         DevCredentials node = alpha().node(2);
         X509Certificate certificate = node.credential().certificate();
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
@@ -349,7 +350,7 @@ class DevCertsTest {
 
     @Test
     void theOperator_isNamedAdmin() throws Exception {
-        certs.issue(ALPHA);
+        issue(ALPHA);
 
         DevCredentials operator = alpha().operator();
 
@@ -361,7 +362,7 @@ class DevCertsTest {
 
     @Test
     void theServerCertificate_isValidForLocalhost() throws Exception {
-        certs.issue(ALPHA);
+        issue(ALPHA);
         X509Certificate server = certs.server().certificate();
 
         assertThat(server.getSubjectAlternativeNames())
@@ -372,7 +373,7 @@ class DevCertsTest {
 
     @Test
     void aCa_isMarkedAndSignsLeavesOnly() throws Exception {
-        certs.issue(ALPHA);
+        issue(ALPHA);
         X509Certificate ca = published("alpha/ca.pem");
 
         assertThat(ca.getSubjectX500Principal().getName())
@@ -384,9 +385,9 @@ class DevCertsTest {
 
     @Test
     void aNodeAddedLater_doesNotOutliveItsCa() {
-        certs.issue(ALPHA);
+        issue(ALPHA);
         clock.advance(Duration.ofDays(20));
-        certs.issue(NodeRange.of("alpha", 9, 9));
+        issue(NodeRange.of("alpha", 9, 9));
 
         assertThat(alpha().node(9).credential().certificate().getNotAfter())
                 .isEqualTo(alpha().issuer().authority().getNotAfter());
@@ -397,7 +398,7 @@ class DevCertsTest {
         assertThatThrownBy(() -> DevCerts.open(dir))
                 .isInstanceOf(DevCertsException.class)
                 .hasMessageContaining("run scripts/dev-certs");
-        certs.issue(ALPHA);
+        issue(ALPHA);
         assertThat(DevCerts.open(dir).namespaces()).containsExactly(new NamespaceName("alpha"));
         assertThatThrownBy(() -> DevCerts.open(dir).namespace("beta"))
                 .isInstanceOf(DevCertsException.class)
@@ -409,7 +410,7 @@ class DevCertsTest {
 
     @Test
     void theNodeLimit_appliesAcrossRanges() {
-        assertThatThrownBy(() -> certs.issue(NodeRange.of("alpha", 1, 10_000), NodeRange.of("alpha", 20_000, 20_000)))
+        assertThatThrownBy(() -> issue(NodeRange.of("alpha", 1, 10_000), NodeRange.of("alpha", 20_000, 20_000)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("namespace alpha is too large: 10001 nodes (expected: at most 10000)");
     }
@@ -464,5 +465,10 @@ class DevCertsTest {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Runs the real generator. {@link DevCerts#issue} takes shortcuts. */
+    private List<Path> issue(NodeRange... ranges) {
+        return new DevDirectory(dir, clock).issue(List.of(ranges));
     }
 }

@@ -62,7 +62,7 @@ public final class GatewayExtension implements BeforeAllCallback, AfterAllCallba
      */
     public DevNamespace newNamespace(int nodes) {
         String name = "test-" + ++namespaces;
-        gateway.certs().issue(NodeRange.of(name, 1, nodes));
+        gateway.certs().add(NodeRange.of(name, 1, nodes));
         if (isOnEtcd) {
             gateway.apply(gateway.certs().configuration());
         } else {
