@@ -37,14 +37,17 @@ gateway-load  *IT,*Test'
 # The Python modules that have a part of their own. The part python runs all others.
 PYTHON_NETWORK=(test_addresses test_gossip_sites)
 PYTHON_TRAINING=(test_agent_crashes test_gossip_learning test_relaunch test_rendezvous test_torchrun)
+# Each push upgrades from .ci/last-release. The part upgrade-first does so from this release, whose clients must work too.
+FIRST_RELEASE=3d02498fc
 # These parts use none of the files that scripts/package builds, which takes three minutes.
 # shellcheck disable=SC2034 # scripts/test reads this variable.
-UNPACKAGED_PARTS='lint|e2e|upgrade|unit|simulations|models|slurm'
+UNPACKAGED_PARTS='lint|e2e|upgrade|upgrade-first|unit|simulations|models|slurm'
 UNPACKAGED_PARTS+='|mongodb|recipes|addresses|disasters|recovery|health|supervisor|frameworks'
 
 # Prints the parts of --all. The part e2e is not among them, because the others include its tests.
 list_parts() {
-  printf '%s\n' lint unit simulations models python python-network python-training slurm browser etcd upgrade
+  printf '%s\n' lint unit simulations models python python-network python-training slurm browser etcd \
+    upgrade upgrade-first
   awk 'NF { print $1 }' <<<"$SYSTEM_PARTS$LOAD_PARTS"
 }
 
@@ -91,6 +94,12 @@ run_unit_tests() {
   phase "$1" java_tests "$(classes_of "$1" "$UNIT_PARTS")" '!(lint | lincheck | fuzz | alone)' -T 2 -Dtest.jvms=2
 }
 
+# upgrade_from PART RELEASE
+upgrade_from() {
+  phase "$1-build" scripts/build-earlier-release "$2"
+  phase "$1" java_tests '*IT' upgrade -Dtest.jvms=2 "-Drollcall.release=$2"
+}
+
 run_part() {
   local classes
   case $1 in
@@ -118,10 +127,8 @@ run_part() {
     slurm) phase slurm python_tests slurm ;;
     browser) phase browser java_tests '*IT' browser -Dtest.jvms=2 ;;
     etcd) phase etcd java_tests '*IT' etcd -Drollcall.store=etcd ;;
-    upgrade)
-      phase last-release scripts/build-last-release
-      phase upgrade java_tests '*IT' upgrade -Dtest.jvms=2
-      ;;
+    upgrade) upgrade_from "$1" "$(<.ci/last-release)" ;;
+    upgrade-first) upgrade_from "$1" "$FIRST_RELEASE" ;;
     *)
       if classes=$(classes_of "$1" "$SYSTEM_PARTS"); then
         phase "$1" java_tests "$classes" '!(lint | browser | alone | upgrade)' -Dtest.jvms=3 # They mostly wait.

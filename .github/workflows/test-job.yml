@@ -36,7 +36,7 @@ jobs:
         run: apt-get -qq update && apt-get -qq install -y --no-install-recommends ca-certificates git procps
       - uses: actions/checkout@v7
         with:
-          # The part upgrade builds the last release, so it needs the whole history.
+          # The parts upgrade and upgrade-first build a release, so they need the whole history.
           fetch-depth: ${{ contains(inputs.arguments, '--part upgrade') && '0' || '1' }}
       - name: Trust the checkout, which belongs to another user
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
+import io.rollcall.testing.RecordedFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,6 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Pins the format of a volume's state. CONTRIBUTING.md explains how to change it. */
 class VolumeFixturesTest {
@@ -112,6 +115,33 @@ class VolumeFixturesTest {
         files.forEach((file, content) -> assertThat(file).hasContent(content));
         assertThat(Path.of("recipes/galera")).content().contains("/rollcall-galera-unsynced");
         assertThat(Path.of("recipes/mongodb.js")).content().contains("/rollcall-mongodb-member");
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.rollcall.testing.RecordedFiles#all")
+    void d4_theVolumeThatAReleaseHasWritten_isUsedAsItIs(RecordedFiles recorded) throws Exception {
+        CertificateAuthority ca =
+                CertificateAuthority.selfSigned(CertificateSpec.authority("CN=test"), Clock.systemUTC());
+        String caPem = ca.credential().keyPem() + ca.credential().certificatePem();
+        Credential member = ca.certificate(CertificateSpec.server("CN=root"));
+        String memberPem = member.certificatePem() + member.keyPem();
+        String checksum = sha256("127.72.0.1" + sha256(caPem) + memberPem);
+        recorded.copy(
+                "volume",
+                dir,
+                (file, placeholder) -> placeholder.equals("SHA256")
+                        ? checksum
+                        : RecordedFiles.pemBlock(file.endsWith("ca.pem") ? caPem : memberPem, placeholder));
+        Files.createFile(Files.createDirectory(dir.resolve("data")).resolve("member"));
+
+        try (Volume volume = new Volume(dir)) {
+            volume.requireStartable(false, List.of(1));
+            volume.readCa().certifyMember("127.72.0.1");
+
+            assertThat(volume.state().phase()).isEqualTo(VolumeState.Phase.MEMBER);
+            assertThat(volume.state().cluster().epoch()).isOne();
+        }
+        assertThat(dir.resolve("rollcall-tls/member.pem")).content().endsWith(memberPem);
     }
 
     private Map<Path, String> writeVolume(Map<String, String> parts) throws IOException {

@@ -9,12 +9,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class MemberStorageTest {
     private static final String GROUP = Peers.groupId("alpha", 3).getUuid().toString();
@@ -38,6 +40,22 @@ class MemberStorageTest {
 
         assertThat(storage.self()).hasToString("n1-5f0c81d2");
         assertThat(storage.addresses()).containsExactly(entry(RaftPeerId.valueOf("n2-0a1b2c3d"), "10.0.0.2:5000"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("recordedStorages")
+    void d4_theStorageThatAReleaseHasWritten_isRead(Path recorded) throws IOException {
+        MemberStorage storage = new MemberStorage(recorded, "java", 1, random);
+
+        assertThat(recorded.resolve("rollcall-peers")).content().contains("self=" + storage.self());
+        assertThat(storage.addresses().values()).containsExactly("127.0.0.1:29872");
+        assertThat(storage.epochFile().hasBeenReady()).isTrue();
+    }
+
+    static Stream<Path> recordedStorages() throws IOException {
+        return Files.list(Path.of("../../../gateway-server/system-tests/src/test/resources/released"))
+                .filter(Files::isDirectory)
+                .map(release -> release.resolve("recorded/ratis-storage"));
     }
 
     @Test

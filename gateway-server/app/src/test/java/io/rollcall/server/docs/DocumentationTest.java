@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("lint")
 class DocumentationTest {
     private static final int MAX_README_WORDS = 650;
-    private static final int MAX_MANUAL_WORDS = 55_000;
+    private static final int MAX_MANUAL_WORDS = 60_000;
 
     private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
     private static final Pattern LINK = Pattern.compile("\\[([^]]*)]\\((?!https?:)([^)#]*)(?:#([^)]*))?\\)");

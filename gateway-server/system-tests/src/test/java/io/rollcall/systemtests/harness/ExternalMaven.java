@@ -52,7 +52,7 @@ public final class ExternalMaven {
                 Checkout.path(""),
                 "bash",
                 "-c",
-                "git ls-files -z --cached --others --exclude-standard --deduplicate | xargs -0 cp --parents -t "
+                "git ls-files -z --cached --others --exclude-standard --deduplicate | xargs -0 cp -P --parents -t "
                         + sources);
         maven(sources, List.of(find(INSTALL, guide).group(1).split(" ")));
     }

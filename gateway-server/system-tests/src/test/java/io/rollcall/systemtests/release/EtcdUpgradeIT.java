@@ -16,7 +16,7 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 
 /**
- * Upgrades two gateways on etcd from the last release while that release's nodes keep running. The procedure depends on
+ * Upgrades two gateways on etcd from a release while that release's nodes keep running. The procedure depends on
  * whether this build has raised the storage format.
  */
 class EtcdUpgradeIT extends Upgrade {

@@ -2,12 +2,12 @@ package io.rollcall.systemtests.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.testing.Checkout;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -15,14 +15,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Checks that every name that a release has documented still exists, unless an upgrade step in the changelog names it.
- * {@code surface.txt} lists these names, and only grows.
+ * Checks that every name that a release has documented still exists, unless a later upgrade step in the changelog names
+ * it. Each release's {@code surface.txt} lists its names, and {@link FrozenFixturesIT} keeps that file from changing.
  */
 @Tag("lint")
 class ReleasedSurfaceIT {
-    private static final Path LIST = Released.DIRECTORY.resolve("surface.txt");
     private static final Pattern UPGRADE_STEPS = Pattern.compile("(?ms)^### Upgrade\\b.*?(?=^##|\\z)");
 
     @Test
@@ -30,36 +31,54 @@ class ReleasedSurfaceIT {
         Set<SurfaceEntry> present = Stream.concat(DocumentedSurface.read().stream(), JsonOutput.read(dir).stream())
                 .collect(Collectors.toSet());
         if (Released.IS_FREEZING) {
-            Set<String> lines = new TreeSet<>(Files.readAllLines(LIST));
-            present.forEach(entry -> lines.add(entry.toString()));
-            Files.write(LIST, lines);
+            freeze(present, Released.names().getFirst());
         }
-        List<SurfaceEntry> released =
-                Files.readAllLines(LIST).stream().map(SurfaceEntry::parse).toList();
 
-        assertThat(released).isNotEmpty();
-        assertThat(unexplained(released, present, Files.readString(Checkout.path("CHANGELOG.md"))))
-                .as("Restore these names, or put each in backticks into a step under 'Upgrade' in the changelog")
-                .isEmpty();
+        for (String release : Released.names()) {
+            List<SurfaceEntry> released = Files.readAllLines(listOf(release)).stream()
+                    .map(SurfaceEntry::parse)
+                    .toList();
+            assertThat(released).isNotEmpty();
+            assertThat(unexplained(release, released, present, Released.changelog()))
+                    .as(
+                            "Restore these names of %s, or put each in backticks into a new step under 'Upgrade' in the changelog",
+                            release)
+                    .isEmpty();
+        }
     }
 
-    @Test
-    void onlyAnUpgradeStepThatNamesAnEntry_explainsItsRemoval() {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            "## Unreleased; ### Upgrade; - Replace `--adopt`.; ## v2; ## v1"           | true
+            "## Unreleased; ## v3; ### Upgrade; - Replace `--adopt`.; ## v2; ## v1"    | true
+            "## Unreleased; ### Upgrade; - Replace `--adopt-all`.; ## v2; ## v1"       | false
+            "## Unreleased; ### Upgrade; ### Added; - `--adopt`; ## v2; ## v1"         | false
+            "## Unreleased; ## v2 (2027-01-09); ### Upgrade; - Pass `--adopt`.; ## v1" | false
+            """)
+    void onlyALaterUpgradeStepThatNamesAnEntry_explainsItsRemoval(String lines, boolean isExplained) {
         List<SurfaceEntry> released = List.of(SurfaceEntry.parse("option | rollcall run | --adopt"));
+        String changelog = lines.replace("; ", "\n");
 
-        assertThat(unexplained(released, Set.copyOf(released), "")).isEmpty();
-        assertThat(unexplained(released, Set.of(), "### Upgrade\n\n- Replace `--adopt`.\n"))
-                .isEmpty();
-        assertThat(unexplained(released, Set.of(), "### Upgrade\n\n- Replace `--adopt-all`.\n"))
-                .hasSize(1);
-        assertThat(unexplained(released, Set.of(), "### Upgrade\n\n### Added\n\n- `--adopt`\n"))
-                .hasSize(1);
+        assertThat(unexplained("v2", released, Set.of(), changelog)).hasSize(isExplained ? 0 : 1);
+        assertThat(unexplained("v2", released, Set.copyOf(released), changelog)).isEmpty();
     }
 
+    private static void freeze(Set<SurfaceEntry> present, String release) throws IOException {
+        List<String> lines =
+                present.stream().map(SurfaceEntry::toString).sorted().toList();
+        Files.write(listOf(release), lines, StandardOpenOption.CREATE_NEW);
+    }
+
+    private static Path listOf(String release) {
+        return Released.DIRECTORY.resolve(release).resolve("surface.txt");
+    }
+
+    /** The release's own steps, and older ones, name options that it still had, so they explain no removal. */
     private static List<SurfaceEntry> unexplained(
-            List<SurfaceEntry> released, Set<SurfaceEntry> present, String changelog) {
+            String release, List<SurfaceEntry> released, Set<SurfaceEntry> present, String changelog) {
+        String laterSections = changelog.split("(?m)^## " + Pattern.quote(release) + "(?!\\S)", 2)[0];
         String steps = UPGRADE_STEPS
-                .matcher(changelog)
+                .matcher(laterSections)
                 .results()
                 .map(MatchResult::group)
                 .collect(Collectors.joining());

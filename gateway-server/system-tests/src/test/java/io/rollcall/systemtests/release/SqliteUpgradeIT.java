@@ -8,7 +8,7 @@ import io.rollcall.systemtests.release.TwoBuilds.Host;
 import io.rollcall.systemtests.release.TwoBuilds.Store;
 import org.junit.jupiter.api.Test;
 
-/** Upgrades a single gateway from the last release while that release's nodes keep running. */
+/** Upgrades a single gateway from a release while that release's nodes keep running. */
 class SqliteUpgradeIT extends Upgrade {
     private static final Store STORE = new Store("original", false);
 

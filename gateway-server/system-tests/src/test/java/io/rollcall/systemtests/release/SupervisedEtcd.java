@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A tenant's etcd cluster in the namespace {@code db}, which the last release's supervisors have formed. */
+/** A tenant's etcd cluster in the namespace {@code db}, which the old release's supervisors have formed. */
 final class SupervisedEtcd {
     private final TwoBuilds builds;
     private final Tenants tenants;

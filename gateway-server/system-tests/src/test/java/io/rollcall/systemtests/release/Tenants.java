@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
 import org.awaitility.core.ThrowingRunnable;
 
 /**
- * What the users of the last release have set up, and their running nodes. The old programs write every file.
+ * What the users of the old release have set up, and their running nodes. The old programs write every file.
  *
  * <pre>
  *   db        a supervised etcd cluster, whose credentials are renewed during the test

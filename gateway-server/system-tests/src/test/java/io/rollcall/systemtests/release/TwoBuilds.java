@@ -20,14 +20,13 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Runs the programs of the last release and of this build in one directory, where they are installed as {@code old} and
- * {@code new}. Closing it kills the processes that it has started.
+ * Runs the programs of a release and of this build in one directory, where they are installed as {@code old} and
+ * {@code new}. The release is that of {@code .ci/last-release}, unless the property {@code rollcall.release} names
+ * another. Closing this object kills the processes that it has started.
  */
 final class TwoBuilds implements AutoCloseable {
     static final String OLD = "old";
     static final String NEW = "new";
-
-    private static final Path RELEASE = Checkout.path("target/last-release");
 
     final Host first = new Host("first");
     final Host second = new Host("second");
@@ -41,21 +40,25 @@ final class TwoBuilds implements AutoCloseable {
     record Store(String name, boolean isEtcd) {}
 
     TwoBuilds(Path dir) throws IOException {
+        String name = System.getProperty(
+                "rollcall.release",
+                Files.readString(Checkout.path(".ci/last-release")).strip());
+        Path release = Checkout.path("target/releases/" + name);
         assumeTrue(
-                Files.exists(RELEASE.resolve("commit")),
-                "the last release is missing (run scripts/build-last-release)");
+                Files.exists(release.resolve("built")),
+                "the release is missing (run scripts/build-earlier-release " + name + ")");
         this.dir = dir;
         environment.put("ROLLCALL_ADMIN", dir.resolve("config/admin.json").toString());
         environment.put("JAVA_HOME", System.getProperty("java.home"));
         environment.put("JAVA_OPTS", "-XX:TieredStopAtLevel=1");
-        environment.put("PYTHONPATH", RELEASE.resolve("python").toString());
+        environment.put("PYTHONPATH", release.resolve("python").toString());
         // Without a cache directory, the launcher starts no background process that could outlive the test.
         environment.put("XDG_CACHE_HOME", dir.resolve("missing").toString());
         environment.put("PATH", System.getenv("PATH"));
         for (Tool tool : List.of(Tool.ETCD, Tool.ETCDCTL)) {
             environment.merge("PATH", ":" + Path.of(tool.path()).getParent(), String::concat);
         }
-        Files.createSymbolicLink(dir.resolve(OLD), RELEASE.resolve("installation"));
+        Files.createSymbolicLink(dir.resolve(OLD), release.resolve("installation"));
         Files.createSymbolicLink(dir.resolve(NEW), Distribution.tree());
     }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The steps that the upgrades from the last release share. {@code scripts/build-last-release} builds that release. */
+/** The steps that the upgrades from a release share. {@code scripts/build-earlier-release} builds that release. */
 @Tag("e2e")
 @Tag("upgrade")
 abstract class Upgrade {
