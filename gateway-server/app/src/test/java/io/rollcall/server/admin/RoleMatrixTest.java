@@ -192,7 +192,7 @@ class RoleMatrixTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void i1_eachRole_hasExactlyItsPermissions() throws Exception {
         Map<String, Permission> roles = Map.of("viewer", VIEW_TEAM, "operator", OPERATE, "administrator", RUN_TEAM);
         for (String role : roles.keySet()) {
@@ -209,7 +209,7 @@ class RoleMatrixTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void i1_aRoleInATeamsNamespaces_orInAnotherTeam_addsNothingInTheTeam() throws Exception {
         String[] all = IntStream.rangeClosed(1, MAX_TARGETS)
                 .mapToObj(number -> TEAM + "-" + number)
@@ -229,7 +229,7 @@ class RoleMatrixTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void i2_aChangedRole_appliesToExistingCredentials() throws Exception {
         addChangedUser("demoted", "administrator", "viewer", TEAM, VIEW_TEAM);
         addChangedUser("moved", "administrator", "administrator", RIVAL, SIGN_IN);
@@ -248,7 +248,7 @@ class RoleMatrixTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void i1_aReusedName_inheritsNothing() throws Exception {
         String first = TEAM + "-1";
         setup.createNamespace(first);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the console lists the gateways, and who may dismiss them. */
-@Tag("long")
+@Tag("e2e")
 class GatewaysPageIT {
     private final Map<String, String> options = GatewayFixture.clusterOptions();
     private GatewayFixture fixture;
@@ -36,6 +36,7 @@ class GatewaysPageIT {
     }
 
     @Test
+    @Tag("long")
     void aTenant_seesTheGateways_butNothingAboutOtherNamespaces(@TempDir Path directory) throws Exception {
         fixture.join("secret-tenant", TestNode.leader(1));
         Browser admin = fixture.signedIn();
@@ -55,6 +56,7 @@ class GatewaysPageIT {
     }
 
     @Test
+    @Tag("long")
     void aRenewalTime_isNeverExact_becauseAnotherGatewayMayHaveServedALaterRenewal() throws IOException {
         TestEnrollment enrollment = new TestEnrollment(fixture);
         enrollment.create("managed");

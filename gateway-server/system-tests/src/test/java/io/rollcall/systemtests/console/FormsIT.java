@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Uses the console's forms over a slow link, with double clicks, reloads, Back and a second tab. */
-@Tag("long")
 class FormsIT extends ChromiumIT {
     /** These forms replace or end the session, so a repeat of their request has no session. */
     private static final Set<String> SESSION_FORMS = Set.of("/signin", "/password", "/account", "/signout");
@@ -120,6 +119,7 @@ class FormsIT extends ChromiumIT {
     }
 
     @Test
+    @Tag("long")
     void everyForm_actsOnceAfterADoubleClick_andReportsItsOutcome() throws Exception {
         openOverASlowLink();
         submitTheFormsOfANamespace();
@@ -230,6 +230,7 @@ class FormsIT extends ChromiumIT {
     }
 
     @Test
+    @Tag("long")
     void formsThatAreOutOfDate_changeNothing_andKeepTheInput() throws Exception {
         openOverASlowLink();
         TestEnrollment enrollment = new TestEnrollment(fixture);
@@ -263,6 +264,7 @@ class FormsIT extends ChromiumIT {
     }
 
     @Test
+    @Tag("long")
     void aRoleForm_grantsNothingInALaterNamespaceOfTheSameName() throws Exception {
         openOverASlowLink();
         TestEnrollment enrollment = new TestEnrollment(fixture);
@@ -283,6 +285,7 @@ class FormsIT extends ChromiumIT {
 
     /** Playwright turns the back/forward cache off, so the test sends that cache's event itself. */
     @Test
+    @Tag("long")
     void aPageWithoutLiveUpdates_isLoadedAgain_whenBackRestoresIt() throws Exception {
         openOverASlowLink();
         page.navigate(url("/api-tokens"));
@@ -294,6 +297,7 @@ class FormsIT extends ChromiumIT {
     }
 
     @Test
+    @Tag("long")
     void afterBack_aLaterNodeWithTheSameId_isNotSelected() throws Exception {
         TestEnrollment enrollment = new TestEnrollment(fixture);
         enrollment.create("shop");
@@ -327,6 +331,7 @@ class FormsIT extends ChromiumIT {
     }
 
     @Test
+    @Tag("long")
     void anExactMatch_comesBeforeWorseNodes() throws Exception {
         fixture.register("alpha", 3, List.of(TestNode.node(77), TestNode.failed(771)));
 
@@ -335,6 +340,7 @@ class FormsIT extends ChromiumIT {
     }
 
     @Test
+    @Tag("long")
     void afterBack_theSelectionHasTheSameNodes() throws Exception {
         fixture.register("alpha", 3, SampleNodes.nodes(5, 4, 0));
         page = open(ColorScheme.LIGHT, 1440, "/namespaces/alpha?order=node");
@@ -350,6 +356,7 @@ class FormsIT extends ChromiumIT {
     }
 
     @Test
+    @Tag("long")
     void aRefresh_keepsTheFocus_anOpenListAndAClick() throws Exception {
         fixture.register("alpha", 3, SampleNodes.nodes(1, 2, 0));
         page = open(ColorScheme.LIGHT, 1440, "/namespaces/alpha");
