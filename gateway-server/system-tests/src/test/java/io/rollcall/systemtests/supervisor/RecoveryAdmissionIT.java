@@ -150,7 +150,7 @@ class RecoveryAdmissionIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void s4_aMemberThatARestoredGatewayHasNeverSeen_recoversAfterAReset() throws Exception {
         start(volumeFor(1), "1 of 1");
         String backup = dir.resolve("backup.zip").toString();
@@ -174,7 +174,7 @@ class RecoveryAdmissionIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void s4_aMember_staysKnown_afterAMistakenReset_anEmptyCluster_andAGatewayRestart() throws Exception {
         start(volumeFor(1), "1 of 1");
         Member two = start(volumeFor(2), "2 of 2");
