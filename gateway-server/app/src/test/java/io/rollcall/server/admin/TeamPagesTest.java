@@ -130,7 +130,7 @@ class TeamPagesTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void theUsersOfATeam_shareOneRate() throws IOException {
         submit(303, admin, "/teams", "name=busy&max_namespaces=0");
         submit(303, admin, "/teams", "name=calm&max_namespaces=1");

@@ -192,7 +192,7 @@ class TokenOwnersTest extends GatewayConsoleTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void i4_moreTokens_buyNoMoreActionsOrAuditRecords() throws Exception {
         Browser anna = member("anna", "administrator", team("ml", "id1"));
         call(personal(admin, "laptop"), "POST /namespaces", "{'name': 'ml-a'}");

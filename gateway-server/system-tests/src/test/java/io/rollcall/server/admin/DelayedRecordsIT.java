@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests two gateways on a real etcd, each of which receives the other's records only when the test delivers them. */
-@Tag("long")
+@Tag("e2e")
 class DelayedRecordsIT {
     private static final NamespaceName SHOP = new NamespaceName("shop");
 
@@ -29,7 +29,7 @@ class DelayedRecordsIT {
     @BeforeEach
     void start(@TempDir Path first, @TempDir Path second) throws Exception {
         options.putAll(TestEnrollment.options(first));
-        options.put("cluster-lease-ttl", "15s"); // This delays the rebalancing until the test has ended.
+        options.put("cluster-lease-ttl", "60s"); // This delays the rebalancing until the test has ended.
         owner = startIn(first);
         Waiting.await().until(() -> owner.gateway.registry.owns(SHOP));
         standby = startIn(second);
@@ -74,6 +74,7 @@ class DelayedRecordsIT {
     }
 
     @Test
+    @Tag("long")
     void anAction_isRetried_untilANewNamespaceHasReachedItsOwner() throws Exception {
         ApiClient api = api(standby);
         api.ok("POST /namespaces", "{'name': 'shop'}");

@@ -36,7 +36,6 @@ class GatewaysPageIT {
     }
 
     @Test
-    @Tag("long")
     void aTenant_seesTheGateways_butNothingAboutOtherNamespaces(@TempDir Path directory) throws Exception {
         fixture.join("secret-tenant", TestNode.leader(1));
         Browser admin = fixture.signedIn();
@@ -48,7 +47,9 @@ class GatewaysPageIT {
                         .contains(other.gateway.address())
                         .doesNotContain("secret-tenant");
             }
-            assertThat(admin.get("/api/v1/gateways").body()).containsPattern("lag\\w*\":\\d");
+            Waiting.await()
+                    .untilAsserted(() ->
+                            assertThat(admin.get("/api/v1/gateways").body()).containsPattern("lag\\w*\":\\d"));
             assertThat(tenant.get("/api/v1/gateways").body())
                     .as("the lag would reveal the activity of other tenants")
                     .doesNotContainPattern("lag\\w*\":\\d");
