@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deletes namespaces in a gateway cluster. The first gateway owns all namespaces until it stops. */
-@Tag("long")
+@Tag("e2e")
 class ClusterDeletionIT {
     @TempDir
     private Path dir;
@@ -78,9 +78,17 @@ class ClusterDeletionIT {
             try (InProcessGateway restarted = gateway("a").start();
                     Tenant second = new Tenant(restarted, "shop")) {
                 first.assertLockedOut(restarted);
+                await("the other gateway to receive the new namespace")
+                        .untilAsserted(() -> assertThat(atB.api()
+                                        .ok("GET /namespaces/shop/nodes")
+                                        .get("nodes"))
+                                .hasSize(1));
                 first.assertLockedOut(b);
                 admin.at(restarted).delete("shop");
                 second.awaitDisconnected();
+                await("the other gateway to complete the deletion")
+                        .until(() -> atB.api().send("GET /namespaces/shop", "").status() == 404
+                                && atB.unserved().isEmpty());
                 try (Tenant third = new Tenant(b, "shop")) {
                     second.assertLockedOut(b);
                     third.assertUndisturbed();

@@ -243,7 +243,7 @@ class NamespaceDeletionIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void i1_aTenantThatARestoreBringsBack_cannotReadTheEventsOfItsSuccessor() throws Exception {
         // Only with etcd does a gateway keep its audit log after a restore.
         GatewayBuilder builder = GatewayBuilder.in(dir).enrollment().onEtcd();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Adds a namespace to the configuration file although a managed namespace has its name. */
-@Tag("long")
+@Tag("e2e")
 class SharedNameIT {
     private static final String REFUSED = "namespaces.alpha is refused, because a managed namespace has the same name";
 

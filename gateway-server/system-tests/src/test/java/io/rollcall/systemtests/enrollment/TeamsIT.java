@@ -147,7 +147,6 @@ class TeamsIT {
     }
 
     @Test
-    @Tag("long")
     void i5_theRulesHold_underConcurrentRequestsAtTwoGateways() throws Exception {
         try (InProcessGateway first = gateway("a").onEtcd().start();
                 InProcessGateway second =
@@ -193,7 +192,6 @@ class TeamsIT {
         awaitOwner(b, team + "-a", team);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void i5_theRulesSurviveARestoreIntoEtcd_andAReusedNameInheritsNothing(boolean fromEtcd) throws Exception {
@@ -263,7 +261,6 @@ class TeamsIT {
     }
 
     @Test
-    @Tag("long")
     void i5_aFileWithAReservedName_isRefusedAtTheStart_andTheOtherNamespacesAreServed() throws Exception {
         try (InProcessGateway gateway = gateway("a").start()) {
             AdminCli.at(gateway).ok("team create ml");
