@@ -35,7 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the monitoring guide's configurations for teams with the real Prometheus and Alertmanager. */
-@Tag("long")
+@Tag("e2e")
 class TeamMonitoringIT {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -92,6 +92,7 @@ class TeamMonitoringIT {
     }
 
     @Test
+    @Tag("long")
     void alertmanager_notifiesEachTeamOfItsOwnClusters(InProcessGateway gateway) throws Exception {
         AdminCli admin = AdminCli.at(gateway);
         admin.ok("team create ml");

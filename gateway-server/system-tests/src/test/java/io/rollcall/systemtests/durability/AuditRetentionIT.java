@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * audit records because of the flood. The flooding node's own tenant may lose only a few.
  */
 @Timeout(300)
-@Tag("long")
+@Tag("e2e")
 class AuditRetentionIT {
     @TempDir
     private Path dir;
@@ -135,6 +135,7 @@ class AuditRetentionIT {
      * would write about 122 KB per second to the audit log.
      */
     @Test
+    @Tag("long")
     void registrationsAtTheNamespaceRateLimit_areSummarized_andWriteFewBytes() throws Exception {
         try (InProcessGateway gateway = InProcessGateway.start(dir);
                 MemberChannel first = node(gateway, "alpha", 1);
@@ -220,10 +221,9 @@ class AuditRetentionIT {
                 builder.options("--audit-max-size=512KiB").start()) {
             await().until(() ->
                     !new AuditLines(gateway.dataDir()).of("records-deleted").isEmpty());
+            gateway.awaitLogged("records of alpha exceed");
 
-            assertThat(gateway.log())
-                    .anyMatch(line -> line.contains("records of alpha exceed"))
-                    .noneMatch(line -> line.contains("records of beta exceed"));
+            assertThat(gateway.log()).noneMatch(line -> line.contains("records of beta exceed"));
         }
     }
 }
