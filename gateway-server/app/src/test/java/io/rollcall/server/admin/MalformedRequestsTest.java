@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Tests that malformed requests cause neither an internal error nor a stack trace in the log. */
-@Tag("long")
+@Tag("e2e")
 class MalformedRequestsTest extends GatewayConsoleTest {
     private static final String FORM = "Content-Type: application/x-www-form-urlencoded";
     private static final String HUGE = "99999999999999999999";

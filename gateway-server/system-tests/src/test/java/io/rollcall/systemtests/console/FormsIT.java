@@ -103,7 +103,8 @@ class FormsIT extends ChromiumIT {
         Request post = posts.get(0);
         String text = page.locator("body").innerText();
         assertThat(post.response().status()).as("%s: %s", button, text).isIn(200, 303);
-        assertThat(text).as(button).doesNotContain("Nothing was changed", "already submitted");
+        assertThat(text).as(button).doesNotContain("Nothing was changed");
+        assertThat(page.getByTestId("repeat")).hasCount(0);
         String path = post.url().substring(url("").length()).replaceFirst("[?#].*", "");
         submittedPaths.add(path);
         if (!SESSION_FORMS.contains(path)) {
@@ -114,12 +115,12 @@ class FormsIT extends ChromiumIT {
                                     .setHeader("Content-Type", "application/x-www-form-urlencoded")
                                     .setHeader("Sec-Fetch-Site", "same-origin")
                                     .setData(post.postData()));
-            assertThat(repeat.text()).as(button).contains("This was already submitted");
+            assertThat(repeat.status()).as(button).isEqualTo(409);
+            assertThat(repeat.text()).as(button).contains("data-testid=\"repeat\"");
         }
     }
 
     @Test
-    @Tag("long")
     void everyForm_actsOnceAfterADoubleClick_andReportsItsOutcome() throws Exception {
         openOverASlowLink();
         submitTheFormsOfANamespace();
@@ -230,7 +231,6 @@ class FormsIT extends ChromiumIT {
     }
 
     @Test
-    @Tag("long")
     void formsThatAreOutOfDate_changeNothing_andKeepTheInput() throws Exception {
         openOverASlowLink();
         TestEnrollment enrollment = new TestEnrollment(fixture);
@@ -264,7 +264,6 @@ class FormsIT extends ChromiumIT {
     }
 
     @Test
-    @Tag("long")
     void aRoleForm_grantsNothingInALaterNamespaceOfTheSameName() throws Exception {
         openOverASlowLink();
         TestEnrollment enrollment = new TestEnrollment(fixture);
@@ -285,7 +284,6 @@ class FormsIT extends ChromiumIT {
 
     /** Playwright turns the back/forward cache off, so the test sends that cache's event itself. */
     @Test
-    @Tag("long")
     void aPageWithoutLiveUpdates_isLoadedAgain_whenBackRestoresIt() throws Exception {
         openOverASlowLink();
         page.navigate(url("/api-tokens"));
@@ -297,7 +295,6 @@ class FormsIT extends ChromiumIT {
     }
 
     @Test
-    @Tag("long")
     void afterBack_aLaterNodeWithTheSameId_isNotSelected() throws Exception {
         TestEnrollment enrollment = new TestEnrollment(fixture);
         enrollment.create("shop");
@@ -340,7 +337,6 @@ class FormsIT extends ChromiumIT {
     }
 
     @Test
-    @Tag("long")
     void afterBack_theSelectionHasTheSameNodes() throws Exception {
         fixture.register("alpha", 3, SampleNodes.nodes(5, 4, 0));
         page = open(ColorScheme.LIGHT, 1440, "/namespaces/alpha?order=node");

@@ -174,7 +174,6 @@ class LivePagesIT extends ChromiumIT {
 
     @ParameterizedTest
     @MethodSource("accountDisplays")
-    @Tag("long")
     void accountsAndTokens_canBeCreated_andANewUserCanSignIn(Display display) throws IOException {
         addTwoNamespaces();
         String user = "a.person-with-a-long-name@department.example";
@@ -200,7 +199,7 @@ class LivePagesIT extends ChromiumIT {
         page.context().clearCookies();
         page.navigate(url("/namespaces/orders-raft"));
         signIn(page, user, oneTimePassword);
-        assertThat(page.getByRole(AriaRole.HEADING)).hasText("Choose a password");
+        assertThat(page.locator("form[action='/password']")).isVisible();
         check(page, "password-" + display);
         page.locator("#new_password").fill("a newly chosen password");
         page.locator("#new_password_again").fill("a newly chosen password");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks the settings form, the sample for {@code rollcall run} and a phone's header, in a gateway cluster's console.
  */
 @Tag("browser")
-@Tag("long")
+@Tag("e2e")
 class SetupPagesIT {
     @RegisterExtension
     static final ConsoleBrowser BROWSER = new ConsoleBrowser();
@@ -122,6 +122,7 @@ class SetupPagesIT {
     }
 
     @Test
+    @Tag("long")
     void theSampleForRun_listsAServer_thatDoesNotServeTheNodesKey() throws Exception {
         Tool.PYTHON.path();
         Tool.CURL.path();
@@ -151,6 +152,7 @@ class SetupPagesIT {
     }
 
     @Test
+    @Tag("long")
     void onAPhone_theHeaderIsShort_andShowsEveryEntry() {
         open("/namespaces/" + namespace);
         assertThat(page.locator("#live-state")).hasText("Live");
