@@ -69,7 +69,7 @@ class NamespacesTest extends GatewayConsoleTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void refresh_isCachedPerQuery() {
         assertThat(browser.get("/namespaces?text=alpha", "HX-Request", "true").body())
                 .contains("ns-alpha");
@@ -79,7 +79,7 @@ class NamespacesTest extends GatewayConsoleTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void longLists_arePaginated() throws Exception {
         fixture.close();
         fixture = GatewayFixture.with(

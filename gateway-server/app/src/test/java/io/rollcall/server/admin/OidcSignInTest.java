@@ -662,7 +662,7 @@ class OidcSignInTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void metadataThatIsTooLarge_orOfAnotherIssuer_isRefused() {
         Browser browser = fixture.newBrowser();
         provider.editMetadata = metadata -> metadata + " ".repeat(300 << 10);

@@ -322,7 +322,7 @@ class PagesTest extends GatewayConsoleTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void rsaKeys_areSupported_andAWrongKeyGivesAClearError() throws Exception {
         Certificates rsa = Certificates.writeTo(directory, "RSA");
         try (GatewayFixture other = startWith(rsa.chain(), rsa.key())) {

@@ -180,7 +180,7 @@ class GatewayStartTest {
         }
     }
 
-    @Tag("long")
+    @Tag("e2e")
     @Test
     void nodePortInUse_releasesAllResources() throws Exception {
         try (ServerSocket occupied = new ServerSocket(0, 1, InetAddress.getByName("localhost"))) {

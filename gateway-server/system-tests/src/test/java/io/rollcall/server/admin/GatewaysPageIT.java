@@ -57,7 +57,6 @@ class GatewaysPageIT {
     }
 
     @Test
-    @Tag("long")
     void aRenewalTime_isNeverExact_becauseAnotherGatewayMayHaveServedALaterRenewal() throws IOException {
         TestEnrollment enrollment = new TestEnrollment(fixture);
         enrollment.create("managed");

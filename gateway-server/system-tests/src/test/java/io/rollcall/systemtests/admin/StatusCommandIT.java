@@ -283,7 +283,7 @@ class StatusCommandIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void h1_aWatch_continuesWhenAnUnlistedMemberIsRetired() throws Exception {
         List.of(1, 2).forEach(cluster::startMember);
         cluster.admin.ok("node evict " + cluster.name + " 2 --yes");

@@ -90,7 +90,7 @@ class ConsoleCertificateIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void anExpiredCertificate_failsTheCheck_butNotTheStart() throws Exception {
         issue(Duration.ofHours(-1));
         GatewayBuilder builder = configured();

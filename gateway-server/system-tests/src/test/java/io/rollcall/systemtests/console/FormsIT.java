@@ -328,7 +328,6 @@ class FormsIT extends ChromiumIT {
     }
 
     @Test
-    @Tag("long")
     void anExactMatch_comesBeforeWorseNodes() throws Exception {
         fixture.register("alpha", 3, List.of(TestNode.node(77), TestNode.failed(771)));
 

@@ -156,7 +156,6 @@ class LivePagesIT extends ChromiumIT {
     }
 
     @Test
-    @Tag("long")
     void theme_followsTheSystemUntilSwitched_andIsRemembered() throws IOException {
         Page page = open(ColorScheme.DARK, 1440, "/");
         assertThat(page.locator("body")).hasCSS("background-color", "rgb(10, 13, 20)");

@@ -64,7 +64,6 @@ class NodePagesIT extends ChromiumIT {
 
     /** Uses the accounts page, which has no live updates, to verify that copy buttons also work on static pages. */
     @Test
-    @Tag("long")
     void aCopyButton_restoresItsOwnLabel() throws IOException {
         Page page = open(ColorScheme.LIGHT, 1440, "/accounts");
         page.context().grantPermissions(List.of("clipboard-read", "clipboard-write"));
@@ -97,7 +96,6 @@ class NodePagesIT extends ChromiumIT {
     }
 
     @Test
-    @Tag("long")
     void quotas_areCollapsedUnlessNearlyFull_andKeepTheUsersChoiceAcrossUpdates() throws IOException {
         // The namespace has a quota of 10 nodes. The page treats that quota as nearly full at 8 nodes.
         fixture.register("alpha", 1, SampleNodes.nodes(1, 6, 0));

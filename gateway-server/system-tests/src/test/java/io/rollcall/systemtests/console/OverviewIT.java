@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
  * Tests the overview page and the namespace list in Chromium, including keyboard navigation and the grid that shows one
  * cell per node.
  */
-@Tag("long")
 class OverviewIT extends ChromiumIT {
     @Override
     GatewayFixture startGateway() throws Exception {
@@ -28,6 +27,7 @@ class OverviewIT extends ChromiumIT {
     }
 
     @Test
+    @Tag("long")
     void theMap_updatesWithTenThousandNodes_andOpensTheClickedCell() throws IOException {
         fixture.register("alpha", 3, nodes(1, 9_990, 0));
         fixture.register("beta", 3, nodes(11, 10, 0));
@@ -50,6 +50,7 @@ class OverviewIT extends ChromiumIT {
     }
 
     @Test
+    @Tag("long")
     void keyboardShortcuts_navigateTheConsole() throws IOException {
         fixture.register("alpha", 3, nodes(1, 3, 0));
         fixture.register("beta", 3, nodes(1, 3, 0));
@@ -88,7 +89,8 @@ class OverviewIT extends ChromiumIT {
     @Test
     void theEmptyState_isReplacedByTheFirstNamespace_withoutAReload() throws IOException {
         Page page = open(ColorScheme.LIGHT, 1440, "/");
-        assertThat(page.getByTestId("empty")).containsText("Connect your first node");
+        assertThat(page.getByTestId("empty").locator("li[data-state=open] a[href='/connect']"))
+                .isVisible();
         fixture.register("alpha", 3, nodes(1, 3, 0));
         assertThat(page.locator("#fleet li[data-namespace=alpha] canvas")).isVisible();
         assertThat(page.getByTestId("empty")).hasCount(0);

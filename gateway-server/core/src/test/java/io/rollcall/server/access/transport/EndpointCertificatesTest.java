@@ -40,7 +40,7 @@ class EndpointCertificatesTest extends EndpointTestBase {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("invalidCertificates")
-    @Tag("long")
+    @Tag("e2e")
     void withoutAnAcceptedCertificate_theHandshakeFails(HostileCertificates.Case testCase) {
         // HostileCredentialsIT tests the same invalid certificates with each TLS version.
         assertHandshakeFails(endpoint.channel(testCase.chain()));
