@@ -303,7 +303,7 @@ class DeclaredNamespacesIT {
         assertThat(user.ok("namespace apply -f " + file).out()).contains(name + " unchanged");
     }
 
-    @Tag("long")
+    @Tag("e2e")
     @Test
     void concurrentRequests_createOneNamespace() throws IOException {
         String command = apply("raced: {managed: true}");
@@ -320,7 +320,7 @@ class DeclaredNamespacesIT {
         anInvalidSection_isRefused_andChangesNothing("own", "{managed: true}", "cannot become a managed namespace");
     }
 
-    @Tag("long")
+    @Tag("e2e")
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             new    | {jwks: alpha/jwks.json, issuer: a}         | trust-bundle: missing

@@ -224,7 +224,7 @@ class EphemeralIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void e6_afterARestartOrARestore_nodesHaveTimeToReturn() throws Exception {
         start();
         JoinToken token = token("1-1", true);

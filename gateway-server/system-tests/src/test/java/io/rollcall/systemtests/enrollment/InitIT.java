@@ -264,7 +264,7 @@ class InitIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void aStartWithAPublicCertificateThatANodeCannotVerify_mustBeForced_butOnlyOnce() throws Exception {
         GatewayBuilder builder = copy("a");
         try (EnrollingGateway running = new EnrollingGateway(builder.start())) {
@@ -341,7 +341,7 @@ class InitIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void aRevokedAdministratorsToken_doesNotReturnWithANewGateway() throws Exception {
         try (InProcessGateway first = copyOnEtcd("a").start()) {
             revokeAdminToken(first);

@@ -3,6 +3,7 @@ package io.rollcall.systemtests.enrollment;
 import static io.rollcall.systemtests.harness.EnrollingGateway.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.protocol.JoinToken;
@@ -11,6 +12,7 @@ import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.store.backup.Backups;
 import io.rollcall.systemtests.harness.BackupCommands;
+import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
 import io.rollcall.systemtests.harness.EnrollmentClient.Reply;
@@ -39,13 +41,14 @@ class MasterKeyIT {
     private Path dir;
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void i4_anOwnerWithTheWrongMasterKey_servesANamespaceThroughAnotherGateway() throws Exception {
         String wrongKey = "--master-key-file=" + EnrollingGateway.masterKey(dir.resolve("other.key"));
         try (InProcessGateway owner = clustered("a").options(wrongKey).start();
                 InProcessGateway standby = clustered("b").certs(owner.certs()).start();
                 Tenant tenant = new Tenant(standby, "shop")) {
-            owner.awaitLogged("the master key does not decrypt the CAs");
+            await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(owner)).contains("type=\"master_key\"} 1.0"));
+            standby.clock().freeze(); // The forwarded heartbeat then cannot time out.
             tenant.assertUndisturbed();
             assertThat(standby.ownedSlots()).isZero();
         }

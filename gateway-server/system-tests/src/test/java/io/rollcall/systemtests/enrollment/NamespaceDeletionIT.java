@@ -129,7 +129,7 @@ class NamespaceDeletionIT {
 
     /** With the memory store, the deletion record outlives the registry in which the namespace was erased. */
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void withTheMemoryStore_aNameCanBeUsedAgain_alsoAfterARestart() throws Exception {
         deleteAndCreateAgain("memory");
         try (InProcessGateway gateway =

@@ -32,7 +32,7 @@ class RestoredTokensIT {
         restore("sqlite", "restore", false);
     }
 
-    @Tag("long")
+    @Tag("e2e")
     @ParameterizedTest
     @CsvSource({
         "sqlite,restore,true",

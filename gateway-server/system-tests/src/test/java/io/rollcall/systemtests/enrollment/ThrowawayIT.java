@@ -19,6 +19,7 @@ import io.rollcall.systemtests.harness.EnrollmentClient;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayClock;
 import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.LongLivedClient;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.NodeCalls;
 import java.io.IOException;
@@ -227,7 +228,7 @@ class ThrowawayIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void theIdleTime_isSetOnlyAtTheCreation_andSurvivesOtherChanges() throws Exception {
         start();
         JsonNode created = cli.ok(CREATE + " --join-token --uses 3 --ephemeral --json")
@@ -278,7 +279,7 @@ class ThrowawayIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void e7_aSilentNode_keepsItsNamespaceUntilItsCertificateExpires() throws Exception {
         try (MemberChannel node = startAndEnroll()) {
             NodeCalls.register(node, 1, 1);
@@ -309,7 +310,7 @@ class ThrowawayIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void e7_aMemberWithADisk_keepsItsNamespaceUntilItIsRemoved() throws Exception {
         try (MemberChannel node = startAndEnroll()) {
             NodeCalls.joinWithDisk(node, 1);
@@ -323,7 +324,7 @@ class ThrowawayIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void e7_aRegistrationInProgress_cancelsTheDeletion() throws Exception {
         try (MemberChannel node = startAndEnroll()) {
             pass(59);
@@ -343,11 +344,13 @@ class ThrowawayIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void e7_aRegistrationDuringTheLastCheck_isRefused() throws Exception {
         try (MemberChannel node = startAndEnroll()) {
             holdTheLastCheck();
-            assertThatThrownBy(() -> NodeCalls.register(node, 1, 1)).hasMessageContaining("about to be deleted");
+            assertThatThrownBy(() -> NodeCalls.register(node, 1, 1))
+                    .extracting(LongLivedClient::reason)
+                    .isEqualTo("UNAVAILABLE NAMESPACE_CLOSING");
             lastCheck.release();
 
             gateway.sweepIdleNamespaces();
@@ -356,7 +359,7 @@ class ThrowawayIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void e7_aRenewalDuringTheLastCheck_isRefused_andSucceedsOnceTheDeletionIsCanceled() throws Exception {
         startAndEnroll().close();
         holdTheLastCheck();
