@@ -99,7 +99,6 @@ class ExpiryIT {
     }
 
     @Test
-    @Tag("long")
     void theOptionalFiles_haveTheirOwnSeries(@TempDir Path dir) throws Exception {
         TenantFiles files = new TenantFiles(dir);
         Path peerCrl = Files.writeString(dir.resolve("peer-crl.pem"), TestCrls.of(files.certs.serverIssuer()));
@@ -112,7 +111,7 @@ class ExpiryIT {
                                 "--oidc-issuer=https://localhost:1",
                                 "--oidc-ca=" + files.bundle)
                         .start()) {
-            assertThat(keyServer.requests()).isNotEmpty();
+            await().until(() -> !keyServer.requests().isEmpty());
             await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway))
                     .containsPattern("rollcall_ca_expiry_seconds.*\"alpha\",setting=\"jwks-ca\"} [1-9]")
                     .containsPattern("rollcall_ca_expiry_seconds.*\"gateway\",setting=\"oidc-ca\"} [1-9]")

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * authentication unit tests. The gateway must refuse each one with the expected error, and must not echo the input. The
  * attempts must not change any namespace or make the gateway log an internal error.
  */
-@Tag("long") // EndpointCertificatesTest and TokenVerifierTest cover the same cases in the default run.
+@Tag("e2e")
 class HostileCredentialsIT {
     private static final int ID = 3;
 
@@ -110,6 +110,7 @@ class HostileCredentialsIT {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("tokens")
+    @Tag("long") // Some of the tokens become valid as time passes. TokenVerifierTest covers the same cases.
     void aHostileToken_isRefused_andNotEchoed(HostileTokens.Case testCase) {
         StatusRuntimeException refusal = refusal(() -> register(testCase.authorization()));
 

@@ -307,7 +307,7 @@ class ReloadIT {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("long")
+    @Tag("e2e")
     void i3_anInvalidFile_keepsThePreviousOneActive_andRaisesAnAlarmUntilFixed(InvalidChange change) throws Exception {
         change.applyTo(files);
         awaitAlarm(change.alarm);

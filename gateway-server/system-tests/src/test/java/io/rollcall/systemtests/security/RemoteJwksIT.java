@@ -325,7 +325,7 @@ class RemoteJwksIT {
 
     /** Verifies that reordering the keys in the JWKS does not cause an audit event or close any stream. */
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void reorderedKeys_areNotTreatedAsAChange() throws Exception {
         AuditLines audit = new AuditLines(gateway.dataDir());
         int earlier = audit.all().size();
@@ -347,7 +347,7 @@ class RemoteJwksIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void aJwksServerWithAPrivateCa_isTrustedOnlyIfJwksCaContainsThatCa() throws Exception {
         ConsoleHttp console = signIn();
         CertificateAuthority privateCa = TenantFiles.newAuthority("private");

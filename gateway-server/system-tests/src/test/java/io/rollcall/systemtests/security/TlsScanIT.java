@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * such as RSA key exchange, are possible with only one key type.
  */
 @Timeout(120)
-@Tag("long")
+@Tag("e2e")
 class TlsScanIT {
     private static final List<String> TLS_1_3_SUITES =
             List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
@@ -99,6 +99,7 @@ class TlsScanIT {
 
     @ParameterizedTest
     @MethodSource("endpoints")
+    @Tag("long") // Needs sslscan.
     void aScanner_findsNoObsoleteProtocolsOrWeakSuites(Endpoint endpoint) throws Exception {
         TlsScan scan = TlsScan.of(endpoint.port, endpoint.credentialsDir);
 
