@@ -73,7 +73,7 @@ class RestrictedEtcdIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void anEtcdThatHidesItsMembers_isRefusedWithTheAffectedVersions() {
         proxy.denied.add("MemberList");
 
