@@ -16,6 +16,7 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.store.audit.AuditSource;
+import io.rollcall.server.testing.TestNodePort;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -58,7 +59,7 @@ class BackupIT {
         backUpAndRestore("sqlite", "sqlite");
     }
 
-    @Tag("long")
+    @Tag("e2e")
     @ParameterizedTest
     @CsvSource({"sqlite,etcd", "etcd,sqlite", "etcd,etcd"})
     void withEtcd(String from, String to) throws Exception {
@@ -66,7 +67,7 @@ class BackupIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void aDirectoryThatMovesToEtcd_keepsItsOldAuditLog_andAChangeOfThePrefixIsLogged() throws Exception {
         String backup = dir.resolve("backup.zip").toString();
         try (InProcessGateway gateway = gateway("a", "sqlite").start()) {
@@ -98,7 +99,9 @@ class BackupIT {
 
     private GatewayBuilder gateway(String name, String store) {
         GatewayBuilder builder = GatewayBuilder.in(dir.resolve(name)).options("--node-timeout=1d");
-        return store.equals("etcd") ? builder.onEtcd() : builder.options("--store", store);
+        return store.equals("etcd")
+                ? builder.onEtcd().options("--cluster-lease-ttl=60s")
+                : builder.options("--store", store);
     }
 
     private void backUpAndRestore(String from, String to) throws Exception {
@@ -194,7 +197,10 @@ class BackupIT {
                 MemberChannel blockedAfterTheBackup = node(gateway, 5)) {
             assertThatThrownBy(() -> listed(blocked)).isInstanceOf(StatusRuntimeException.class);
             assertThat(listed(blockedAfterTheBackup)).containsExactly(0, 2);
-            assertThatThrownBy(() -> register(blockedAfterTheBackup, 5, 55)).hasMessageContaining("quota: 2");
+            assertThatThrownBy(() -> register(blockedAfterTheBackup, 5, 55))
+                    .isInstanceOfSatisfying(
+                            StatusRuntimeException.class,
+                            refused -> assertThat(TestNodePort.reason(refused)).isEqualTo("TOO_MANY_NODES"));
         }
     }
 
@@ -259,7 +265,7 @@ class BackupIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void inAGatewayCluster_allGatewaysAcceptAndRecordTheRestore_andTheirLogsVerify() throws Exception {
         GatewayBuilder first = gateway("a", "etcd");
         GatewayBuilder second = gateway("b", "etcd").certs(DevCerts.in(dir.resolve("a/certs")));
