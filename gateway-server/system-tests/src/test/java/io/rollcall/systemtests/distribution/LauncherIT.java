@@ -188,7 +188,6 @@ class LauncherIT {
         assertCacheUse(change, isUsed);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"users", "users/me/.cache", "$cache", "$cache/*/0"})
     @EnabledIfSystemProperty(named = "user.name", matches = "root")

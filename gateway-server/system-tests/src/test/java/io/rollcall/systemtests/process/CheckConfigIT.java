@@ -198,7 +198,7 @@ class CheckConfigIT {
 
     @ParameterizedTest(name = "{0}: {1}")
     @MethodSource("faults")
-    @Tag("long")
+    @Tag("e2e")
     void aFault_isReportedAsAStartReportsIt(Effect effect, String text, Fault fault) throws IOException {
         fault.apply(this);
         Result result = check();

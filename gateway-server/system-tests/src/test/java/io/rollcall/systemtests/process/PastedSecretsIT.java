@@ -190,7 +190,7 @@ class PastedSecretsIT {
         }
     }
 
-    @Tag("long")
+    @Tag("e2e")
     @ParameterizedTest
     @MethodSource("settings")
     void aReload_logsNoSecret(String setting, @TempDir Path dir) throws IOException {
