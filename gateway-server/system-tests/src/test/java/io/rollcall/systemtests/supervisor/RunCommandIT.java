@@ -407,7 +407,7 @@ class RunCommandIT {
 
     @ParameterizedTest(name = "with a volume: {0}")
     @ValueSource(booleans = {true, false})
-    @Tag("long")
+    @Tag("e2e")
     void h2_aCrashAndARestartLoop_failTheSessionAtOnce_andTheRestartDoesNotWait(boolean hasVolume) throws Exception {
         Run first = new Run(1, volumeOption(hasVolume));
         awaitStatus("healthy, 1 of 1");
@@ -706,7 +706,7 @@ class RunCommandIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void aService_isListedWhileItsCheckPasses_andTakesNoGrant() throws Exception {
         Run service = new Run(1, List.of("--capability=web"));
         awaitListed(1, node -> !node.leaderEligible() && node.capabilities().contains("web"));
@@ -723,11 +723,12 @@ class RunCommandIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void s1_aRemovalOrAReset_stopsTheServer_andKeepsItsData() throws Exception {
         setCheck(1, "echo leader 4");
         Run one = member(1).awaitReady();
         Run two = member(2).awaitReady();
+        awaitListed(2, node -> !node.joining()); // The volume records the membership before the gateway does.
         await().until(() -> operator.leader().term() == 4);
 
         operator.evict(2);
@@ -761,7 +762,7 @@ class RunCommandIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void s1_aBootstrapNode_keepsItsData_ifOnlyTheReplyToItsReportWasLost() throws Exception {
         member(1).awaitReady().stop();
         editState(1, "phase", "BOOTSTRAPPING");
@@ -785,7 +786,7 @@ class RunCommandIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void s1_aMember_doesNotJoinAnotherCluster_whoseReadyMemberHasNotPublishedItsRole() throws Exception {
         member(1).awaitReady().stop();
         try (GatewayClient two = clientOf(2)) {
@@ -808,7 +809,7 @@ class RunCommandIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void aVolume_isRefusedUnderWhenEmpty() throws Exception {
         stop();
         startGateway(GatewayBuilder.in(dir).options("--bootstrap-policy=when-empty"));
@@ -838,7 +839,7 @@ class RunCommandIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void aServerThatIgnoresSigterm_isKilledAfterTheStopTimeout() throws Exception {
         Run run = member(
                 1,
