@@ -302,7 +302,6 @@ class AdapterTlsIT {
     }
 
     @Test
-    @Tag("long")
     void ratis_servesAnExternalClient_thatFollowsTheGuide() throws Exception {
         var member = (RatisFramework.Running) start(Adapter.RATIS, settings(1, "true"));
         try (GatewayClient gateway = GatewayClient.builder()
@@ -439,7 +438,6 @@ class AdapterTlsIT {
     }
 
     @Test
-    @Tag("long")
     void hazelcast_refusesTheSetting_andItsOpenSourceEditionHasNoTls() {
         assertThatThrownBy(() -> new HazelcastFramework()
                         .start(1, settings(1, "true"), dir.resolve("hazelcast"))

@@ -55,7 +55,7 @@ class PekkoIT extends InMemoryScenarios {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void invalidSettings_failTheCreationOfTheActorSystem() {
         assertThatThrownBy(() -> create(1, "pekko.cluster.seed-nodes = [\"pekko://test@127.0.0.1:1\"]"))
                 .hasMessageContaining("seed-nodes must be empty");
