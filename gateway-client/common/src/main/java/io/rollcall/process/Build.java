@@ -25,7 +25,7 @@ public record Build(String version, Optional<String> commit) {
      * @throws UncheckedIOException if the program's jar cannot be read
      */
     public static Build current() {
-        // Only the two programs' own jars have this file. In this module, each commit would recompile all others.
+        // Only the programs' jars have this file. If this module had it, each commit would rebuild all modules.
         try (InputStream file = Build.class.getResourceAsStream("/META-INF/rollcall-commit")) {
             String commit = file == null ? "" : new String(file.readAllBytes(), StandardCharsets.UTF_8).strip();
             return new Build(Version.current(), commit.isEmpty() ? Optional.empty() : Optional.of(commit));

@@ -345,8 +345,8 @@ public final class AdminClient implements AutoCloseable {
      */
     private static String describeVersions(Response response) {
         Build own = Build.current();
-        Build gateway =
-                new Build(response.header("Rollcall-Version").orElse(FIRST_RELEASE), response.header("Rollcall-Commit"));
+        Build gateway = new Build(
+                response.header("Rollcall-Version").orElse(FIRST_RELEASE), response.header("Rollcall-Commit"));
         return gateway.equals(own)
                 ? ""
                 : " (This program has version " + own + ", but the gateway has version " + gateway

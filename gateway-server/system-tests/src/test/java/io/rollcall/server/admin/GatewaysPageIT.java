@@ -2,7 +2,9 @@ package io.rollcall.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.process.Build;
 import java.io.IOException;
+import java.net.http.HttpHeaders;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -54,6 +56,21 @@ class GatewaysPageIT {
                     .as("the lag would reveal the activity of other tenants")
                     .doesNotContainPattern("lag\\w*\":\\d");
         }
+    }
+
+    @Test
+    void theConsoleAndAHeader_nameTheCommit_whichTheApisVersionOmits() throws IOException {
+        Build build = Build.current();
+        Browser admin = fixture.signedIn();
+
+        assertThat(admin.get("/gateways").body()).contains(">Gateway " + build + "<", "\"Version\">" + build + "<");
+        assertThat(admin.get("/api/v1/gateways").body()).contains("\"version\":\"" + build.version() + "\"");
+        HttpHeaders headers = fixture.newBrowser()
+                .get("/api/v1/gateways", "Authorization", "Bearer " + fixture.createToken("job", "viewer"))
+                .headers();
+        assertThat(new Build(
+                        headers.firstValue("Rollcall-Version").orElseThrow(), headers.firstValue("Rollcall-Commit")))
+                .isEqualTo(build);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.rollcall.systemtests.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.process.Build;
+import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.Script.Result;
 import java.io.IOException;
@@ -68,8 +69,10 @@ class LauncherIT {
                 LC_ALL= LANG=xx_XX.UTF-8 sh rollcall-gateway --version
                 """, TREE, "Daten\u00e4\u4e2d");
 
-        assertThat(output)
-                .containsExactly("rollcall " + Build.current(), "rollcall-gateway " + Build.current());
+        assertThat(output).containsExactly("rollcall " + Build.current(), "rollcall-gateway " + Build.current());
+        if (Files.exists(Checkout.path(".git"))) {
+            assertThat(output).allMatch(line -> line.matches(".* \\(commit [0-9a-f]{9}(-dirty)?\\)"));
+        }
     }
 
     @ParameterizedTest

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.process.Build;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayJvm;
@@ -30,6 +31,7 @@ class GatewayProcessIT {
         options.add("-Djava.io.tmpdir=" + temporary);
         try (GatewayProcess gateway = GatewayBuilder.in(dir).startProcess(new GatewayJvm().options(options))) {
             gateway.awaitReadiness(200);
+            assertThat(gateway.log()).anyMatch(line -> line.endsWith("starting version " + Build.current()));
             assertThat(temporary).isEmptyDirectory();
             assertThat(gateway.process().terminate()).isZero();
         }

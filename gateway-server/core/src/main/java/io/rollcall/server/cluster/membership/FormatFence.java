@@ -2,6 +2,7 @@ package io.rollcall.server.cluster.membership;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.etcd.KeyValue;
+import io.rollcall.process.Build;
 import io.rollcall.server.store.StorageFormat;
 import io.rollcall.server.store.etcd.Etcd;
 import io.rollcall.server.store.etcd.EtcdKeys;
@@ -101,7 +102,8 @@ public final class FormatFence {
         List<String> gateways = new ArrayList<>();
         for (KeyValue value : etcd.range(Requests.all(keys.gateways()).build()).getKvsList()) {
             Member member = Member.read(value.getValue());
-            gateways.add(member.nodes() + " (version " + member.version() + ", format " + member.format() + ")");
+            gateways.add(member.nodes() + " (version "
+                    + Build.parse(member.version()).version() + ", format " + member.format() + ")");
         }
         return gateways;
     }
