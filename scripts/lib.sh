@@ -203,8 +203,8 @@ need_maven() {
 
 # --- Building
 
-# The stamp file records the last successful build. The file's modification time is the time at which that build
-# started.
+# The stamp file records the last successful build. It holds that build's options, and its modification time is the time
+# at which the build started.
 STAMP=$ROOT/target/built
 
 # Succeeds if the programs have been built and their sources have not changed since. The timestamps of directories are
@@ -220,6 +220,13 @@ is_built() {
     -o -name join.py \) -newer "$STAMP" -print) ]]
 }
 
+# is_built_with MAVEN_OPTION...: succeeds if the last build had these options, and no file has changed since. Maven would
+# find that out too, but jte 3.2.5 rewrites the templates' sources, so every build compiles the console and all its users.
+is_built_with() {
+  is_built && [[ $(<"$STAMP") == "$*" ]] && [[ -z $(find . \( -name target -o -name .git -o -name node_modules \) -prune \
+    -o \( ! -type d -o -path '*/src/*' \) -newer "$STAMP" -print) ]]
+}
+
 # stamped_build MAVEN_OPTION...: runs "mvn package", and records a successful build in the file $STAMP.
 stamped_build() {
   mkdir -p "$ROOT/target"
@@ -230,7 +237,7 @@ stamped_build() {
   fi
   rm -f "$STAMP"
   # Create the new stamp file before the build starts, so that a source file edited during the build counts as changed.
-  touch "$STAMP.new"
+  echo "$*" >"$STAMP.new"
   mvn -B package "$@" && mv "$STAMP.new" "$STAMP"
 }
 

@@ -29,10 +29,11 @@ class TestScriptIT {
     /** Replaces the build and Maven. The reports of skipped, failed and crashed tests are those of Surefire 3.6.0. */
     private static final String LIBRARY = """
             source "$(dirname "${BASH_SOURCE[0]}")/real-lib.sh"
-            STAMP=${TEST_STAMP:-$ROOT}
+            STAMP=${TEST_STAMP:-$ROOT/scripts/lib.sh}
             sleep() { SECONDS=$((SECONDS + ${SPEEDUP:-0})) && command sleep 0.05; }
             say() { true; }
             need_maven() { MAVEN_OPTS=; }
+            PROGRAMS=
             stamped_build() { eval "${BUILD:-}"; }
             mvn() { eval "${MAVEN:-passes}"; }
             passes() {
@@ -159,6 +160,27 @@ class TestScriptIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            true                                                       | --build-only           | 1
+            true                                                       | --build-only -Dother=1 | 2
+            touch -d '+1 hour' module/src/test/Old.java                | --build-only           | 2
+            rm module/src/test/Old.java; touch -d '+1 hour' module/src/test | --build-only      | 2
+            touch -d '+1 hour' module/target/Old.class                 | --build-only           | 1
+            """)
+    void theBuild_isRepeatedOnlyAfterAChange(String change, String options, int builds) throws Exception {
+        String command = """
+                mkdir -p module/src/test module/target && touch module/src/test/Old.java
+                export TEST_STAMP=target/built BUILD='echo "$*" >"$STAMP"; echo >>target/builds'
+                scripts/test --build-only && %s; scripts/test %s
+                """.formatted(change, options);
+
+        try (ChildProcess run = start(command)) {
+            assertThat(run.exitCode()).as("%s", run.lines()).isZero();
+        }
+        assertThat(Files.readAllLines(root.resolve("target/builds"))).hasSize(builds);
+    }
+
     /** The phase cannot end before its progress has appeared. The script's clock runs fast. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -179,7 +201,9 @@ class TestScriptIT {
                 Files.createFile(root.resolve("finish"));
             }
             run.exitCode();
-            assertThat(run.lines()).filteredOn(line -> line.contains(progress)).allMatch(line -> line.matches(" +\\d+ s: .*"));
+            assertThat(run.lines())
+                    .filteredOn(line -> line.contains(progress))
+                    .allMatch(line -> line.matches(" +\\d+ s: .*"));
         }
     }
 
