@@ -65,10 +65,13 @@ class MonitoringIT {
             NodeCalls.register(node, 1, 1);
             new BackupStamp(gateway.dataDir()).write(Instant.now());
             System.gc(); // The JVM reports pauses only after the first collection.
-            await().untilAsserted(() ->
-                    assertThat(ConsoleHttp.scrape(gateway)).contains("jvm_gc_pause_seconds", "rollcall_crl_expiry"));
+            // On a busy machine, the health is unknown for a moment if the gateway has not heard from etcd.
+            String text = await().until(
+                            () -> ConsoleHttp.scrape(gateway),
+                            scraped -> Stream.of("jvm_gc_pause_seconds", "rollcall_crl_expiry", "health=\"healthy\"")
+                                    .allMatch(scraped::contains));
 
-            Scrape scrape = new Scrape(withEveryHealth(ConsoleHttp.scrape(gateway)));
+            Scrape scrape = new Scrape(withEveryHealth(text));
 
             assertThat(queries)
                     .flatMap(scrape::missing)
