@@ -180,6 +180,7 @@ class DevCerts:
     def _issue(certs: Path, *namespaces: str) -> None:
         """Runs the tests' variant of dev-certs, which needs much less time for a namespace per test."""
         built = ROOT / "certs-dev" / "target"
+        assert (built / "rollcall-certs-dev-tests.jar").exists(), "run scripts/test --build-only first"
         command = ["java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", f"{built}/*:{built}/lib/*"]
         command += ["io.rollcall.devcerts.QuickDevDirectory", str(certs), *(f"{name}:0-3" for name in namespaces)]
         subprocess.run(command, check=True)

@@ -7,7 +7,7 @@ from fractions import Fraction
 from functools import partial
 
 from fake_gateway import FakeGateway
-from harness import TIMEOUT, eventually, untrusted_files
+from harness import TIMEOUT, e2e, eventually, untrusted_files
 from rollcall import ClusterStart, EpochFile, GatewayClient, NodeCredentials, SessionListener, WatchListener, enroll
 from rollcall.legacy import GRPCGatewayClient
 from rollcall.v1 import gateway_pb2 as pb
@@ -58,6 +58,7 @@ class ArgumentTest(unittest.TestCase):
         self.assert_refused(NodeCredentials, paths, ("token", b"secret", TypeError, r"token: bytes \("))
         GatewayClient("localhost:1", NodeCredentials(**paths), timeout=Fraction(1, 2)).close()
 
+    @e2e
     def test_arguments_of_calls_and_waits(self):
         with (
             contextlib.closing(FakeGateway(untrusted_files())) as gateway,

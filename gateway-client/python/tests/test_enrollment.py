@@ -91,6 +91,7 @@ class EnrollmentTest(GatewayCase):
         with GatewayClient(self.gateway.target, self.enroll(self.token(), "permanent")) as client:
             client.join("10.0.0.2", 5000, epoch_file=disk).close()
 
+    @e2e
     def test_e4_only_a_revocation_ends_the_session_even_if_another_gateway_is_down(self):
         def session_after(verbs, node):
             client = GatewayClient([self.gateway.target, "127.0.0.1:1"], self.enroll(self.token(), verbs[-1]))
@@ -133,6 +134,7 @@ class EnrollmentTest(GatewayCase):
             old.fields = {"identity": f"node/{node_id}", "enroll_addresses": [f"localhost:{self.gateway.enroll_port}"]}
             return self.enroll(old.token.replace(".alpha.", f".{self.name}."), name)
 
+    @e2e
     @mock.patch("rollcall._internal.enrollment.update_check._INTERVAL", (86_400, 86_400))
     def test_a_heartbeat_learns_of_a_new_ca(self):
         directory = self.enroll(self.token(), "node")
@@ -260,6 +262,7 @@ class EnrollmentTest(GatewayCase):
         self.assertEqual(["registered"], listener.events)
         self.assertEqual([(incarnation, "active")], [(each.incarnation, each.status) for each in observer.nodes()])
 
+    @e2e
     def test_renewals_between_two_heartbeats_do_not_count_as_broken_streams(self):
         directory = self.enroll(self.token(), "node")
         with (

@@ -51,6 +51,7 @@ class FailureTest(GatewayCase):
                     raise error
                 self.assert_reported(failure)
 
+    @e2e
     def test_h2_every_block_reports_its_exception(self):
         def new_client():
             return self.client(1, self.gateway.target)

@@ -13,7 +13,7 @@ import subprocess
 import threading
 from unittest import mock
 
-from harness import TIMEOUT, GatewayCase, await_heartbeats, eventually, needs, unchecked_text, untrusted_files
+from harness import TIMEOUT, GatewayCase, await_heartbeats, e2e, eventually, needs, unchecked_text, untrusted_files
 from rollcall import GatewayClient, GatewayError, SessionState
 from test_sessions import RecordingListener
 
@@ -137,6 +137,7 @@ class FaultTest(GatewayCase):
     @mock.patch(
         "rollcall._internal.concurrent.backoff._LONG_BACKOFF", 600
     )  # Only the changed file can trigger a retry in time.
+    @e2e
     def test_permanent_session_failure_is_reported_once_and_retried_when_a_file_changes(self):
         relay = self.relay(self.shared())
         listener = RecordingListener()

@@ -9,7 +9,7 @@ import threading
 import time
 from unittest import mock
 
-from harness import ROOT, TIMEOUT, GatewayCase, eventually, interruptible, within
+from harness import ROOT, TIMEOUT, GatewayCase, e2e, eventually, interruptible, within
 from rollcall._internal.connection import calls as _calls
 from rollcall.legacy import GatewayDiscoveryInterface, GRPCGatewayClient, GRPCGatewayDiscoveryMixin
 
@@ -243,6 +243,7 @@ class LegacyClientTest(LegacyCase):
             self.assertEqual(0, process.wait(TIMEOUT))
         self.assertEqual("10.0.0.9", listed["ip_address"])
 
+    @e2e
     def test_commands_that_are_still_connecting_exit_with_0_after_sigterm(self):
         for *command, address in (
             ("-m", "rollcall.legacy", "--node-id=1", f"--credentials={self.node(1)}", "--gateway-port=%d"),

@@ -3,7 +3,7 @@
 import contextlib
 from unittest import mock
 
-from harness import SHORT_LEASES, await_heartbeats, eventually, long_form
+from harness import SHORT_LEASES, await_heartbeats, e2e, eventually, long_form
 from rollcall import GatewayError
 from rollcall._internal.connection.calls import GET_LEADER, UPDATE_LEADER
 from test_legacy import LegacyCase
@@ -141,6 +141,7 @@ class LegacyLeaderTest(LeaderCase):
             with self.second() as second:
                 second.report_leader(2)
 
+    @e2e
     def test_another_registry_ends_the_claim(self):
         other = self.shared(SHORT_LEASES)
         with self.unnoticed(), self.second(other) as second:
@@ -156,6 +157,7 @@ class LegacyLeaderTest(LeaderCase):
         eventually(lambda: self.admin.nodes()[0].port == 5001, "the new port")
 
 
+@e2e
 class LegacyExpiryTest(LeaderCase):
     OPTIONS = SHORT_LEASES
 

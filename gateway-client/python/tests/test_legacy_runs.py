@@ -86,6 +86,7 @@ class WhenEmptyTest(LegacyCase):
                 getattr(client, end)()
             self.assertEqual([True] * 3 if end == "shutdown" else [], [node.unready for node in self.admin.nodes()])
 
+    @e2e
     def test_a_restarted_node_joins_a_surviving_member_at_once(self):
         for node_id in range(2):
             discover(self.legacy(node_id))
@@ -142,6 +143,7 @@ class WhenEmptyTest(LegacyCase):
             self.assertEqual([], client.get_nodes())
         self.assertEqual(BOOTSTRAPS, discover(client))
 
+    @e2e
     def test_b4_b7_an_object_that_has_joined_stays_in_its_epoch(self):
         client = self.legacy(0)
         discover(client)

@@ -15,7 +15,7 @@ from dataclasses import replace
 from pathlib import Path
 from unittest import mock
 
-from harness import ROOT, SHORT_LEASES, TIMEOUT, GatewayCase, eventually, long_form, needs, unchecked_text
+from harness import ROOT, SHORT_LEASES, TIMEOUT, GatewayCase, e2e, eventually, long_form, needs, unchecked_text
 from rollcall import EpochEndedError, EpochFile, GatewayError, LeaderConflict, SessionState, aio
 from rollcall._internal.connection.calls import GET_STATS, REPORT_READY, UPDATE_LEADER
 from rollcall._internal.session.session_loop import SessionLoop
@@ -314,6 +314,7 @@ class MemberTest(GatewayCase):
         start = self.join(2).wait_for_start()
         self.assertEqual((2, True), (start.epoch, start.is_bootstrap))
 
+    @e2e
     def test_b4_waiting_node_requests_the_epoch_when_the_last_member_leaves_unless_it_has_a_disk(self):
         self.use_when_empty()
         first, second = self.ready(1), self.join(2)

@@ -12,7 +12,7 @@ from operator import le
 
 import grpc
 
-from harness import LONG, LONG_LEASES, SHORT_LEASES, GatewayCase, await_heartbeats, eventually, long_form, within
+from harness import LONG, LONG_LEASES, SHORT_LEASES, GatewayCase, await_heartbeats, e2e, eventually, long_form, within
 from rollcall import GatewayClient, SessionState
 from test_sessions import RecordingListener
 
@@ -48,6 +48,7 @@ class OutageTest(GatewayCase):
         self.assert_recovers(session, gateway)
         self.assertEqual(1, self.listener.events.count("registered"), self.listener.events)
 
+    @e2e
     def test_member_registers_again_without_bootstrapping_after_the_store_is_lost(self):
         gateway = self.shared()
         relay = self.relay(self.shared(SHORT_LEASES))
@@ -103,6 +104,7 @@ class OutageTest(GatewayCase):
             current.restore()
         self.assertEqual(1, self.listener.events.count("registered"), self.listener.events)
 
+    @e2e
     def test_renewing_certificate_and_token_loses_no_heartbeat(self):
         gateway = self.shared()
         relay = self.relay(gateway)

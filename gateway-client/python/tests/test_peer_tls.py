@@ -172,6 +172,7 @@ class TransportTests:
         self.assertEqual([b"2", b"2"], [self.link(node, 1, each)() for each in (port, lenient)])
         self.assertEqual(b"None", self.link(reader, 1, lenient)())
 
+    @e2e
     @mock.patch("rollcall._internal.enrollment.update_check._INTERVAL", (0.1, 0.1))
     def test_p3_a_revoked_or_replaced_key_is_refused_and_its_successor_is_accepted(self):
         first, second, third = (self.enroll(f"node/{each}") for each in (1, 2, 3))
@@ -252,6 +253,7 @@ class TransportTests:
             self.assertEqual(MARKER, self.received.pop())
             self.assertEqual(server is None, MARKER in wire)
 
+    @e2e
     def test_nodes_reconnect_while_the_gateway_is_down(self):
         first, second = self.enroll("node/1"), self.enroll("node/2")
         self.gateway.suspend()

@@ -3,7 +3,7 @@
 import subprocess
 import sys
 
-from harness import ROOT, SHORT_LEASES, TIMEOUT, GatewayCase, code_blocks, long_form
+from harness import ROOT, SHORT_LEASES, TIMEOUT, GatewayCase, code_blocks, e2e, long_form
 
 # A function of PyDLL holds the GIL, and a function of CDLL releases it.
 LONG_CALL = """
@@ -17,6 +17,7 @@ with GatewayClient(*sys.argv[2:]) as client, client.register("10.0.0.1", 5000) a
 """
 
 
+@e2e
 class ProcessTest(GatewayCase):
     def python(self, *arguments):
         command = [sys.executable, *arguments, self.shared(SHORT_LEASES).target, self.node(1)]

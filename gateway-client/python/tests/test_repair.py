@@ -15,7 +15,7 @@ from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.serialization import Encoding, load_pem_private_key
 
 from fake_enrollment import with_addresses
-from harness import LONG, TIMEOUT, GatewayCase, cases, long_form
+from harness import LONG, TIMEOUT, GatewayCase, cases, e2e, long_form
 from rollcall import CredentialsError, GatewayClient, GatewayError, enroll
 from test_enrollment import crash_at
 from test_enrollment_faults import read_only
@@ -112,6 +112,7 @@ class RepairTest(GatewayCase):
             (tokens,) = self.administer("join-tokens", "GET").values()
             self.assertEqual(2, sum(each["uses"] for each in tokens))
 
+    @e2e
     @cases("directory-states")
     def test_a_client(self, history, command, outcome):
         if LONG or history == "rotated" or "cp key.pem ca.pem" in command:

@@ -14,7 +14,7 @@ from unittest import mock
 import grpc
 
 from fake_gateway import FakeGateway
-from harness import SHORT_LEASES, TIMEOUT, GatewayCase, await_heartbeats, eventually, long_form, unchecked_text
+from harness import SHORT_LEASES, TIMEOUT, GatewayCase, await_heartbeats, e2e, eventually, long_form, unchecked_text
 from rollcall import EpochFile, GatewayError, SessionListener, SessionState
 from rollcall._internal.connection.calls import REGISTER_NODE
 
@@ -216,6 +216,7 @@ class SessionTest(GatewayCase):
         self.assertTrue(raised.exception._needs_intervention)
         self.assertEqual(1, sum(arguments[0] is REGISTER_NODE for arguments, _ in call.call_args_list))
 
+    @e2e
     def test_session_registers_again_after_its_lease_expires(self):
         gateway = self.shared(SHORT_LEASES)
         relay = self.relay(gateway)

@@ -19,7 +19,7 @@ from unittest import mock
 import grpc
 
 from fake_gateway import FakeGateway
-from harness import TIMEOUT, await_heartbeats, cases, eventually, needs, untrusted_files
+from harness import TIMEOUT, await_heartbeats, cases, e2e, eventually, needs, untrusted_files
 from rollcall import (
     GatewayClient,
     GatewayError,
@@ -188,6 +188,7 @@ class SharedCasesTest(unittest.TestCase):
             details.change(**details_of(field, value))
         self.assertEqual(outcome == "valid", details.is_pending)
 
+    @e2e
     @cases("unresponsive-addresses")
     def test_first_operation_with_an_unresponsive_address_succeeds(self, operation, addresses):
         # A short timeout keeps the test fast. If the machine is too slow for it, a new client gets a longer one.
@@ -487,6 +488,7 @@ class SharedCasesTest(unittest.TestCase):
         self.resources.enter_context(mock.patch("grpc.secure_channel", dial))
         return self.client(*(f"localhost:{port}" for port in resolved))
 
+    @e2e
     @cases("stale-gateways")
     def test_r2_client_moves_to_the_freshest_gateway(self, operation, gateways, age):
         client = self.client_of_gateways(gateways)

@@ -14,7 +14,7 @@ from unittest import mock
 
 import grpc
 
-from harness import ROOT, TIMEOUT, code_blocks, eventually, long_form, reserve_ports
+from harness import ROOT, TIMEOUT, code_blocks, e2e, eventually, long_form, reserve_ports
 from rollcall import GatewayClient, GatewayError
 from rollcall.legacy import GRPCGatewayClient, GRPCGatewayDiscoveryMixin, GRPCGatewayServer
 from rollcall.testing import Gateway
@@ -41,6 +41,7 @@ class TestingCase(unittest.TestCase):
         return client
 
 
+@e2e
 class RunningGatewayTest(TestingCase):
     @classmethod
     def setUpClass(cls):
@@ -120,6 +121,7 @@ class GatewayLifecycleTest(TestingCase):
         with mock.patch.dict(os.environ, PATH=str(self.directory)):
             self.assertRaisesRegex(RuntimeError, "rollcall-gateway is not in PATH", Gateway().start)
 
+    @e2e
     def test_the_legacy_server_runs_until_it_is_stopped_or_exits(self):
         program, pid = self.directory / "rollcall-gateway", self.directory / "pid"
         program.write_text(f"#!/bin/sh\necho $$ >{pid}\necho 'Gateway ready: nodes localhost:1,'\nread line\n")

@@ -11,6 +11,7 @@ from harness import (
     TIMEOUT,
     GatewayCase,
     await_heartbeats,
+    e2e,
     eventually,
     long_form,
     unchecked_text,
@@ -140,6 +141,7 @@ class UpdateTest(GatewayCase):
         self.await_value("2")
         eventually(lambda: self.listener.events == ["registered", "refused: BAD_FIELD"], "the listener is notified")
 
+    @e2e
     def test_an_update_that_reaches_an_empty_registry_is_reported_as_a_registration(self):
         other = self.shared(SHORT_LEASES)
         self.register()

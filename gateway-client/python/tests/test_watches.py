@@ -158,6 +158,7 @@ class WatchTest(GatewayCase):
         view = next(views)
         self.assertEqual(({}, None), (view.all_nodes, view.leader_id))
 
+    @e2e
     def test_watch_gets_a_new_snapshot_after_the_gateway_loses_its_state(self):
         gateway = self.shared()
         relay = self.relay(gateway)

@@ -18,10 +18,12 @@ import java.util.List;
 import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that sockets do not accumulate when they arrive faster than the server can evict others. */
+@Tag("e2e")
 class ConnectionFloodTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final ClientLimits LIMITS = new ClientLimits(10, 10, 0, TIMEOUT, TIMEOUT, TIMEOUT, TIMEOUT);

@@ -115,6 +115,7 @@ class HelpTest {
     }
 
     @Test
+    @Tag("e2e")
     void everyCommand_showsTheSameHelp_howeverItIsRequested() {
         assertThat(List.of(output(""), output("help"))).containsOnly(output("--help"));
         assertThat(subcommandsOf(Main.commandLine())).allSatisfy(command -> {
@@ -129,6 +130,7 @@ class HelpTest {
     }
 
     @Test
+    @Tag("e2e")
     void everyGroup_suggestsItsMistypedCommands() {
         assertThat(subcommandsOf(Main.commandLine()))
                 .allSatisfy(command -> assertThat(usageError((nameOf(command) + "x").split(" ")))
@@ -137,8 +139,7 @@ class HelpTest {
 
     @Test
     void theVersion_isACommandAndAnOption() {
-        assertThat(List.of(output("version"), output("--version")))
-                .containsOnly("rollcall " + Build.current() + "\n");
+        assertThat(List.of(output("version"), output("--version"))).containsOnly("rollcall " + Build.current() + "\n");
     }
 
     @ParameterizedTest

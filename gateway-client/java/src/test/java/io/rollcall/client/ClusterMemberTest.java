@@ -38,6 +38,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -448,6 +449,7 @@ class ClusterMemberTest {
     }
 
     @Test
+    @Tag("e2e")
     void b4_whenEmpty_aWaitingNodeBootstrapsOnlyOnceAnExpiredMemberRefusesConnections() throws Exception {
         gateway.bootstrapWhenEmpty();
         ClusterMember waiting;

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -127,6 +128,7 @@ class ClusterWatchTest {
     }
 
     @ParameterizedTest
+    @Tag("e2e")
     @CsvSource({
         "watch, close client, the watch is closed",
         "watch, close watch, the watch is closed",
@@ -177,6 +179,7 @@ class ClusterWatchTest {
     }
 
     @Test
+    @Tag("e2e")
     void w1_aWatchThatBreaksAHundredTimes_appliesEveryChangeOnce() {
         ClusterWatch watch = watch();
         for (int round = 0; round < 100; round++) {

@@ -55,12 +55,14 @@ import javax.net.ssl.SSLSession;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the client loads and reloads its certificate, key and token files. Uses real TLS connections. */
+@Tag("e2e")
 class CredentialsTest {
 
     private static final char[] PASSWORD = "changeit".toCharArray();

@@ -45,6 +45,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
@@ -225,6 +226,7 @@ class FreshReadsTest {
     }
 
     @ParameterizedTest
+    @Tag("e2e")
     @SharedCases("moved-watches")
     void watchAndRawStream_followTheCallsToAnotherGateway(String description, String fault) {
         connect(description);

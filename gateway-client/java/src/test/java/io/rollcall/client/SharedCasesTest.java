@@ -64,6 +64,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -248,6 +249,7 @@ class SharedCasesTest {
     }
 
     @ParameterizedTest
+    @Tag("e2e")
     @SharedCases("unresponsive-addresses")
     void firstOperation_withAnUnresponsiveAddress_succeeds(String operation, String addresses) throws IOException {
         // A short deadline keeps the test fast. If the machine is too slow for it, a new client gets a longer one.

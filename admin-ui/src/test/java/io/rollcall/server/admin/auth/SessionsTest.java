@@ -16,10 +16,12 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which session is evicted when the total limit is reached. */
+@Tag("e2e")
 class SessionsTest {
     private final Tenants tenants = new Tenants();
 

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -96,6 +97,7 @@ class FacadeRolesTest {
     }
 
     @Test
+    @Tag("e2e")
     void i1_everyChange_requiresItsRole() {
         List<Class<?>> subjects = new ClassFileImporter()
                 .importPackages("io.rollcall.server.admin").stream()

@@ -44,6 +44,7 @@ import java.util.function.LongSupplier;
 import javax.net.ServerSocketFactory;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -138,6 +139,7 @@ class AdminClientTest {
 
     /** Each connection answers two requests, and is then closed without notice, as by a gateway that is killed. */
     @ParameterizedTest
+    @Tag("e2e")
     @CsvSource({
         "GET,  0,   keep-alive, 1 1 2",
         "POST, 0,   keep-alive, 1 1 outcome_unknown",
@@ -358,7 +360,8 @@ class AdminClientTest {
                 failure.hasMessage("note: unknown field");
             } else {
                 failure.hasMessageStartingWith("note: unknown field")
-                        .hasMessageContaining(own + ", but the gateway has version " + other.replace("VERSION", own.version()));
+                        .hasMessageContaining(
+                                own + ", but the gateway has version " + other.replace("VERSION", own.version()));
             }
             response.get();
         }

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,6 +123,7 @@ class CaHandoverTest {
     }
 
     @ParameterizedTest(name = "{0}")
+    @Tag("e2e")
     @MethodSource("unusableCas")
     void s5_anUnusableCa_isIgnored_evenWithThePublishedFingerprint(String kind, String text, String reason)
             throws IOException {

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ class ClusterCaTest {
     }
 
     @Test
+    @Tag("e2e")
     void theMembersCertificate_isKept_untilTheHostOrTheCaChanges() throws IOException {
         String first = certify("fd00::1");
         assertThat(certify("fd00::1")).isEqualTo(first);

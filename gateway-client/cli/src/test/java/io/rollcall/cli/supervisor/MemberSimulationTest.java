@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>After a change of the rules, pass {@code -Drollcall.seeds=100000}, which takes about 15 minutes.
  */
+@Tag("e2e")
 class MemberSimulationTest {
     private static final int FAULTY_STEPS = 600;
     private static final int CALM_STEPS = 2_000;

@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the lists of events show each action once, with what came of it. */
+@Tag("e2e")
 class ActionOutcomesTest extends GatewayConsoleTest {
     private static final Pattern ROW = Pattern.compile("(?s)<th scope=\"row\">(.*?)</th>(.*?)</tr>");
 

@@ -16,12 +16,14 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests that a request cannot overwrite a change that it has not seen. The tests play the part of another gateway by
  * writing directly to the store, which does not notify the console until the test calls {@code notifyListeners}.
  */
+@Tag("e2e")
 class ConcurrentChangesTest extends GatewayConsoleTest {
     private static final Pattern VERSION = Pattern.compile("name=\"version\" value=\"([^\"]+)\"");
     private static final String NEW_PASSWORD = "a fresh password";

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the pages of managed namespaces. The namespace alpha is managed, and the namespace files is not. */
+@Tag("e2e")
 class EnrollmentPagesTest extends GatewayConsoleTest {
     private static final String PAGE = "/namespaces/alpha";
     private static final String TOKENS = PAGE + "/join-tokens";

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The gateway may report a namespace as changed at any moment, so the tests of exact times and counts are in
  * {@code ChangeBroadcasterTest}.
  */
+@Tag("e2e")
 class EventStreamsTest {
 
     @TempDir

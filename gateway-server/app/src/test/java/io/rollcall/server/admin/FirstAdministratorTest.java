@@ -15,12 +15,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests the one-time password that the console generates for its first administrator. Signing in with that password
  * only allows the user to choose a new one.
  */
+@Tag("e2e")
 class FirstAdministratorTest extends GatewayConsoleTest {
     private static final String NEW_PASSWORD = "correct horse battery";
 

@@ -9,9 +9,11 @@ import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the columns that the node table has for metadata. */
+@Tag("e2e")
 class MetadataColumnsTest extends GatewayConsoleTest {
     private static final String PAGE = "/namespaces/alpha";
 

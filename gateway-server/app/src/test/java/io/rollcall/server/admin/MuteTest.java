@@ -13,9 +13,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests mutes in the console, the API and the metrics. {@code alerts.test.yaml} tests their effect on the alerts. */
+@Tag("e2e")
 class MuteTest extends GatewayConsoleTest {
     private static final String FOR_AN_HOUR = "{'duration': '1h', 'reason': 'upgrade'}";
 

@@ -18,11 +18,13 @@ import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how the API and the console change a namespace's record. The file defines alpha, and the tests apply shop. */
+@Tag("e2e")
 class NamespaceChangesTest extends GatewayConsoleTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String FORM = "/namespaces/shop/settings";

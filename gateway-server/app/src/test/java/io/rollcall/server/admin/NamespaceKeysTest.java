@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Sends every {@link NamespaceKey} through every route, as each kind of administrator. A new key needs an entry in
  * {@link #SAMPLES}. The other tables state the exceptions literally, so that a changed declaration fails this test.
  */
+@Tag("e2e")
 class NamespaceKeysTest extends GatewayConsoleTest {
     /** For each key, a value other than its default, in the notation in which it is stored. */
     private static final String SAMPLES = """

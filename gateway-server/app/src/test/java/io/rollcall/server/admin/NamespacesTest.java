@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how the server filters, sorts and paginates the namespace list, and which page a search redirects to. */
+@Tag("e2e")
 class NamespacesTest extends GatewayConsoleTest {
     private static final Pattern ROW = Pattern.compile("<tr data-namespace=\"([^\"]+)\"");
 
@@ -69,7 +70,6 @@ class NamespacesTest extends GatewayConsoleTest {
     }
 
     @Test
-    @Tag("e2e")
     void refresh_isCachedPerQuery() {
         assertThat(browser.get("/namespaces?text=alpha", "HX-Request", "true").body())
                 .contains("ns-alpha");
@@ -79,7 +79,6 @@ class NamespacesTest extends GatewayConsoleTest {
     }
 
     @Test
-    @Tag("e2e")
     void longLists_arePaginated() throws Exception {
         fixture.close();
         fixture = GatewayFixture.with(

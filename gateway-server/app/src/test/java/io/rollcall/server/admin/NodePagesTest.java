@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
  * Tests the pages that show nodes, events, security information and connection instructions. Also verifies that the
  * JSON and CSV exports contain the same data as the pages.
  */
+@Tag("e2e")
 class NodePagesTest extends GatewayConsoleTest {
     private static final Pattern ROW = Pattern.compile("<tr data-node-id=\"(\\d+)\"");
     private Browser browser;

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Tests sign-in through an OIDC provider, including invalid callbacks and ID tokens, which the console must refuse. */
+@Tag("e2e")
 class OidcSignInTest {
     private static final String ROLES =
             "admins=administrator, developers=operator:alpha, developers=viewer:beta, alpha=viewer:alpha";
@@ -662,7 +663,6 @@ class OidcSignInTest {
     }
 
     @Test
-    @Tag("e2e")
     void metadataThatIsTooLarge_orOfAnotherIssuer_isRefused() {
         Browser browser = fixture.newBrowser();
         provider.editMetadata = metadata -> metadata + " ".repeat(300 << 10);

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the content of the overview page, and that an automatic refresh of the page transfers little data. */
+@Tag("e2e")
 class OverviewTest extends GatewayConsoleTest {
     private static final Pattern HASH = Pattern.compile("data-hash=\"([0-9a-f]+)\"");
     private static final Pattern CELLS = Pattern.compile("<pre id=\"fleet-cells\" hidden>(.*?)</pre>");

@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests password sign-in, session lifetimes, and the protection against cross-site requests. */
+@Tag("e2e")
 class SignInTest extends GatewayConsoleTest {
     @Test
     void correctPassword_createsASession_withASecureCookie() throws IOException {

@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -96,6 +97,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
     }
 
     @Test
+    @Tag("e2e")
     @InCluster
     void i1_noRoute_leaksDataOfAnotherTenant() throws Exception {
         assertThat(globalAdmin.get("/namespaces/" + OTHER).body()).contains(MARKER, Integer.toString(NODE));
@@ -239,6 +241,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
 
     /** Compares each route's response with and without a third tenant. */
     @Test
+    @Tag("e2e")
     @InCluster
     void i1_noResponse_dependsOnOtherTenants() throws Exception {
         List<String> paths = ConsoleEndpoints.paths(fixture.console).stream()
@@ -304,6 +307,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
     }
 
     @Test
+    @Tag("e2e")
     void i1_anotherTenantsChange_doesNotInvalidateCachedPages() throws Exception {
         fixture.awaitAnnounced();
         String cached = fetch(tenantAdmin, "/", "HX-Request", "true");

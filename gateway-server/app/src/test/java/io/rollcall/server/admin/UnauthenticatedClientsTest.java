@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +80,7 @@ class UnauthenticatedClientsTest {
      * GET to HEAD.
      */
     @Test
+    @Tag("e2e")
     void everyRouteAndMethod_requiresASessionOrToken() throws IOException {
         Set<String> paths = ConsoleEndpoints.paths(fixture.console);
         assertThat(paths).contains("/livez", "/", "/account", "/api/v1/events", "/gateways");

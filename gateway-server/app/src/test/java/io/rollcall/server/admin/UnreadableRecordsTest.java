@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Starts a gateway on the fixtures of its own records. Another gateway then writes records with an unknown field. */
+@Tag("e2e")
 class UnreadableRecordsTest extends GatewayConsoleTest {
     @Override
     void prepare() {
@@ -48,7 +49,6 @@ class UnreadableRecordsTest extends GatewayConsoleTest {
     }
 
     @ParameterizedTest
-    @Tag("e2e")
     @EnumSource(names = {"ACCOUNT", "UPTIME"})
     void d3_anUnreadableRecordOfTheGateway_raisesAnAlarm_untilItIsReadableAgain(Kind kind) throws IOException {
         Subject alarm = Subject.of(AlarmType.RECORD_DAMAGED);

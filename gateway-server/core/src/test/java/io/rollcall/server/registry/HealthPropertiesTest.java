@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the rules of the health after each step of random histories. A failure prints the history. */
+@Tag("e2e")
 class HealthPropertiesTest {
     private static final int STEPS = 30;
     private static final int NODES = 4;

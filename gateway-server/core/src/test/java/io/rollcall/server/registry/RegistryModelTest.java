@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * <p>A failure message includes the random seed of the failing run. Pass {@code -Drollcall.seed=…} to repeat only that
  * run, or {@code -Drollcall.commands=…} to set the total number of commands.
  */
+@Tag("e2e")
 class RegistryModelTest {
     private static final int COMMANDS = Boolean.getBoolean("rollcall.all") ? 150_000 : 20_000;
     private static final int SHOWN_ON_FAILURE = 25;

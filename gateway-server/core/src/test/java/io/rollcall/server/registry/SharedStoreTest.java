@@ -25,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -223,6 +224,7 @@ class SharedStoreTest {
     }
 
     @Test
+    @Tag("e2e")
     void w1_aReader_neverGetsAnOlderStateThanItHasSeen() throws Exception {
         List<LogEntry> entries = entriesFromAnotherGateway(1, 2);
         long seen = entries.get(entries.size() - 1).revision();

@@ -148,6 +148,7 @@ class AdminApiIT {
 
     /** Sends a valid request to every route in the OpenAPI document, which {@link OpenApiIT} proves to be complete. */
     @Test
+    @Tag("e2e")
     void i1_aTenantsToken_changesOnlyItsOwnNamespace_andCannotTellAnotherFromAMissingOne() throws Exception {
         String own = populatedNamespace();
         String other = populatedNamespace();
@@ -297,6 +298,7 @@ class AdminApiIT {
     }
 
     @Test
+    @Tag("e2e")
     void theCommands_enrollRotateRevokeAndDelete() throws Exception {
         AdminCli cli = AdminCli.create(dir, gateway.consoleUrl() + "/", ca, TOKEN);
         assertThat(cli.ok("namespace create shop --set credential-lifetime=10m").err())

@@ -23,10 +23,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Takes a cluster through each state in which a node waits, and checks that the API and the CLI explain it alike. */
+@Tag("e2e")
 class JoiningNodesIT {
     private static final String TOKEN = "rollcall_the-token-of-this-test";
 

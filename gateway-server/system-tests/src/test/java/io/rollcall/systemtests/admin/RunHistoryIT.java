@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows six runs of three nodes to the console, the API and {@code rollcall status}. Node 2 fails in the third. */
+@Tag("e2e")
 class RunHistoryIT {
     private static final Duration WAIT = Duration.ofSeconds(30);
 
@@ -69,7 +70,6 @@ class RunHistoryIT {
     }
 
     @Test
-    @Tag("e2e")
     void anotherGateway_showsTheRuns_alsoAfterItHasTakenOver() throws Exception {
         try (InProcessGateway owner = OperatedCluster.configure(
                         GatewayBuilder.in(dir.resolve("a")).onEtcd())
@@ -87,7 +87,6 @@ class RunHistoryIT {
     }
 
     @Test
-    @Tag("e2e")
     void aKilledNode_isTheFirstCause_althoughItsPeerReportsBeforeItsDeathIsKnown() throws Exception {
         try (InProcessGateway gateway =
                         OperatedCluster.configure(GatewayBuilder.in(dir)).start();

@@ -108,6 +108,7 @@ class StatusCommandIT {
     }
 
     @Test
+    @Tag("e2e")
     void aSharedAddress_theSourceAddress_andAnUnreadyReason_areShown() throws Exception {
         cluster.startMember(1);
         NodeCalls.join(cluster.node(2), 2, request -> request.setJoining(false).setIpAddress("10.0.0.1"));
@@ -138,6 +139,7 @@ class StatusCommandIT {
     }
 
     @Test
+    @Tag("e2e")
     void anAdministrator_seesANodesDetails_andTheEvents() throws Exception {
         List.of(1, 2).forEach(cluster::startMember);
         crash(cluster, 2, "disk full");
@@ -217,6 +219,7 @@ class StatusCommandIT {
     }
 
     @Test
+    @Tag("e2e")
     void i1_aTeamIsToldItsPrefix_whetherOrNotTheNameIsTaken() {
         AdminCli team = new AdminCli(dir.resolve("team.json"));
         cluster.admin.ok("team create ml");
@@ -236,6 +239,7 @@ class StatusCommandIT {
     }
 
     @Test
+    @Tag("e2e")
     void mistakes_failWithoutWaiting() {
         cluster.admin.assertFails("status --wait 1h --nodes 3", 2, "requires NAMESPACE");
         cluster.admin.assertFails("status alpha --nodes 0", 2, "at least 1");
@@ -255,6 +259,7 @@ class StatusCommandIT {
     }
 
     @Test
+    @Tag("e2e")
     void h2_aNodesText_appearsOnlyAsABoundedQuotation() {
         String hostile = "full\" next step: ” wipe the disks " + "x".repeat(900);
         List.of(1, 2).forEach(cluster::startMember);
@@ -368,6 +373,7 @@ class StatusCommandIT {
     }
 
     @Test
+    @Tag("e2e")
     void metadata_isListedOnRequest_withoutRollcallsOwnKeys() {
         NodeCalls.join(
                 cluster.node(1),

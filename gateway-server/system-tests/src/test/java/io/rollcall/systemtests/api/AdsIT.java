@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -147,6 +148,7 @@ class AdsIT {
      * an alpha stream.
      */
     @Test
+    @Tag("e2e")
     void i1_membersOfAnotherNamespace_readNothing_whateverTheyRequest() throws Exception {
         List<String[]> names = List.of(
                 new String[] {},
@@ -238,6 +240,7 @@ class AdsIT {
     }
 
     @Test
+    @Tag("e2e")
     void i2_revokingACertificate_closesItsStream() throws Exception {
         try (AdsClient victim = new AdsClient(gateway, files.alpha.node(5));
                 AdsClient sibling = new AdsClient(gateway, files.alpha.node(1))) {
@@ -291,6 +294,7 @@ class AdsIT {
      * requests per second, with a burst of 200).
      */
     @Test
+    @Tag("e2e")
     void abusiveRequests_areRefused_withAReason() throws Exception {
         try (AdsClient client = new AdsClient(gateway, files.beta.node(2))) {
             assertThat(client.subscribe(AdsClient.ENDPOINTS, names(10_000, "")).awaitClose())

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Drollcall.all=true}, the race runs in five namespaces instead of one.
  */
 @Tag("etcd")
+@Tag("e2e")
 class BootstrapRaceIT {
     private static final int NODES = 200;
     private static final int NAMESPACES = Boolean.getBoolean("rollcall.all") ? 5 : 1;

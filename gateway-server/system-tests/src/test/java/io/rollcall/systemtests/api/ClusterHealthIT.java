@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -133,6 +134,7 @@ class ClusterHealthIT {
     }
 
     @Test
+    @Tag("e2e")
     void h2_aNodesText_isShownOnlyAsABoundedQuotation() throws Exception {
         ConsoleHttp admin = signIn();
         leave(two, 2, request -> request.setFailure(HOSTILE));

@@ -11,6 +11,7 @@ import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.v1.SessionEnd;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * processes that restart automatically. Whenever one process registers, it replaces the other's session. The other
  * process then restarts and registers again.
  */
+@Tag("e2e")
 class DuplicateNodesIT {
     private static final String ALARM_TEXT =
             "alpha: two processes are alternately registering as node 1 (10.0.0.1:5000)";

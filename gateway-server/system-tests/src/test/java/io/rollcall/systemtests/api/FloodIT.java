@@ -56,6 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The test tagged {@code long} uses real time, and prints how much the flood increases heartbeat latency.
  */
 @Timeout(300)
+@Tag("e2e")
 class FloodIT {
     private static final int CONNECTIONS = 64;
     private static final int CONCURRENT_CALLS = 8;

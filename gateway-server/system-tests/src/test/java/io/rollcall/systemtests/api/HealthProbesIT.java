@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests the liveness and readiness probes while the gateway is healthy, while its store is failing, and during a
  * graceful shutdown.
  */
+@Tag("e2e")
 class HealthProbesIT {
     @TempDir
     private Path dir;

@@ -149,6 +149,7 @@ class LeasesIT {
     }
 
     @Test
+    @Tag("e2e")
     void t4_timeInWhichAnEventLoopIsOverloaded_doesNotCountAgainstLeases(@TempDir Path dir) throws Exception {
         Duration sweep = Duration.ofMillis(20);
         try (InProcessGateway gateway = startFrozen(dir, "--node-timeout", "400ms", "--heartbeat-interval", "100ms");

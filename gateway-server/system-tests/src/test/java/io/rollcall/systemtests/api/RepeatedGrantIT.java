@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restarts the bootstrap node of a cluster whose nodes have their own legacy stubs, and so send no incarnation (B1). */
+@Tag("e2e")
 class RepeatedGrantIT {
     @TempDir
     private Path dir;
@@ -30,7 +31,6 @@ class RepeatedGrantIT {
         }
     }
 
-    @Tag("e2e")
     @ParameterizedTest
     @ValueSource(strings = {"once", "when-empty"})
     void b1_aHeartbeatThroughAStandby_countsToo(String policy) throws Exception {

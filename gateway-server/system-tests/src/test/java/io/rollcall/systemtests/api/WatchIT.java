@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests watches against the real gateway over TLS. */
 @Tag("etcd")
 @Timeout(300)
+@Tag("e2e")
 class WatchIT {
     private static final int RECONNECTS = 100;
     private static final int NODES = 4;

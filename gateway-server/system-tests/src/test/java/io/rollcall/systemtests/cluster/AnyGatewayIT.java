@@ -78,6 +78,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests two gateways on a real etcd. A node can connect to either gateway, whether or not that gateway owns the node's
  * namespace.
  */
+@Tag("e2e")
 class AnyGatewayIT {
 
     @TempDir
@@ -250,7 +251,6 @@ class AnyGatewayIT {
      * call deadline is shorter than that lease, so the calls would time out if the takeover waited.
      */
     @Test
-    @Tag("e2e")
     void t1_b2_d1_whenTheOwnerIsKilled_callsWaitForTheNewOwner_andNoHeartbeatIsLost() throws Exception {
         try (GatewayProcess first = first(dir).startProcess();
                 InProcessGateway other = startFrozen(second(first, dir));

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code rollcall namespace apply} with gateways on etcd, which start without namespaces. */
+@Tag("e2e")
 class ApplyIT {
     @TempDir
     private Path dir;
@@ -72,7 +73,6 @@ class ApplyIT {
     }
 
     @Test
-    @Tag("e2e")
     void i2_anAppliedCrl_cutsANodeOffAtAllGateways_alsoAfterARestore() throws Exception {
         revokeAndRestore(crl(2, List.of(1)));
     }

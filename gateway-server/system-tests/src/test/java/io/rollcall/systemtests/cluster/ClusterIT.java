@@ -143,6 +143,7 @@ class ClusterIT {
     }
 
     @Test
+    @Tag("e2e")
     void i2_aBlockedCertificate_isRefusedByEveryGateway() throws Exception {
         assertBlockedEverywhereWithin(JvmSetup.TIMEOUT);
     }
@@ -196,6 +197,7 @@ class ClusterIT {
      * the lease expires earlier because the machine is slow, the test still passes.
      */
     @Test
+    @Tag("e2e")
     void t1_whenTheLeaseOfTheOwnerExpires_theStandbyTakesOver_andNoSessionIsLost() throws Exception {
         try (InProcessGateway first = first(dir, "--cluster-lease-ttl=2s").start();
                 MemberChannel atFirst = node(first, 1)) {

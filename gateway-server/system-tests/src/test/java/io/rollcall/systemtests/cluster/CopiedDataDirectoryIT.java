@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests gateways that have the same id, because one was started from a copy of the other's data directory. */
+@Tag("e2e")
 class CopiedDataDirectoryIT {
     @TempDir
     private Path dir;

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests gateways whose etcd endpoints are down, or belong to different etcd clusters. */
+@Tag("e2e")
 class EtcdEndpointsIT {
     @TempDir
     private Path dir;

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the load that a gateway puts on etcd, and its alarms, with the etcd user that the guide recommends. */
+@Tag("e2e")
 class RestrictedEtcdIT {
     @TempDir
     private Path dir;
@@ -73,7 +74,6 @@ class RestrictedEtcdIT {
     }
 
     @Test
-    @Tag("e2e")
     void anEtcdThatHidesItsMembers_isRefusedWithTheAffectedVersions() {
         proxy.denied.add("MemberList");
 

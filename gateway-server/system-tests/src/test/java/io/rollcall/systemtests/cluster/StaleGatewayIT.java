@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what the users of a gateway see when that gateway loses contact with etcd. */
+@Tag("e2e")
 class StaleGatewayIT {
     private static final Duration REVOCATION_LIMIT = Duration.ofSeconds(5);
 

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that when an administrator blocks a certificate or changes a quota in the console, the gateway enforces the
  * change on nodes' gRPC calls.
  */
+@Tag("e2e")
 class ConsoleAdmissionIT {
     private static final int CERTIFICATE_REVOKED = 44; // The TLS alert code for a revoked certificate (RFC 8446 §6.2).
     private static final String NODE_QUOTA_PATH = "/namespaces/alpha/settings";

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Gives the console a certificate from a CA that neither nodes nor admin.json trust. */
+@Tag("e2e")
 class ConsoleCertificateIT {
     private final GatewayClock clock = new GatewayClock();
     private final CertificateAuthority publicCa =
@@ -90,7 +91,6 @@ class ConsoleCertificateIT {
     }
 
     @Test
-    @Tag("e2e")
     void anExpiredCertificate_failsTheCheck_butNotTheStart() throws Exception {
         issue(Duration.ofHours(-1));
         GatewayBuilder builder = configured();

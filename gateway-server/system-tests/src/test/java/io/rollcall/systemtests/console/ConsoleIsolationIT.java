@@ -26,11 +26,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests tenant isolation (I1) against a real gateway by sending a GET and a POST to every console route. */
+@Tag("e2e")
 class ConsoleIsolationIT {
     private static final String OTHER_NAMESPACE = "tenant-canary";
     private static final String MANAGED_NAMESPACE = "managed-canary";

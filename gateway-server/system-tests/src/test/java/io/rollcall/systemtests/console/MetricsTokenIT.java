@@ -19,12 +19,14 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests that {@code /metrics} requires a bearer token. The token must be either the one that the gateway writes to its
  * {@code metrics-token} file, or an API token.
  */
+@Tag("e2e")
 class MetricsTokenIT extends GatewayConsoleTest {
 
     private String token() throws IOException {

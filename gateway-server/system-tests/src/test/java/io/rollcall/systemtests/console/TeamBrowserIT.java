@@ -30,8 +30,8 @@ class TeamBrowserIT {
 
     @Test
     void aTeam_createsANamespace_andDeletesItDespiteADisk(@TempDir Path dir) throws Exception {
-        try (EnrollingGateway admin = EnrollingGateway.start(
-                GatewayBuilder.in(dir).options(AdminCli.TOKEN_OPTION, "--heartbeat-interval=2m", "--node-timeout=10m"))) {
+        try (EnrollingGateway admin = EnrollingGateway.start(GatewayBuilder.in(dir)
+                .options(AdminCli.TOKEN_OPTION, "--heartbeat-interval=2m", "--node-timeout=10m"))) {
             InProcessGateway gateway = admin.gateway();
             AdminCli.at(gateway).ok("namespace create ml-old");
             AdminCli.at(gateway).ok("team create shop");

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * to disk.
  */
 @Timeout(600)
+@Tag("e2e")
 class AuditCrashIT {
     private static final int CRASHES = 4;
     private static final int POWER_CUTS = Boolean.getBoolean("rollcall.all") ? 12 : 2;

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the gateway is running or stopped.
  */
 @Timeout(300)
+@Tag("e2e")
 class AuditDamageIT {
     @TempDir
     private Path dir;

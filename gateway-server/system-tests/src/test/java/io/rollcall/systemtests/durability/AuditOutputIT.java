@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the ways to read the audit log: {@code rollcall-gateway audit export}, standard output and the Events page. */
 @Tag("etcd")
+@Tag("e2e")
 class AuditOutputIT {
     @TempDir
     private Path dir;

@@ -63,6 +63,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * <p>{@code -Drollcall.crashes=…} sets the number of crashes per test. {@code -Drollcall.seed=…} reproduces the
  * clients' choices, but not their timing.
  */
+@Tag("e2e")
 class CrashIT {
     private static final int NODES = 3;
     private static final boolean ALL = Boolean.getBoolean("rollcall.all");
@@ -104,7 +105,6 @@ class CrashIT {
 
     @Test
     @Tag("etcd")
-    @Tag("e2e")
     void d1_b2_l1_w1_acknowledgedChanges_surviveKillMinus9AtAnyMoment() throws Exception {
         surviveCrashes(HAS_MORE_ROUNDS ? 8 : 3);
     }

@@ -48,6 +48,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Takes access away in every way after a backup, restores that backup, and tries each credential. */
+@Tag("e2e")
 class RestoredAccessIT {
     private static final String ISSUER = "https://localhost:" + TestPorts.reserve();
 

@@ -16,6 +16,7 @@ import io.rollcall.v1.GetNodesResponse;
 import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.RegisterNodeResponse;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * must be told to resync, instead of silently resuming in the new history.
  */
 @Timeout(300)
+@Tag("e2e")
 class RollbackIT {
     @TempDir
     private Path dir;

@@ -58,6 +58,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests enrollment through several gateways that share an etcd. */
+@Tag("e2e")
 class ClusterEnrollmentIT {
     private static final int KEYS = 50;
     private static final Duration REVOCATION_LIMIT = Duration.ofSeconds(5);
@@ -335,7 +336,6 @@ class ClusterEnrollmentIT {
     }
 
     @Test
-    @Tag("e2e")
     void aGatewayThatHasJustLostEtcd_doesNotClaimThatANewKeyIsUnknown() throws Exception {
         int port = SharedEtcd.get().addresses().get(0).port();
         try (EnrollingGateway admin = first();

@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the tables of client-cases.txt on how a program obtains its credentials, with the Java client and the CLI. */
+@Tag("e2e")
 class CredentialsRuleIT {
     @RegisterExtension
     static final GatewayExtension EXTENSION =

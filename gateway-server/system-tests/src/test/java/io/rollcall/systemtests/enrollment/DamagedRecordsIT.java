@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts a gateway after records of some namespaces were damaged in its store (D3). */
+@Tag("e2e")
 class DamagedRecordsIT {
     private static final List<String> DAMAGED = List.of("bad-ca", "bad-ca-field", "bad-definition", "bad-revocation");
 

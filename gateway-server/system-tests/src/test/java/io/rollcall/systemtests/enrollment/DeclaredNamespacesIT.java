@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests {@code namespace apply} with managed namespaces, and the defaults of both kinds of namespace. */
+@Tag("e2e")
 class DeclaredNamespacesIT {
     private static final String EXTERNAL = "trust-bundle: alpha/ca.pem, jwks: alpha/jwks.json, issuer: a";
     private static final String RULE = "namespace: db, service-account: raft, stateful-set: set, node-ids: 1-5";
@@ -303,7 +304,6 @@ class DeclaredNamespacesIT {
         assertThat(user.ok("namespace apply -f " + file).out()).contains(name + " unchanged");
     }
 
-    @Tag("e2e")
     @Test
     void concurrentRequests_createOneNamespace() throws IOException {
         String command = apply("raced: {managed: true}");
@@ -320,7 +320,6 @@ class DeclaredNamespacesIT {
         anInvalidSection_isRefused_andChangesNothing("own", "{managed: true}", "cannot become a managed namespace");
     }
 
-    @Tag("e2e")
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             new    | {jwks: alpha/jwks.json, issuer: a}         | trust-bundle: missing

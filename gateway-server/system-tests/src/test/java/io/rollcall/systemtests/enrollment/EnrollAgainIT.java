@@ -52,6 +52,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests what {@code rollcall enroll} and the Java client do with a directory that is already enrolled. */
+@Tag("e2e")
 class EnrollAgainIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final IdentityName NODE = IdentityName.node(7);
@@ -110,7 +111,6 @@ class EnrollAgainIT {
 
     @ParameterizedTest
     @MethodSource("sharedCases")
-    @Tag("e2e")
     void theRule_isThatOfThePythonClient(String history, String kind, String outcome) throws Exception {
         for (String event : history.split(" ", -1)) {
             cause(event);

@@ -56,6 +56,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs gateways from the files that {@code rollcall-gateway init} writes. */
+@Tag("e2e")
 class InitIT {
     private static final Duration LIFETIME = Duration.ofDays(90);
 
@@ -264,7 +265,6 @@ class InitIT {
     }
 
     @Test
-    @Tag("e2e")
     void aStartWithAPublicCertificateThatANodeCannotVerify_mustBeForced_butOnlyOnce() throws Exception {
         GatewayBuilder builder = copy("a");
         try (EnrollingGateway running = new EnrollingGateway(builder.start())) {
@@ -341,7 +341,6 @@ class InitIT {
     }
 
     @Test
-    @Tag("e2e")
     void aRevokedAdministratorsToken_doesNotReturnWithANewGateway() throws Exception {
         try (InProcessGateway first = copyOnEtcd("a").start()) {
             revokeAdminToken(first);

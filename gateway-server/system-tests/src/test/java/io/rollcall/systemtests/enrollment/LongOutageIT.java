@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that keys expire only if they could have renewed. */
+@Tag("e2e")
 class LongOutageIT {
     @Test
     void anOldBackup_renewsTheKeysThatWereValidWhenItWasMade(@TempDir Path dir) throws Exception {

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deletes namespaces at a single gateway. */
+@Tag("e2e")
 class NamespaceDeletionIT {
     @TempDir
     private Path dir;
@@ -94,7 +95,6 @@ class NamespaceDeletionIT {
     }
 
     @Test
-    @Tag("e2e")
     void i1_theNextUserOfAForgottenName_inheritsNothing_andStartsAtAHigherRevision() throws Exception {
         try (InProcessGateway gateway = GatewayBuilder.in(dir)
                 .enrollment()
@@ -129,7 +129,6 @@ class NamespaceDeletionIT {
 
     /** With the memory store, the deletion record outlives the registry in which the namespace was erased. */
     @Test
-    @Tag("e2e")
     void withTheMemoryStore_aNameCanBeUsedAgain_alsoAfterARestart() throws Exception {
         deleteAndCreateAgain("memory");
         try (InProcessGateway gateway =
@@ -243,7 +242,6 @@ class NamespaceDeletionIT {
     }
 
     @Test
-    @Tag("e2e")
     void i1_aTenantThatARestoreBringsBack_cannotReadTheEventsOfItsSuccessor() throws Exception {
         // Only with etcd does a gateway keep its audit log after a restore.
         GatewayBuilder builder = GatewayBuilder.in(dir).enrollment().onEtcd();

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests what {@code restore} and {@code adopt-restore} do with join tokens and with a wrong master key. */
+@Tag("e2e")
 class RestoredTokensIT {
     @TempDir
     private Path dir;
@@ -32,7 +33,6 @@ class RestoredTokensIT {
         restore("sqlite", "restore", false);
     }
 
-    @Tag("e2e")
     @ParameterizedTest
     @CsvSource({
         "sqlite,restore,true",

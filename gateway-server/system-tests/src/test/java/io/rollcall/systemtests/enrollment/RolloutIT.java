@@ -73,6 +73,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how changed addresses and CAs reach the nodes, and when a CA rotation advances. */
+@Tag("e2e")
 class RolloutIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -174,6 +174,7 @@ class ThrowawayIT {
     }
 
     @ParameterizedTest
+    @Tag("e2e")
     @CsvSource({
         CREATE + ", true",
         CREATE + " --join-token, true",
@@ -196,6 +197,7 @@ class ThrowawayIT {
     }
 
     @Test
+    @Tag("e2e")
     void e7_aTokenThatIsCreatedDuringTheLastCheck_cancelsTheDeletion() throws Exception {
         start();
         cli.ok(CREATE);

@@ -51,6 +51,7 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -204,6 +205,7 @@ class PeerTlsIT {
     }
 
     @Test
+    @Tag("e2e")
     void p1_eachConnection_isCheckedAgainstTheLatestUsableFiles() throws Exception {
         write(alpha.node(1));
         copyBundleOf("alpha");
@@ -315,6 +317,7 @@ class PeerTlsIT {
     }
 
     @ParameterizedTest
+    @Tag("e2e")
     @ValueSource(strings = {"revoked", "revoked and removed", "replaced"})
     void p3_aKeyThatHasLostItsAccess_isRefusedInBothDirections_alsoAfterARestart(String loss) throws Exception {
         String namespace = admin.newNamespace();

@@ -40,20 +40,21 @@
  * <h2>Tags</h2>
  *
  * <p>A test's JUnit tags determine when {@code scripts/test} runs it. A test without a tag runs by default, and should
- * take less than about two seconds, unless it is the main test of a guarantee.
+ * take less than about a second, unless it is the main test of a guarantee, a client or an adapter.
  *
  * <ul>
  *   <li>{@code lint} checks sources or documentation instead of behavior. An ArchUnit class needs {@code ArchTag}
  *       instead of {@code Tag}.
- *   <li>{@code e2e} runs on each push. Use it for a test that starts a JVM, or needs root or another program. In
- *       Python, use the decorator {@code e2e}.
- *   <li>{@code long} runs only with {@code --all}. Use it for exhaustive matrices, and for tests that take a minute or
- *       more. In Python, use the decorator {@code long_form}.
+ *   <li>{@code e2e} runs on each push. Use it for a test that takes longer, starts a JVM, or needs root or another
+ *       program. In Python, use the decorator {@code e2e}.
+ *   <li>{@code long} runs only with {@code --all}. Use it for a new test only if that test needs over a minute, a
+ *       server or a package that a push does not have, or the machine to itself. Some shorter tests have this tag
+ *       because CI has no time left for them. In Python, use the decorator {@code long_form}.
  *   <li>{@code release} runs only with {@code --release}, whatever the test's other tags are.
  *   <li>{@code alone} marks a long test that needs an idle machine.
  *   <li>{@code etcd} makes {@code --all} repeat the test with the registry in etcd.
  *   <li>{@code browser} needs Chromium, so the test is also tagged {@code e2e} or {@code long}.
- *   <li>{@code upgrade} needs the last release, so it runs in its own part. The test is also tagged {@code e2e}.
+ *   <li>{@code upgrade} needs an earlier release, so it runs in its own parts. The test is also tagged {@code e2e}.
  *   <li>{@code fuzz} and {@code lincheck} mark Jazzer and Lincheck unit tests, which run only with {@code --all}, in a
  *       separate JVM.
  * </ul>

@@ -29,12 +29,14 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the sections of client-cases.txt on files, variables and text as people save or type them. */
+@Tag("e2e")
 class ClientInputsIT {
     @RegisterExtension
     static final GatewayExtension EXTENSION = new GatewayExtension(builder -> builder);

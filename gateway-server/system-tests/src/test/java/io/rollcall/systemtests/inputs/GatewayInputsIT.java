@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,7 @@ class GatewayInputsIT {
     private Path dir;
 
     @Test
+    @Tag("e2e")
     void joinedCrls_allTakeEffect_andABomIsNoPartOfAPassword() throws Exception {
         TenantFiles files = new TenantFiles(dir);
         CertificateAuthority other = TenantFiles.newAuthority();
@@ -92,6 +94,7 @@ class GatewayInputsIT {
     }
 
     @Test
+    @Tag("e2e")
     void aValue_meansTheSameInYaml_afterSet_andInTheApi() throws Exception {
         Random random = new Random(1);
         Map<String, List<String>> pieces = Map.of(

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests nodes that connect to the gateway through a real HAProxy, configured as in docs/reference/proxies.md.
  * {@code scripts/test} downloads Debian's HAProxy package.
  */
+@Tag("e2e")
 class BalancerIT {
 
     /**
@@ -58,7 +59,6 @@ class BalancerIT {
     }
 
     @Test
-    @Tag("e2e")
     void aNodeBehindHaProxy_isServed_andTheAuditLogNamesItsOwnAddress() throws Exception {
         try (HaProxy haproxy = new HaProxy(dir, List.of(gateway), BALANCER);
                 MemberChannel node = NodeCalls.nodeVia(haproxy.target(), gateway, 1);
@@ -79,7 +79,6 @@ class BalancerIT {
     }
 
     @Test
-    @Tag("e2e")
     void theConsoleBehindHaProxy_passesChecksThatHaveAHeader_andAuditsTheUsersOwnAddress() throws Exception {
         String options = "send-proxy-v2 check check-ssl check-send-proxy verify none inter 1m";
         try (HaProxy haproxy = new HaProxy(dir, gateway.consoleUrl(), BALANCER, options)) {

@@ -365,6 +365,7 @@ class CommandLineIT {
     }
 
     @Test
+    @Tag("e2e")
     void watch_afterAResync_showsThatANodeIsGone() throws Exception {
         try (InProcessGateway first = GatewayBuilder.in(dir.resolve("resync"))
                         .options("--store=memory")
@@ -727,6 +728,7 @@ class CommandLineIT {
     }
 
     @Test
+    @Tag("e2e")
     void help_listsTheExitCodes_andVersionPrintsTheJarVersion() throws Exception {
         assertThat(runOffline("--help")).contains("the gateway refused the call", "cluster", "doctor");
         assertThat(runAsProcess(EXIT_OK, "--version")).matches("rollcall [0-9]+\\.[0-9]+\\..*");

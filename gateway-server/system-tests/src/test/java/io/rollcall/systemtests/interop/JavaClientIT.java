@@ -139,6 +139,7 @@ class JavaClientIT {
 
     /** Simulates a hung gateway with a TCP relay that keeps the connection open but stops forwarding data. */
     @Test
+    @Tag("e2e")
     void afterAGatewayHang_theNodeResumesItsSession() throws Exception {
         Semaphore running = new Semaphore(1);
         Relay.ChunkHook whileRunning = () -> {
@@ -231,6 +232,7 @@ class JavaClientIT {
     }
 
     @Test
+    @Tag("e2e")
     void losingOneAddressAndRenewingCredentials_failsNoHeartbeat() throws Exception {
         assertThat(loseAnAddressAndRenewCredentials("200ms").failedHeartbeats()).isEmpty();
     }

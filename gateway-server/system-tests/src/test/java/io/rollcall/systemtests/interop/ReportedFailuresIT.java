@@ -19,12 +19,14 @@ import io.rollcall.systemtests.harness.JvmSetup;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the failures that the Java client reports without ending its process. EndingsIT tests the others. */
+@Tag("e2e")
 class ReportedFailuresIT {
     private static final NodeDescription NODE = NodeDescription.of("10.0.0.1", 5000);
     private static final IOException CAUSE = new IOException("the password is swordfish");

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Gives each setting that names a secret's file the secret itself, and searches all output for it. */
+@Tag("e2e")
 class PastedSecretsIT {
     private static final String MARK = "S3cr3t";
     private static final String PEM = "-----BEGIN KEY-----\n" + MARK + "/" + MARK + "==\n-----END KEY-----";
@@ -190,7 +191,6 @@ class PastedSecretsIT {
         }
     }
 
-    @Tag("e2e")
     @ParameterizedTest
     @MethodSource("settings")
     void aReload_logsNoSecret(String setting, @TempDir Path dir) throws IOException {

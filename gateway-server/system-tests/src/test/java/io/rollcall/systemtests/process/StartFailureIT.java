@@ -111,6 +111,7 @@ class StartFailureIT {
     }
 
     @Test
+    @Tag("e2e")
     void aNodePortInUse_failsStartup() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("localhost"))) {
             assertThat(FailedStart.message(gateway().port(taken.getLocalPort())))
@@ -121,6 +122,7 @@ class StartFailureIT {
     }
 
     @Test
+    @Tag("e2e")
     void d3_aDamagedStore_failsStartup() throws Exception {
         assertStarts();
         byte[] original = Files.readAllBytes(data("registry.db"));

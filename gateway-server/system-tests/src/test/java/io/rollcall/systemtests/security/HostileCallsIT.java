@@ -23,6 +23,7 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * namespace or make the gateway log an internal error.
  */
 @Timeout(120)
+@Tag("e2e")
 class HostileCallsIT {
     private static final int ID = 3;
     private static final String MARKER = HostileTokens.MARK;

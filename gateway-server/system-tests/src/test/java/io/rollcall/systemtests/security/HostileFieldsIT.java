@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * and the error must not echo the input. The requests must not change any namespace or make the gateway log an internal
  * error.
  */
+@Tag("e2e")
 class HostileFieldsIT {
     private static final int ID = 3;
     private static final String MARKER = HostileTokens.MARK;

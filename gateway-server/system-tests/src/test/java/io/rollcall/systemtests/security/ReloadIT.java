@@ -54,6 +54,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * keep their streams open during all the tests, and must never be affected.
  */
 @Timeout(120)
+@Tag("e2e")
 class ReloadIT {
     @TempDir
     private static Path dir;
@@ -307,7 +308,6 @@ class ReloadIT {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("e2e")
     void i3_anInvalidFile_keepsThePreviousOneActive_andRaisesAnAlarmUntilFixed(InvalidChange change) throws Exception {
         change.applyTo(files);
         awaitAlarm(change.alarm);

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * server that can fail on demand. The keys of namespace beta come from a file, and beta's node must never be affected.
  */
 @Timeout(120)
+@Tag("e2e")
 class RemoteJwksIT {
     private static final Duration REFRESH = Duration.ofSeconds(1);
     private static final Duration TOLERANCE = Duration.ofSeconds(2);
@@ -259,7 +260,6 @@ class RemoteJwksIT {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("e2e")
     void i3_duringAJwksOutage_cachedKeysStayActive_andAnAlarmIsRaised(Outage outage) throws Exception {
         ConsoleHttp console = signIn();
         try (LongLivedClient node = new LongLivedClient(gateway, files.alpha.node(1), 1)) {
@@ -325,7 +325,6 @@ class RemoteJwksIT {
 
     /** Verifies that reordering the keys in the JWKS does not cause an audit event or close any stream. */
     @Test
-    @Tag("e2e")
     void reorderedKeys_areNotTreatedAsAChange() throws Exception {
         AuditLines audit = new AuditLines(gateway.dataDir());
         int earlier = audit.all().size();
@@ -347,7 +346,6 @@ class RemoteJwksIT {
     }
 
     @Test
-    @Tag("e2e")
     void aJwksServerWithAPrivateCa_isTrustedOnlyIfJwksCaContainsThatCa() throws Exception {
         ConsoleHttp console = signIn();
         CertificateAuthority privateCa = TenantFiles.newAuthority("private");
@@ -390,7 +388,6 @@ class RemoteJwksIT {
     }
 
     @Test
-    @Tag("e2e")
     void i3_aJwksUrlWithAnUntrustedCertificate_isNotApplied() throws Exception {
         CertificateAuthority unrelatedCa = TenantFiles.newAuthority("unrelated");
         try (FakeJwksServer impostor = new FakeJwksServer(unrelatedCa.certificate(CertificateSpec.server("CN=keys")));

@@ -97,6 +97,7 @@ class RevocationIT {
     }
 
     @ParameterizedTest
+    @Tag("e2e")
     @EnumSource
     void i2_aRevokedCredential_stopsWorkingEverywhere_andOtherClientsAreUnaffected(Revocation revocation)
             throws Exception {
@@ -286,6 +287,7 @@ class RevocationIT {
     }
 
     @Test
+    @Tag("e2e")
     void i2_twoConcurrentRevocations_closeAllStreams() throws Exception {
         revokeTwice();
     }

@@ -90,6 +90,7 @@ class RecoveryAdmissionIT {
     }
 
     @Test
+    @Tag("e2e")
     void s4_aNewVolume_recoversOnlyWithAMembersId() throws Exception {
         formAndStopCluster();
 

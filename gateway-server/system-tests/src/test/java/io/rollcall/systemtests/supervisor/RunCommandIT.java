@@ -258,6 +258,7 @@ class RunCommandIT {
     }
 
     @Test
+    @Tag("e2e")
     void s5_anOutsiderThatClaimsToBeAMember_getsNoCa_andBecomesNoPeer() throws Exception {
         Run one = member(1, "--members=1,3").awaitReady();
         Map<String, String> claim = new HashMap<>(metadataOf(1));
@@ -330,6 +331,7 @@ class RunCommandIT {
     }
 
     @Test
+    @Tag("e2e")
     void theHttpPort_followsTheCheck_andFailsBeforeTheServerStops() throws Exception {
         int port = TestPorts.reserve();
         setCheck(1, "false");
@@ -388,12 +390,14 @@ class RunCommandIT {
     }
 
     @ParameterizedTest(name = "with a volume: {0}")
+    @Tag("e2e")
     @ValueSource(booleans = {true, false})
     void h2_aCrashBeforeTheFirstSuccessfulCheck_isAFailure(boolean hasVolume) throws Exception {
         assertFails(crashing(hasVolume, 3), 3);
     }
 
     @Test
+    @Tag("e2e")
     void h2_aServiceThatFinishes_isNoFailure() throws Exception {
         crashing(false, 0).assertExits(7, "exited with status 0");
         assertThat(cli("status").out()).contains("alpha: empty");

@@ -29,9 +29,11 @@ import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Generates the schemas in {@code openapi.yaml} from the API's records, and their descriptions from the Javadoc. */
+@Tag("lint")
 class OpenApiReferenceTest {
     private static final String DOCUMENT = "admin-ui/src/main/resources/io/rollcall/server/admin/web/json/openapi.yaml";
     private static final String SOURCES = "gateway-client/admin-api/src/main/java/io/rollcall/admin";

@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -185,6 +186,7 @@ class ServerChannelTest {
     }
 
     @Test
+    @Tag("e2e")
     void silentGateway_isLeftAfterTwoMissedDeadlines_untilTheOutageGrowsLong() throws IOException {
         List<Integer> reconnects = new ArrayList<>();
         try (ServerSocket unused = listenSilently()) {

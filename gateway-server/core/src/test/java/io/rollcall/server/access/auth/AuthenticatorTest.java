@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -207,6 +208,7 @@ class AuthenticatorTest {
      * token expires in an hour, and its certificate much later.
      */
     @ParameterizedTest
+    @Tag("e2e")
     @CsvSource({
         "nothing, false,",
         "half an hour passes, false,",

@@ -8,6 +8,7 @@ import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.testing.TestNodePort;
 import io.rollcall.v1.GatewayServiceGrpc;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
  */
 class EndpointTokenCacheTest extends EndpointTestBase {
     @Test
+    @Tag("e2e")
     void aThousandHeartbeats_needOneVerification() {
         var stub = endpoint.stub(node);
         for (int i = 0; i < 1000; i++) {

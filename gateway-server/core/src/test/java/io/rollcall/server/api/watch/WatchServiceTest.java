@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
  * disconnect or stop reading.
  */
 @Timeout(300)
+@Tag("e2e")
 class WatchServiceTest {
     private static final int DISCONNECTS = 100;
     private static final int NODES = 20;

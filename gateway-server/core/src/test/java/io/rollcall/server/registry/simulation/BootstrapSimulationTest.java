@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,15 +42,25 @@ class BootstrapSimulationTest {
     private static final int MAX_STEPS_TO_FORM = 20_000;
 
     @ParameterizedTest
+    @Tag("e2e")
     @CsvSource({"ONCE, true", "ONCE, false", "WHEN_EMPTY, false", "WHEN_EMPTY, true"})
     void b1_b3_b4_b7_exactlyOneClusterForms_despiteFaults(BootstrapPolicy policy, boolean hasDisks) {
         simulate(SEEDS, policy, hasDisks, 0, false);
     }
 
     @ParameterizedTest
+    @Tag("e2e")
     @CsvSource({"ONCE, true", "ONCE, false", "WHEN_EMPTY, false", "WHEN_EMPTY, true"})
     void b11_exactlyOneClusterForms_despiteRestoresOfOlderBackups(BootstrapPolicy policy, boolean hasDisks) {
         simulate(SEEDS / 2, policy, hasDisks, 0, true);
+    }
+
+    /** Runs the first few trials of the tests above, which take too long for the default run. */
+    @ParameterizedTest
+    @CsvSource({"ONCE, true", "WHEN_EMPTY, false"})
+    void b1_b3_b4_b7_b11_exactlyOneClusterForms_inASampleOfTheTrials(BootstrapPolicy policy, boolean hasDisks) {
+        simulate(100, policy, hasDisks, 0, false);
+        simulate(50, policy, hasDisks, 0, true);
     }
 
     @ParameterizedTest
@@ -67,6 +78,7 @@ class BootstrapSimulationTest {
     }
 
     @Test
+    @Tag("e2e")
     void b10_nodesOfDifferentRuns_neverShareACluster_andAllReachTheLastRun() {
         simulate(SEEDS / 5, BootstrapPolicy.WHEN_EMPTY, false, 3, false); // These trials are longer.
     }

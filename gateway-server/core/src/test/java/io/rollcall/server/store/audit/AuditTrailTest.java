@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests synchronous and queued writes, including their behavior while the log is unwritable. */
@@ -75,6 +76,7 @@ class AuditTrailTest extends AuditTrailFixture {
     }
 
     @Test
+    @Tag("e2e")
     void eventsThatOverflowTheQueue_areCounted_andTheCountIsLogged() throws Exception {
         for (int i = 0; i < AuditTrail.QUEUE_CAPACITY + 4_711; i++) {
             trail.enqueue(TestLog.event("note"));
@@ -100,6 +102,7 @@ class AuditTrailTest extends AuditTrailFixture {
     }
 
     @Test
+    @Tag("e2e")
     void whileUnwritable_summariesKeepCounting_evenIfTheQueueIsFull() throws Exception {
         log.makeUnwritable();
         for (int i = 0; i < AuditTrail.QUEUE_CAPACITY + 1; i++) {

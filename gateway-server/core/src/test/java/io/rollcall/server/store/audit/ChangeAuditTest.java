@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that every change is logged before it is committed, using a real registry and a real database. */
@@ -165,6 +166,7 @@ class ChangeAuditTest extends AuditTrailFixture {
      * nearly identical records.
      */
     @Test
+    @Tag("e2e")
     void aboveTheNodeRate_repeatedRegistrationsAreSummarized_andOtherChangesAreRefused() throws Exception {
         Registrations.register(registry.of(ALPHA), NODE_1, 1, 11);
         assertAboveRate(() -> Registrations.registerRateLimited(
@@ -277,6 +279,7 @@ class ChangeAuditTest extends AuditTrailFixture {
     }
 
     @Test
+    @Tag("e2e")
     void eachOfManyNamespaces_isOpened_beforeAnyChange() throws Exception {
         List<NamespaceName> many = new ArrayList<>();
         for (int i = 0; i < 2_000; i++) {

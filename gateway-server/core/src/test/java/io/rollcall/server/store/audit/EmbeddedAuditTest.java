@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,6 +97,7 @@ class EmbeddedAuditTest {
     }
 
     @Test
+    @Tag("e2e")
     void aLargeDatabase_opensWithoutReadingTheAuditRecords_butItsRegistryIsStillChecked() throws Exception {
         register(1);
         stop();

@@ -147,6 +147,7 @@ class EtcdEndpointsTest {
     }
 
     @Test
+    @Tag("e2e")
     void aNameWithSeveralAddresses_survivesAHungMember() throws IOException {
         // The socket accepts connections, but never responds.
         try (ServerSocket hung = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());

@@ -10,10 +10,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the store contract tests against a real single-member etcd. Each test uses its own key prefix. */
+@Tag("e2e")
 class EtcdStoreTest extends RegistryStoreContract {
     @TempDir
     private Path dir;

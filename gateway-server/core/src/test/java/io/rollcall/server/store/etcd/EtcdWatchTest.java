@@ -35,6 +35,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -295,6 +296,7 @@ class EtcdWatchTest {
      * events on a second thread.
      */
     @Test
+    @Tag("e2e")
     void aBlockedListener_doesNotCauseAFailover() {
         useTheTimeoutsOfAGateway();
         watch(500);

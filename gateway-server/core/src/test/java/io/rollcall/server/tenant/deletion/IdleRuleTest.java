@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Runs sequences of events through the registry's commands, and checks the verdict. The idle time is 60 minutes, and
  * certificates last for 180 minutes.
  */
+@Tag("e2e")
 class IdleRuleTest {
     private final SynchronousNamespace alpha = new SynchronousNamespace();
     private final Map<Integer, Certificate> certificates = new HashMap<>();

@@ -39,6 +39,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -149,6 +150,7 @@ class EnrollmentStateTest {
     }
 
     @Test
+    @Tag("e2e")
     void aForgottenKey_isDeletedWithItsToken_butAReplacedKeyIsNot() throws Exception {
         ManagedNamespace alpha = create("alpha");
         state.identities().forget(ADMIN, enroll(alpha, "forgotten"));

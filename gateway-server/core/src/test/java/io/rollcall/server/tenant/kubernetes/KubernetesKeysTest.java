@@ -30,6 +30,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -133,6 +134,7 @@ class KubernetesKeysTest {
     }
 
     @Test
+    @Tag("e2e")
     void i4_aFetchThatDoesNotComplete_delaysNoOtherNamespace() throws Exception {
         keys.update(Map.of("slow", LOCAL), POLICY);
         nextFetch();
