@@ -43,7 +43,8 @@ running_phases() {
     tests=$(awk '/Tests run: .* -- in / { count += $4 } /(^| \.\.\. )(ok|FAIL|ERROR)$/ { count++ } END { print count + 0 }' \
       "$directory/output.log")
     if ((tests)); then
-      state="$tests tests"
+      state="$tests test"
+      ((tests == 1)) || state+=s
     elif [[ ! -e $directory/repeat ]] && grep -q 'Scanning for projects' "$directory/output.log"; then
       state=$(build_progress "$directory/output.log")
     else
