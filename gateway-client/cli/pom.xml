@@ -150,7 +150,8 @@
         <executions>
           <execution>
             <id>commit</id>
-            <phase>generate-resources</phase>
+            <!-- The plugin resolves the tests' dependencies, which "mvn compile" does not build. -->
+            <phase>prepare-package</phase>
             <goals>
               <goal>exec</goal>
             </goals>
