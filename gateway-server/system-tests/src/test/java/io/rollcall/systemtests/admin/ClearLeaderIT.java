@@ -40,7 +40,7 @@ class ClearLeaderIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void l1_d1_aStandby_forwardsTheRequestToTheOwner() throws Exception {
         DevCerts certs;
         try (InProcessGateway owner = onEtcd("a").start();

@@ -134,7 +134,6 @@ class DestructiveCommandsIT {
     }
 
     @ParameterizedTest
-    @Tag("long")
     @CsvSource({
         "node evict NAMESPACE 1, yes, 0, node/1 evicted",
         "node evict 1, yes, 0, node/1 evicted",
@@ -155,7 +154,6 @@ class DestructiveCommandsIT {
     }
 
     @ParameterizedTest
-    @Tag("long")
     @CsvSource({
         "node evict NAMESPACE 1, true, in the meantime",
         "node evict 1, true, in the meantime",

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs commands in a shell whose variables belong to an earlier installation. */
-@Tag("long")
+@Tag("e2e")
 class LeftoverVariablesIT {
     @RegisterExtension
     static final GatewayExtension EXTENSION = new GatewayExtension(GatewayBuilder::enrollment);

@@ -116,7 +116,6 @@ class EtcdAccessIT {
     }
 
     /** The gateway needs its own process, in which a hosts file makes the machine's host name unresolvable. */
-    @Tag("long")
     @Test
     void aGatewayOnAllInterfaces_refusesToAdvertiseTheWildcardAddress(@TempDir Path dir) throws Exception {
         Path hosts = Files.writeString(dir.resolve("hosts"), "127.0.0.1 localhost\n");
@@ -132,7 +131,6 @@ class EtcdAccessIT {
     }
 
     /** Docker Compose gives containers such names. The gateway needs its own process to resolve them from a file. */
-    @Tag("long")
     @Test
     void hostNamesWithUnderscores_reachEtcdAndOtherGateways_andAreCheckedAgainstEtcdsCertificate(@TempDir Path dir)
             throws Exception {

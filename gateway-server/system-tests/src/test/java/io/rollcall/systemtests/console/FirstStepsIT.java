@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the overview's first steps in Chromium, on a gateway that has only the files from {@code init}. */
 @Tag("browser")
-@Tag("long")
+@Tag("e2e")
 class FirstStepsIT {
     @RegisterExtension
     static final ConsoleBrowser BROWSER = new ConsoleBrowser();

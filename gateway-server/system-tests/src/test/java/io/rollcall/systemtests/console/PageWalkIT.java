@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
  * Checks every page for accessibility violations, horizontal overflow and script errors, in every combination of theme
  * and window width.
  */
-@Tag("long")
+@Tag("e2e")
 class PageWalkIT extends ChromiumIT {
     /**
      * Additional window widths at which pages are checked for overflow. 961 px is the narrowest window that shows the
@@ -128,6 +128,7 @@ class PageWalkIT extends ChromiumIT {
     }
 
     @Test
+    @Tag("long")
     void everyPage_isAccessible_andFitsTheWindow() throws Exception {
         addTypicalNamespaces();
         addVisionTrain();
@@ -158,6 +159,7 @@ class PageWalkIT extends ChromiumIT {
     }
 
     @Test
+    @Tag("long")
     void pagesInOtherStates_areAccessible_andFitTheWindow() throws Exception {
         visit("empty-", "/", "/namespaces", "/search", "/accounts/admin");
         visit("empty-", "/connect");

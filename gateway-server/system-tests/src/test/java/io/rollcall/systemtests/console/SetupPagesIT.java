@@ -122,7 +122,6 @@ class SetupPagesIT {
     }
 
     @Test
-    @Tag("long")
     void theSampleForRun_listsAServer_thatDoesNotServeTheNodesKey() throws Exception {
         Tool.PYTHON.path();
         Tool.CURL.path();
@@ -152,7 +151,6 @@ class SetupPagesIT {
     }
 
     @Test
-    @Tag("long")
     void onAPhone_theHeaderIsShort_andShowsEveryEntry() {
         open("/namespaces/" + namespace);
         assertThat(page.locator("#live-state")).hasText("Live");

@@ -57,12 +57,10 @@ class AuditDamageIT {
     }
 
     @Test
-    @Tag("long")
     void aLocaleWithNonAsciiDigits_doesNotAffectTheLog_whichContinuesAfterARestart() throws Exception {
         assertLogContinuesWithLocale("-Duser.language=ar -Duser.country=EG");
     }
 
-    @Tag("long")
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -39,7 +39,6 @@ class AuditOutputIT {
     }
 
     @Test
-    @Tag("long")
     void theExportOfARunningGateway_hasEveryRecord_andVerifies() throws Exception {
         try (InProcessGateway gateway = InProcessGateway.start(dir)) {
             registerNode(gateway, 1);
@@ -55,7 +54,6 @@ class AuditOutputIT {
     }
 
     @Test
-    @Tag("long")
     void anExport_canBeFiltered_andRefusesInvalidArguments() throws Exception {
         Path data = dir.resolve("data");
         try (InProcessGateway gateway = InProcessGateway.start(dir)) {
@@ -82,7 +80,6 @@ class AuditOutputIT {
     }
 
     @Test
-    @Tag("long")
     void standardOutput_receivesEveryRecord_upToTheShutdown() throws Exception {
         try (GatewayProcess gateway = GatewayProcess.start(dir, "--audit-stdout=true")) {
             registerNode(gateway, 1);
@@ -94,7 +91,6 @@ class AuditOutputIT {
     }
 
     @Test
-    @Tag("long")
     void standardOutput_losesNoRecordInACrash_andIsOffByDefault() throws Exception {
         GatewayProcess killed = GatewayProcess.start(dir, "--audit-stdout=true");
         try (killed) {

@@ -198,7 +198,6 @@ class AuditVerifyIT {
     }
 
     @Test
-    @Tag("long")
     void invalidArguments_areReported() throws Exception {
         assertThat(script(copy, "--head", "17:abc")).satisfies(result -> {
             assertThat(result.exit()).isEqualTo(2);

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what only a real {@code rollcall-gateway} process shows about backups: kill -9, pipes and terminals. */
-@Tag("long")
+@Tag("e2e")
 class RestoreProcessIT {
     private static final String PROGRAM =
             Checkout.path("scripts/rollcall-gateway").toString();

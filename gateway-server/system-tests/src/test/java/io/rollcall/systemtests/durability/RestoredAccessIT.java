@@ -72,7 +72,6 @@ class RestoredAccessIT {
     }
 
     /** The rows with "none" show that each credential would work again without the previous store. */
-    @Tag("long")
     @ParameterizedTest
     @CsvSource({
         "etcd,etcd,default",

@@ -292,7 +292,6 @@ class EnrollAgainIT {
     }
 
     @Test
-    @Tag("long")
     void keep_startsDuringAnOutage_butNotWithADirectoryThatCannotRenew() throws Exception {
         cause("forgotten");
         assertKeepPrints("(not_enrolled)", "enroll", "--keep");

@@ -166,7 +166,7 @@ class EnrollCommandIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void keep_waitsForTheGateway_andSurvivesAnOutage() throws Exception {
         int port = token.addresses().get(0).port();
         try (Relay relay = new Relay(1);
@@ -188,7 +188,7 @@ class EnrollCommandIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void keep_continuesWithTheEnrolledDirectory_afterARestartWithANewerToken() throws Exception {
         run(OK, "enroll", token.format());
         String newer = admin.token(namespace, 1).format();
@@ -198,7 +198,7 @@ class EnrollCommandIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void keep_exitsWithZeroAfterSigterm_whileItWaitsForTheGateway() throws Exception {
         String unreachable = at(new HostPort("localhost", 1)).format();
         try (ChildProcess keep = gateway.commandLine(node, "enroll", unreachable, "--keep", "--timeout=1s")) {

@@ -191,7 +191,6 @@ class InitIT {
     }
 
     @Test
-    @Tag("long")
     void aDevelopmentGateway_refusesTheStoreInEtcd() throws Exception {
         GatewayBuilder builder = copyOnEtcd("a");
         builder.start().close();
@@ -304,7 +303,6 @@ class InitIT {
 
     /** The gateways start 90 days in the past, so that the peer certificates of their first connections expire too. */
     @Test
-    @Tag("long")
     void gatewaysFromACopyOfTheFiles_formACluster_andRenewTheirCertificatesWhileNodesStayConnected() throws Exception {
         GatewayClock clock = new GatewayClock();
         clock.stepWallClock(LIFETIME.negated().plusMinutes(10));

@@ -82,7 +82,7 @@ class JavaEnrollmentIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void oneMultiUseToken_enrollsTwentyNodes_whichRegister() throws Exception {
         String token = admin.token(namespace, 20).format();
         List<GatewayClient> clients = new ArrayList<>();
@@ -238,7 +238,7 @@ class JavaEnrollmentIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void withExpiredCredentials_anOutageOfTheEnrollmentPortIsTransient() throws Exception {
         enroll();
         EnrolledFiles.expire(dir);

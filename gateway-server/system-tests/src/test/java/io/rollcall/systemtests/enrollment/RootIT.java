@@ -74,7 +74,6 @@ class RootIT {
         eachDirectory_hasItsOutcome(command, outcome);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @MethodSource("directories")
     void eachDirectory_hasItsOutcome(String command, String outcome) throws Exception {
@@ -133,7 +132,6 @@ class RootIT {
         assertThat(Files.getOwner(output.resolve("key.pem")).getName()).isEqualTo("nobody");
     }
 
-    @Tag("long")
     @ParameterizedTest
     @CsvSource({
         "nobody, status --credentials, volume/node, empty",

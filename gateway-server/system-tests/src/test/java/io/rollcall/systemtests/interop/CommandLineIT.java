@@ -332,7 +332,7 @@ class CommandLineIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void anInterruptedRegister_deregistersTheNode() throws Exception {
         try (ChildProcess register = gateway.commandLine(
                 node("beta", 1), "register", "--json", "--timeout", "60s", "--address=node-1.example:5000")) {
@@ -350,7 +350,7 @@ class CommandLineIT {
     }
 
     @ParameterizedTest
-    @Tag("long")
+    @Tag("e2e")
     @CsvSource({
         "node watch, nodes at revision",
         "xds relay --listen=0, listening",
@@ -544,7 +544,7 @@ class CommandLineIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void aGatewayTool_failsIfStandardOutputIsClosed(@TempDir Path testDir) throws Exception {
         try (ChildProcess backup = ChildProcess.java(
                 WITHOUT_STDOUT,
@@ -695,7 +695,7 @@ class CommandLineIT {
 
     /** Runs in its own process, because the JVM reads the name of its hosts file only once. */
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void aHostNameWithAnUnderscore_isResolvedAndVerified(@TempDir Path testDir) throws Exception {
         Path hosts = Files.writeString(testDir.resolve("hosts"), "127.0.0.1 rollcall_gateway_1\n");
         Credential server = gateway.certs()

@@ -222,7 +222,7 @@ class CheckConfigIT {
         }
     }
 
-    @Tag("long")
+    @Tag("e2e")
     @ParameterizedTest(name = "{0}: {1}")
     @MethodSource("moreFaults")
     void anotherFault_isReportedAsAStartReportsIt(Effect effect, String text, Fault fault) throws IOException {

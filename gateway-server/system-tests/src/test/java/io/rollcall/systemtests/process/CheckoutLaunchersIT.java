@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the scripts that run the two programs from a checkout. */
-@Tag("long")
+@Tag("e2e")
 class CheckoutLaunchersIT {
     @ParameterizedTest
     @ValueSource(strings = {"rollcall", "rollcall-gateway"})

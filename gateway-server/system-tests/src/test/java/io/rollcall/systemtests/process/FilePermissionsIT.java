@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that the gateway makes all its files and directories accessible only to the user who owns them, even with a
  * umask of 000.
  */
-@Tag("long")
+@Tag("e2e")
 class FilePermissionsIT {
     private static final List<String> WITHOUT_UMASK = List.of("bash", "-c", "umask 000; exec \"$0\" \"$@\"");
 

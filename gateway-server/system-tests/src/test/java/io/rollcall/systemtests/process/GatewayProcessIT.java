@@ -38,7 +38,6 @@ class GatewayProcessIT {
     }
 
     @Test
-    @Tag("long")
     void allConfigurationErrors_areListedTogether_withSuggestions(@TempDir Path dir) throws Exception {
         Path file = dir.resolve("gateway.yaml");
         Files.writeString(file, """
@@ -61,7 +60,6 @@ class GatewayProcessIT {
     }
 
     @Test
-    @Tag("long")
     void anUnknownOption_isAnError_withASuggestion() throws Exception {
         try (ChildProcess process = new GatewayJvm().run(List.of("--nod-timeout", "5s"))) {
             assertThat(process.exitCode()).isEqualTo(2);

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a gateway process with {@code log-format: json} writes only JSON to standard error. */
-@Tag("long")
+@Tag("e2e")
 class JsonLogIT {
     private static final ObjectReader ENTRY = new ObjectMapper()
             .readerFor(new TypeReference<Map<String, String>>() {})

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the documented memory sizes with three namespaces, the default quotas and the shipped JVM options. */
-@Tag("long")
+@Tag("e2e")
 class MemorySizeIT {
     @TempDir
     private Path dir;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * paths in that locale. The gateway must report the problem and suggest a fix, whether the path comes from an option,
  * the configuration file or the working directory.
  */
-@Tag("long")
+@Tag("e2e")
 class NonAsciiPathIT {
     private static final String REMEDY = "set LC_ALL=C.UTF-8";
     private static final String UNREPRESENTABLE =

@@ -101,7 +101,6 @@ class PastedSecretsIT {
         assertHidden(setting, PEM);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @MethodSource("settings")
     void noFormOfSecret_isShown(String setting) throws IOException {
@@ -169,7 +168,6 @@ class PastedSecretsIT {
         }
     }
 
-    @Tag("long")
     @ParameterizedTest
     @MethodSource("settings")
     void aStart_logsNoSecret_evenInAStackTrace(String setting, @TempDir Path data) throws IOException {

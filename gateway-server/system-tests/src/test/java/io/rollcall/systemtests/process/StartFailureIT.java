@@ -140,7 +140,7 @@ class StartFailureIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void anErrorDuringStartup_exitsTheProcess() throws Exception {
         assertRefused(
                 startFailingGateway(FailingStartGateway.FailureMode.LINKAGE),
@@ -152,7 +152,7 @@ class StartFailureIT {
      * After an OutOfMemoryError the gateway attempts no cleanup, even during startup, so its files are left in the same
      * state as after a crash.
      */
-    @Tag("long")
+    @Tag("e2e")
     @ParameterizedTest
     @ValueSource(strings = {"HEAP", "THREADS"})
     void outOfMemoryDuringStartup_exitsWithCode3(String failure) throws Exception {
@@ -180,24 +180,24 @@ class StartFailureIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void anInvalidTemporaryDirectory_isReported_andNothingIsOpened() throws Exception {
         assertNativeLibraryFailure(Files.createFile(dir.resolve("file")), "java.io.tmpdir", "SQLite");
     }
 
-    @Tag("long")
+    @Tag("e2e")
     @Test
     void anInvalidTlsLibraryDirectory_isReported() throws Exception {
         assertNativeLibraryFailure(Files.createFile(dir.resolve("file")), "io.netty.native.workdir", "netty-tcnative");
     }
 
-    @Tag("long")
+    @Tag("e2e")
     @Test
     void anInvalidSqliteLibraryDirectory_isReported() throws Exception {
         assertNativeLibraryFailure(Files.createFile(dir.resolve("file")), "org.sqlite.tmpdir", "SQLite");
     }
 
-    @Tag("long")
+    @Tag("e2e")
     @ParameterizedTest
     @ValueSource(strings = {"java.io.tmpdir", "io.netty.native.workdir", "org.sqlite.tmpdir"})
     void aDirectoryMountedWithNoexec_isReported(String property) throws Exception {
@@ -218,7 +218,7 @@ class StartFailureIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void aBackupWithoutItsNativeLibrary_fails_withoutBlamingTheStore() throws Exception {
         Files.createDirectories(dir.resolve("data"));
         Files.write(data("registry.db"), new byte[0]);
@@ -245,7 +245,7 @@ class StartFailureIT {
      * that the audit log was tampered with.
      */
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void auditVerifyWithAMissingJar_reportsAnInternalErrorInsteadOfTampering() throws Exception {
         List<String> classPath = new ArrayList<>();
         Path target = Checkout.path("gateway-server/app/target");

@@ -43,7 +43,7 @@ class StartPreconditionsIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void aDirectoryLockedByAnotherGateway_isRefused_withThatGatewaysPid() throws Exception {
         try (GatewayProcess gateway = GatewayProcess.start(dir)) {
             assertThat(startupError())
@@ -99,7 +99,7 @@ class StartPreconditionsIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("e2e")
     void d3_aDirectoryThatCannotBeWritten_isRefused() throws Exception {
         Tool.requireRoot("starting a gateway as another user");
         List<String> asNobody = List.of(Tool.SETPRIV.path(), "--reuid=65534", "--regid=65534", "--clear-groups");

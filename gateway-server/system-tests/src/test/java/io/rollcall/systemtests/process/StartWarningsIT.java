@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that the gateway warns at startup about problems in its environment, such as an ignored SIGHUP signal, a low
  * open file limit, or a private key that other users can read.
  */
-@Tag("long")
+@Tag("e2e")
 class StartWarningsIT {
 
     @TempDir

@@ -63,7 +63,6 @@ class ServerEnvironmentIT {
     }
 
     @Test
-    @Tag("long")
     void theServer_inheritsNoBlockedOrIgnoredSignal_exceptFromNohup() throws Exception {
         // The C library reserves the signals 32 and 33, so the patterns allow any state for them.
         assertThat(String.join(
