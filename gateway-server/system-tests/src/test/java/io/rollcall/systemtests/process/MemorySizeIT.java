@@ -40,6 +40,7 @@ class MemorySizeIT {
     }
 
     @ParameterizedTest
+    @Tag("long")
     @ValueSource(
             strings = {
                 "-XX:MaxRAM=1g -XX:+UseSerialGC",

@@ -49,6 +49,7 @@ class StartWarningsIT {
     }
 
     @Test
+    @Tag("long")
     void sighupDuringStartup_isDeferred_andReloadsOnceTheGatewayRuns() throws Exception {
         GatewayBuilder builder = GatewayBuilder.in(dir).options("--audit-stdout=true");
         try (ChildProcess gateway = pausingJvm().run(builder.arguments())) {
@@ -91,6 +92,7 @@ class StartWarningsIT {
      * warning, because the gateway lowers the default {@code max-connections} setting to fit that limit.
      */
     @Test
+    @Tag("long")
     void defaultSettings_causeNoWarning_evenWithFewOpenFiles_butAnExposedKeyDoesOnReload() throws Exception {
         List<String> options = GatewayJvm.shippedOptions();
         options.add("-Xmx2g");
