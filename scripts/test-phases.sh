@@ -25,7 +25,7 @@ phase() {
   touch "$reports/failed" # The phase counts as failed until it has succeeded, because this shell may be killed.
   { time (ROLLCALL_TEST_LOGS=$reports "$@" >"$reports/output.log" 2>&1); } 2>"$reports/time" || status=$?
   tr , . <"$reports/time" | awk -v name="$name" -v tests="$(count_tests "$reports/output.log")" \
-    '{ printf "%-16s %11s %5.0f s wall %5.0f s CPU\n", name, tests ? tests " tests" : "", $1, $2 + $3 }'
+    '{ printf "%-19s %11s %5.0f s wall %5.0f s CPU\n", name, tests ? tests " tests" : "", $1, $2 + $3 }'
   if ((status)); then
     errors_in "$reports/output.log" | awk 'NR <= 40 { print "    " substr($0, 1, 300) }'
   else
