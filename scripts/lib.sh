@@ -220,11 +220,13 @@ is_built() {
     -o -name join.py \) -newer "$STAMP" -print) ]]
 }
 
-# is_built_with MAVEN_OPTION...: succeeds if the last build had these options, and no file has changed since. Maven would
-# find that out too, but jte 3.2.5 rewrites the templates' sources, so every build compiles the console and all its users.
+# is_built_with MAVEN_OPTION...: succeeds if the last build had these options, and no file has changed since. Maven
+# cannot be left to find that out. jte 3.2.5 rewrites the templates' sources in every build, so Maven compiles the
+# console and the system tests again.
 is_built_with() {
-  is_built && [[ $(<"$STAMP") == "$*" ]] && [[ -z $(find . \( -name target -o -name .git -o -name node_modules \) -prune \
-    -o \( ! -type d -o -path '*/src/*' \) -newer "$STAMP" -print) ]]
+  is_built && [[ $(<"$STAMP") == "$*" ]] || return 1
+  [[ -z $(find . \( -name target -o -name .git -o -name node_modules \) -prune -o \
+    \( ! -type d -o -path '*/src/*' \) -newer "$STAMP" -print) ]]
 }
 
 # stamped_build MAVEN_OPTION...: runs "mvn package", and records a successful build in the file $STAMP.

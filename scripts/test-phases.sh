@@ -40,8 +40,9 @@ running_phases() {
   for directory in "$LOGS"/*; do
     [[ -e $directory/output.log && ! -s $directory/time ]] || continue
     # Surefire prints a line for each class, and unittest one for each test.
-    tests=$(awk '/Tests run: .* -- in / { count += $4 } /(^| \.\.\. )(ok|FAIL|ERROR)$/ { count++ } END { print count + 0 }' \
-      "$directory/output.log")
+    tests=$(awk '/Tests run: .* -- in / { count += $4 }
+      /(^| \.\.\. )(ok|FAIL|ERROR)$/ { count++ }
+      END { print count + 0 }' "$directory/output.log")
     if ((tests)); then
       state="$tests test"
       ((tests == 1)) || state+=s

@@ -48,8 +48,9 @@
  *   <li>{@code e2e} runs on each push. Use it for a test that takes longer, starts a JVM, or needs root or another
  *       program. In Python, use the decorator {@code e2e}.
  *   <li>{@code long} runs only with {@code --all}. Use it for a new test only if that test needs over a minute, a
- *       server or a package that a push does not have, or the machine to itself. Some shorter tests have this tag
- *       because CI has no time left for them. In Python, use the decorator {@code long_form}.
+ *       server or a package that a push does not have, or the machine to itself. Some shorter tests also have
+ *       this tag, because they could fail on a slow machine, or would make each push take too long. In Python, use the
+ *       decorator {@code long_form}.
  *   <li>{@code release} runs only with {@code --release}, whatever the test's other tags are.
  *   <li>{@code alone} marks a long test that needs an idle machine.
  *   <li>{@code etcd} makes {@code --all} repeat the test with the registry in etcd.
