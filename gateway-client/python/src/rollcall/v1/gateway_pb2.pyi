@@ -623,12 +623,13 @@ class ReportReadyResponse(_message.Message):
     def __init__(self, revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ...) -> None: ...
 
 class RequestEpochRequest(_message.Message):
-    __slots__ = ["accepted", "connected_ms", "incarnation", "killed", "node_id", "probe_id", "refusing_node_ids"]
+    __slots__ = ["accepted", "connected_ms", "incarnation", "killed", "node_id", "own", "probe_id", "refusing_node_ids"]
     ACCEPTED_FIELD_NUMBER: _ClassVar[int]
     CONNECTED_MS_FIELD_NUMBER: _ClassVar[int]
     INCARNATION_FIELD_NUMBER: _ClassVar[int]
     KILLED_FIELD_NUMBER: _ClassVar[int]
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    OWN_FIELD_NUMBER: _ClassVar[int]
     PROBE_ID_FIELD_NUMBER: _ClassVar[int]
     REFUSING_NODE_IDS_FIELD_NUMBER: _ClassVar[int]
     accepted: _containers.RepeatedCompositeFieldContainer[ProbeTarget]
@@ -636,9 +637,10 @@ class RequestEpochRequest(_message.Message):
     incarnation: int
     killed: _containers.RepeatedCompositeFieldContainer[MemberProcess]
     node_id: int
+    own: _containers.RepeatedCompositeFieldContainer[ProbeTarget]
     probe_id: int
     refusing_node_ids: _containers.RepeatedScalarFieldContainer[int]
-    def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., connected_ms: _Optional[int] = ..., probe_id: _Optional[int] = ..., accepted: _Optional[_Iterable[_Union[ProbeTarget, _Mapping]]] = ..., refusing_node_ids: _Optional[_Iterable[int]] = ..., killed: _Optional[_Iterable[_Union[MemberProcess, _Mapping]]] = ...) -> None: ...
+    def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., connected_ms: _Optional[int] = ..., probe_id: _Optional[int] = ..., accepted: _Optional[_Iterable[_Union[ProbeTarget, _Mapping]]] = ..., refusing_node_ids: _Optional[_Iterable[int]] = ..., killed: _Optional[_Iterable[_Union[MemberProcess, _Mapping]]] = ..., own: _Optional[_Iterable[_Union[ProbeTarget, _Mapping]]] = ...) -> None: ...
 
 class RequestEpochResponse(_message.Message):
     __slots__ = ["branch", "epoch", "probe_id", "registry_id", "remedy", "revision", "time_left_ms", "to_check", "to_probe", "waiting_for"]
