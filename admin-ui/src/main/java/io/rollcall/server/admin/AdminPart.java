@@ -143,7 +143,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
         NodeDiagnoser diagnoser = new NodeDiagnoser(views, audit.lastRefusals(), tenants.state(), tenants.blocklist());
         NamespaceIssues issues = new NamespaceIssues(registry.storeHealth(), base.alarms(), diagnoser);
         base.lifecycle().register(listeners.incidents()).start(registry, issues::causesOf);
-        base.lifecycle().register(listeners.runs()).start(nodes.leases());
+        base.lifecycle().register(listeners.runs()).start(nodes);
         actions = new RegistryActions(
                 registry,
                 gateways.forwarding(),

@@ -73,7 +73,7 @@ public final class ApiPart {
 
         readiness = new Readiness(serving, cluster, forwarding, registry, nodes.sweeper());
         service = new GatewayService(base, nodes, tenants, forwarding, readiness);
-        restoreChecks = new RestoreChecks(nodes, audit.lastRefusals(), tenants.state(), forwarding);
+        restoreChecks = new RestoreChecks(nodes, audit.lastRefusals(), tenants, forwarding, base.ticker());
         xds = XdsApi.find(new XdsContext(
                 nodes.feed(),
                 registry::runtime,

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * <li>In any state, an operator's reset starts the next epoch in the open state.
  * <li>In any state, a member can form the cluster again from its data. This starts a later epoch in the confirmed
  *     state.
- * <li>After a {@linkplain Restored restore}, a member of a later epoch also replaces a confirmed state.
+ * <li>A member of a later epoch also replaces a confirmed state after a {@linkplain Restored restore}, and under the
+ *     policy when-empty if the recorded cluster is gone.
  * </ul>
  *
  * @param epoch the number of this bootstrap attempt, starting at 1
@@ -70,6 +71,11 @@ public record Bootstrap(
     /** Returns whether a node has received the grant, or the cluster is known to exist. */
     public boolean isInitiated() {
         return !isOpen();
+    }
+
+    /** Returns whether only an operator's reset can end this epoch once it is confirmed (B4). */
+    public boolean needsReset(BootstrapPolicy policy) {
+        return policy == BootstrapPolicy.ONCE || hasDisks;
     }
 
     /**

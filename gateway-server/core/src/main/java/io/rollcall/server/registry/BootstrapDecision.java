@@ -3,6 +3,7 @@ package io.rollcall.server.registry;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.Session;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -43,7 +44,7 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
         }
         Bootstrap current = state.bootstrap();
         if (current.confirmed() && request.memberOfEpoch() > current.epoch()) {
-            // The confirmed epoch comes from a backup, and has ended since (B11).
+            // The confirmed epoch comes from a backup or a snapshot, and has ended since (B7, B11).
             return request.role().isLeaderEligible() ? adopt(current, request) : join(current);
         }
         BootstrapDecision decision = current.confirmed()
@@ -135,7 +136,7 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
             return adopt(current, request);
         }
         if (holder.isEmpty() || replacesHolder) {
-            requireNoUnknownCluster(current);
+            requireNoUnknownCluster(current, request.now());
             return grant(current, session, request);
         }
         // If the holder of the grant uses the ready step, only its ready report confirms the grant. For any other
@@ -147,10 +148,11 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
      * Refuses a node that would get the grant although the namespace may have a cluster that its backup does not show.
      * The node cannot wait as a registered one, because a client expects a grant only in the reply to its registration.
      */
-    private static void requireNoUnknownCluster(Bootstrap current) {
+    private static void requireNoUnknownCluster(Bootstrap current, Instant now) {
         current.restored().filter(Restored::preventsGrant).ifPresent(restored -> {
             throw Refusal.AWAITING_MEMBERS
-                    .because("no node may bootstrap yet, because the namespace is waiting for " + restored.waitingFor()
+                    .because("no node may bootstrap yet, because the namespace is waiting for "
+                            + restored.waitingFor(now)
                             + "; if it has no running cluster, run 'rollcall cluster reset NAMESPACE --force --reason"
                             + " TEXT' with admin.json, or use the console")
                     .retryAfter(RETRY_AFTER_RESTORE);
@@ -176,15 +178,20 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
      * Checks the epoch that a registering member presents (B7). Refuses the member if its epoch has ended, or if its
      * epoch is higher than the current one and cannot be adopted.
      */
-    static void checkEpoch(long memberOfEpoch, NamespaceState state) {
+    static void checkEpoch(long memberOfEpoch, BootstrapPolicy policy, NamespaceState state) {
         Bootstrap current = state.bootstrap();
         checkRange(memberOfEpoch, current);
         requireNotEnded(memberOfEpoch, current);
-        if (memberOfEpoch > current.epoch() && !state.mayAdoptLaterEpoch()) {
+        if (memberOfEpoch > current.epoch() && !mayAdoptLaterEpoch(policy, state)) {
             throw Refusal.EPOCH_UNKNOWN.because("member_of_epoch: " + memberOfEpoch
                     + ", but the gateway has recorded another cluster, in epoch " + current.epoch()
                     + "; check that the node uses the right namespace, and that the gateway has not lost its data");
         }
+    }
+
+    /** Where a new node could end the recorded epoch, a member of a later one can too, and takes precedence. */
+    private static boolean mayAdoptLaterEpoch(BootstrapPolicy policy, NamespaceState state) {
+        return state.expectsLaterEpoch() || (!state.bootstrap().needsReset(policy) && state.isClusterGone());
     }
 
     static void checkRange(long memberOfEpoch, Bootstrap current) {

@@ -147,6 +147,16 @@ public final class Draft {
                         : end);
     }
 
+    /**
+     * Records the exit of a member whose session has already ended. Nobody waits for its process or its return any longer,
+     * but it must still be probed, and its departure stays as it is (B4).
+     */
+    void exitLate(NodeId id, long incarnationNumber) {
+        ExpiredMember.find(state, id, incarnationNumber)
+                .filter(member -> !member.hasExited())
+                .ifPresent(member -> replaceExpiredMember(id, member.afterExit()));
+    }
+
     /** Replaces or deletes what is known about an expired member, and leaves its ID's entry in the node list as it is. */
     void replaceExpiredMember(NodeId id, @Nullable ExpiredMember member) {
         Optional<SessionEnd> last =
@@ -218,6 +228,12 @@ public final class Draft {
         if (endsEpoch) {
             set(state.bootstrap().next(), now);
         }
+    }
+
+    /** Makes the cluster of a later epoch the current one, although none of its members has registered yet (B7). */
+    void adopt(LaterEpoch later, Instant now) {
+        removeLegacyNodes(now);
+        set(state.bootstrap().adopted(later.number(), later.run()), now);
     }
 
     void openNextEpoch(Instant now) {

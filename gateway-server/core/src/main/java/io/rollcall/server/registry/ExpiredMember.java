@@ -3,20 +3,22 @@ package io.rollcall.server.registry;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A member whose session has ended, although nobody has stated that its server has stopped. Its lease has expired, its
- * access was revoked, or its process has exited and may have left a child behind. Before a waiting node may start a new
- * cluster, it must therefore probe the member by trying to open a TCP connection to its address (B4).
+ * access was revoked, or its process has exited and may have left a child behind. This is the stored form of a
+ * {@link FormerMember}, which says what follows for a waiting node (B4).
  *
  * <p>The record is stored in the node's latest {@link SessionEnd}, so it remains after the node has left the node list.
  * There is at most one record per node ID, so {@code quota-node-ids} bounds their number.
  *
  * @param port the TCP port to probe
  * @param process the member's process, or null if it is unknown or has exited
- * @param exited true if the member's process has exited or was killed, and otherwise null
+ * @param exited true if the member's process has exited, was killed or has closed the member, and otherwise null
  */
 public record ExpiredMember(
         Session session,
@@ -36,7 +38,12 @@ public record ExpiredMember(
         return new ExpiredMember(session, epoch, host, port, null, true);
     }
 
-    /** Returns whether the process has ended, so that it cannot return, and a waiting node may probe at once. */
+    /** Returns this member under another address of the same socket. */
+    ExpiredMember at(String sameHost) {
+        return new ExpiredMember(session, epoch, sameHost, port, process, exited);
+    }
+
+    /** Returns whether the member cannot return, so that a waiting node may probe at once. */
     public boolean hasExited() {
         return exited != null;
     }
@@ -54,6 +61,19 @@ public record ExpiredMember(
                 .map(SessionEnd::expiredMember)
                 .filter(member -> member.epoch == state.bootstrap().epoch())
                 .filter(member -> state.live(id).filter(member::isReplacedBy).isEmpty());
+    }
+
+    /** Like {@link #find(NamespaceState, NodeId)}, for one session. */
+    static Optional<ExpiredMember> find(NamespaceState state, NodeId id, long incarnationNumber) {
+        return find(state, id).filter(member -> member.session.incarnation().matches(incarnationNumber));
+    }
+
+    /** Returns the expired members of the current epoch, ordered by node ID. */
+    static List<ExpiredMember> allIn(NamespaceState state) {
+        return state.endedSessions().byNode().keySet().stream()
+                .flatMap(id -> find(state, id).stream())
+                .sorted(Comparator.comparingInt(member -> member.session.node().value()))
+                .toList();
     }
 
     /**

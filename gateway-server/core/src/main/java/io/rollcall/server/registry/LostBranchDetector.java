@@ -61,12 +61,26 @@ public final class LostBranchDetector {
     /**
      * Raises the rollback alarm because a node has presented an epoch that is higher than the registry's confirmed
      * epoch (B7). The store has probably been lost or restored since that node joined its cluster.
+     *
+     * @param isAdoptable whether the registry adopts that epoch without an operator
      */
-    public void reportUnknownEpoch(NamespaceName namespace, long memberOfEpoch, Caller caller) {
-        if (recordDetection(namespace)) {
+    public void reportUnknownEpoch(NamespaceName namespace, long memberOfEpoch, boolean isAdoptable, Caller caller) {
+        if (!recordDetection(namespace)) {
+            return;
+        }
+        String problem = caller + " is a member of epoch " + memberOfEpoch + ", which this registry had not reached";
+        if (isAdoptable) {
             alarms.raise(
                     subject(namespace),
-                    caller + " is a member of epoch " + memberOfEpoch + ", which this registry has not reached",
+                    problem,
+                    "the store has probably lost changes, which may include revocations; the gateway adopts that epoch"
+                            + " once no recorded member holds a lease, and refuses its members until then",
+                    "if the store was rolled back, repeat the changes that were made since; if the recorded cluster is"
+                            + " running too, stop its nodes");
+        } else {
+            alarms.raise(
+                    subject(namespace),
+                    problem,
                     "the members of that epoch are refused, and the namespace may have two clusters",
                     "if the store was lost or restored, stop the nodes of the recorded cluster and run 'rollcall cluster reset "
                             + namespace + " --force --reason restore'"

@@ -54,10 +54,9 @@ public final class MarkRestored {
                 bootstrap.restored().map(Restored::refused).orElse(List.of());
         // The nodes that were joining may have become ready since the backup, and would never report that again. End
         // their sessions, so that they register as what they are now. If one of them had the grant, the epoch must
-        // stay,
-        // because the cluster that it may have created has that number.
+        // stay, because the cluster that it may have created has that number.
         Bootstrap kept = state.joiningBootstrapNode().isPresent() ? Bootstrap.open(bootstrap.epoch()) : bootstrap;
-        draft.set(kept.with(kept.precautions().with(new Restored(now, true, refused))), now);
+        draft.set(kept.with(kept.precautions().with(new Restored(now, true, refused, null, null))), now);
         state.liveNodes().filter(node -> node.role().isJoining()).forEach(draft::forgetSession);
     }
 }

@@ -23,12 +23,15 @@ public record MemberProcess(Session session, NodeProcess process) {
     private static Stream<MemberProcess> obstacles(NamespaceState state, BootstrapPolicy policy) {
         if (!state.bootstrap().confirmed()) {
             return ofSuspected(state.joiningBootstrapNode().stream());
-        } else if (policy == BootstrapPolicy.ONCE || state.bootstrap().hasDisks()) {
-            return Stream.empty(); // Only a reset ends this epoch.
+        } else if (state.bootstrap().needsReset(policy)) {
+            return Stream.empty();
         }
         return Stream.concat(
                 ofSuspected(state.liveMembers()),
-                EpochWait.expiredMembers(state).stream().flatMap(member -> of(member.session(), member.process())));
+                FormerMember.allIn(state).stream()
+                        .flatMap(member -> member instanceof FormerMember.Local(var stored, var process)
+                                ? of(stored.session(), process)
+                                : Stream.empty()));
     }
 
     private static Stream<MemberProcess> ofSuspected(Stream<Node> nodes) {

@@ -246,10 +246,10 @@ public record NamespaceState(
     }
 
     /**
-     * Returns whether a member of a later epoch than the current one would be adopted (B7). A confirmed epoch gives way
-     * only after a restore, while nodes are still awaited or none of its own members is active (B11).
+     * Returns whether a member of a later epoch would be no surprise, and is therefore adopted under any policy (B7). A
+     * confirmed epoch gives way after a restore, while nodes are still awaited or none of its own members is active (B11).
      */
-    boolean mayAdoptLaterEpoch() {
+    public boolean expectsLaterEpoch() {
         return !bootstrap.confirmed()
                 || bootstrap
                         .restored()

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  * @param statusSince the wall-clock time at which the node entered {@code status}, became unready, or ceased to be
  *     unready. It is used for display and for the cluster's health, but never to expire a lease
  * @param epoch the bootstrap epoch in which the node last registered
- * @param joinedAt the wall-clock time at which this session began. It is used for display and to recognize repeated
- *     crashes, but never to expire a lease
+ * @param joinedAt the wall-clock time at which this session began, or the one that it continues from an earlier epoch. It
+ *     is used for display and for the cluster's health, but never to expire a lease
  * @param revision the revision at which this entry last changed
  * @param timing the heartbeat interval and node timeout of the session. They are stored so that a gateway that takes
  *     over the namespace honors the lease that the node was promised, even if its own settings differ (T1)
  * @param lapses the latest series of occasions on which the node stopped serving, or null if there is none
- * @param succession null unless the node is ephemeral, and has taken the place of another or has given up its own
+ * @param succession null unless the node has taken the place of another, or has given up its own
  */
 public record Node(
         Session session,
@@ -125,7 +125,7 @@ public record Node(
                 session, details, status, statusSince, epoch, joinedAt, revision, role, timing, earlier, succession);
     }
 
-    /** Returns whether another ephemeral node has taken this one's place (H4). */
+    /** Returns whether another ephemeral node or a later run has taken this node's place (H4). */
     public boolean hasSuccessor() {
         return succession == Succession.PREDECESSOR;
     }

@@ -12,9 +12,14 @@ import org.jspecify.annotations.Nullable;
  * @param isGrantReceived whether a holder without an incarnation has sent a heartbeat, which proves that the reply with
  *     its grant has arrived (B1)
  * @param reachedMembers the incarnation numbers of the expired members that have accepted a probe (B4)
+ * @param laterEpoch null unless the gateway has refused a member of a later epoch (B7)
  */
-public record Precautions(@Nullable Restored restored, boolean isGrantReceived, List<Long> reachedMembers) {
-    static final Precautions NONE = new Precautions(null, false, List.of());
+public record Precautions(
+        @Nullable Restored restored,
+        boolean isGrantReceived,
+        List<Long> reachedMembers,
+        @Nullable LaterEpoch laterEpoch) {
+    static final Precautions NONE = new Precautions(null, false, List.of(), null);
 
     private static final int REACHED_BYTES = 24;
     private static final int REFUSED_BYTES = 128;
@@ -23,10 +28,7 @@ public record Precautions(@Nullable Restored restored, boolean isGrantReceived, 
         reachedMembers = List.copyOf(reachedMembers);
     }
 
-    /**
-     * Returns whether an expired member has accepted a probe. If its process is paused, the probes fill its listen
-     * queue, and later ones time out. Only a refused connection therefore shows that such a member has stopped.
-     */
+    /** Returns whether an expired member has accepted a probe; see {@link FormerMember.Reached}. */
     public boolean wasReached(Session member) {
         return reachedMembers.contains(member.incarnation().number());
     }
@@ -38,14 +40,18 @@ public record Precautions(@Nullable Restored restored, boolean isGrantReceived, 
     }
 
     Precautions with(Restored changed) {
-        return new Precautions(changed, isGrantReceived, reachedMembers);
+        return new Precautions(changed, isGrantReceived, reachedMembers, laterEpoch);
+    }
+
+    Precautions with(LaterEpoch later) {
+        return new Precautions(restored, isGrantReceived, reachedMembers, later);
     }
 
     Precautions withGrantReceived() {
-        return new Precautions(restored, true, reachedMembers);
+        return new Precautions(restored, true, reachedMembers, laterEpoch);
     }
 
     Precautions withReachedMembers(List<Long> incarnations) {
-        return new Precautions(restored, isGrantReceived, incarnations);
+        return new Precautions(restored, isGrantReceived, incarnations, laterEpoch);
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.server.registry;
 
+import com.google.common.collect.Comparators;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
 import java.time.Instant;
@@ -8,22 +9,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Lets an ephemeral node that has become ready take the place of one that has failed (H4). A restarted program gets a
  * new ID, so the failed node itself can never return. The predecessor stays listed, but is no longer expected, and the
  * successor continues its {@link Lapses}, so that a restart loop is still recognized.
  *
+ * <p>The successor must have registered after the first sign of its predecessor's failure. Otherwise, a peer that is only
+ * slow to start would make up for a crash.
+ *
  * <p>Kills and silences are inherited only within an epoch, because a launcher kills the tasks of every run that a user
  * interrupts. The command returns whether it has found a predecessor.
  *
- * @param absent other ephemeral nodes that are suspected or have failed
- * @param disconnected the sessions of ephemeral nodes whose heartbeat streams have broken. A killed program is often
- *     restarted before it is suspected, so the command may suspect one of these early
+ * @param candidates other ephemeral nodes that are suspected, have failed, or have lost their heartbeat streams
+ * @param brokenStreams when the streams of these nodes broke, if known. A killed program is often restarted before it is
+ *     suspected, so the command may suspect one of these sessions early
  * @param now the wall-clock time, for display
  */
-public record RecordSuccessor(Session successor, List<NodeId> absent, List<Session> disconnected, Instant now)
+public record RecordSuccessor(
+        Session successor, List<NodeId> candidates, Map<Session, Instant> brokenStreams, Instant now)
         implements Command<Boolean> {
 
     /** Returns the node's session if it has just become ready for the first time, and has not itself returned. */
@@ -61,12 +65,27 @@ public record RecordSuccessor(Session successor, List<NodeId> absent, List<Sessi
         return true;
     }
 
+    /** Returns when a node's stream broke, or it was suspected or reported its failure, whichever came first. */
+    private Instant firstSignOfFailure(NamespaceState state, Node node) {
+        Instant recorded = switch (node.status()) {
+            case ACTIVE -> Instant.MAX;
+            case SUSPECTED -> node.statusSince();
+            case FAILED ->
+                state.endedSessions()
+                        .departureOf(node.id())
+                        .filter(last -> last.kind() == Departure.Kind.SILENT)
+                        .map(Departure::since)
+                        .orElse(node.statusSince());
+        };
+        return Comparators.min(recorded, brokenStreams.getOrDefault(node.session(), Instant.MAX));
+    }
+
     /** Prefers the same address, as of the same rank, and then an exception, because their counts belong together. */
     private Optional<Node> findPredecessor(NamespaceState state, Node node) {
         Equivalence wanted = Equivalence.of(node);
-        Stream<Node> failed =
-                absent.stream().flatMap(id -> state.node(id).stream()).filter(it -> it.status() != NodeStatus.ACTIVE);
-        return Stream.concat(failed, disconnected.stream().flatMap(session -> state.live(session).stream()))
+        return candidates.stream()
+                .flatMap(id -> state.node(id).stream())
+                .filter(it -> !node.joinedAt().isBefore(firstSignOfFailure(state, it)))
                 .filter(it -> !it.hasSuccessor() && !it.id().equals(node.id()))
                 .filter(it ->
                         Objects.equals(it.details().run(), node.details().run()) && wanted.equals(Equivalence.of(it)))

@@ -109,7 +109,7 @@ public record RegisterNode(
         } else if (!Objects.equals(repeated.get().details().run(), details.run())) {
             throw Refusal.BAD_FIELD.because("run: cannot change during a session; register with a new incarnation");
         }
-        BootstrapDecision.checkEpoch(memberOfEpoch, before);
+        BootstrapDecision.checkEpoch(memberOfEpoch, policy, before);
         if (isExclusive && repeated.isEmpty()) {
             existing.ifPresent(other -> checkReplaceable(other, before));
         }
@@ -123,7 +123,9 @@ public record RegisterNode(
         Session session = repeated.map(Node::session).orElseGet(() -> new Session(id, incarnation(before)));
         BootstrapDecision decision = BootstrapDecision.of(this, session, before);
         long epoch = decision.after().epoch();
-        Instant joinedAt = repeated.map(Node::joinedAt).orElse(now);
+        Instant joinedAt = repeated.or(() -> existing.filter(node -> isStillJoining(node, before)))
+                .map(Node::joinedAt)
+                .orElse(now);
         LeaseTiming kept = repeated.map(Node::timing).orElse(timing);
         apply(draft, decision, new Node(session, details, NodeStatus.ACTIVE, now, epoch, joinedAt, 0, role, kept));
         boolean isIncarnationOnly = draft.entries().size() == 1
@@ -189,6 +191,16 @@ public record RegisterNode(
 
     private boolean isSameSession(Node node) {
         return node.session().incarnation().matches(incarnationNumber);
+    }
+
+    /**
+     * Returns whether this registration only moves a joining node into the current epoch, for which its client begins a new
+     * session (B5). The node must not look as if it had been restarted (H4).
+     */
+    private boolean isStillJoining(Node node, NamespaceState state) {
+        return node.role().isJoining()
+                && node.epoch() < state.bootstrap().epoch()
+                && Objects.equals(node.details().process(), details.process());
     }
 
     private boolean isUnchanged(Node node) {

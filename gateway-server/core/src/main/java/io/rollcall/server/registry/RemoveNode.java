@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Removes a node, at the request of the node itself or of an operator.
+ * Removes a node, at the request of the node itself or of an operator. If the node's own session has already ended, the
+ * request counts as the report of its exit, because the process that has closed it may live on (B4).
  *
  * @param incarnationNumber the incarnation (session id) of the session to end, or 0 if the request had none
  * @param failure the node's description of its failure if the kind is {@code FAILURE}, and otherwise empty
@@ -51,6 +52,8 @@ public record RemoveNode(NodeId id, long incarnationNumber, Kind kind, String fa
             draft.retire(id);
         } else if (found.isPresent()) {
             draft.drop(id, Optional.empty());
+        } else if (!isByOperator()) {
+            draft.exitLate(id, incarnationNumber);
         }
         return new Removal(found.isPresent(), draft.state());
     }
@@ -64,9 +67,12 @@ public record RemoveNode(NodeId id, long incarnationNumber, Kind kind, String fa
         }
     }
 
+    private boolean isByOperator() {
+        return kind == Kind.EVICTION || kind == Kind.REVOCATION;
+    }
+
     private boolean isTarget(Node node) {
         boolean incarnationMatches = node.session().incarnation().matches(incarnationNumber);
-        boolean byOperator = kind == Kind.EVICTION || kind == Kind.REVOCATION;
-        return byOperator ? incarnationNumber == 0 || incarnationMatches : node.isLive() && incarnationMatches;
+        return isByOperator() ? incarnationNumber == 0 || incarnationMatches : node.isLive() && incarnationMatches;
     }
 }

@@ -27,10 +27,7 @@ public record ReportExit(NodeId id, long incarnationNumber, String failure, Inst
         if (live.isPresent()) {
             draft.exit(live.get(), failure, now);
         } else {
-            ExpiredMember.find(draft.state(), id)
-                    .filter(member -> !member.hasExited()
-                            && member.session().incarnation().matches(incarnationNumber))
-                    .ifPresent(member -> draft.replaceExpiredMember(id, member.afterExit()));
+            draft.exitLate(id, incarnationNumber);
         }
         return draft.state();
     }

@@ -35,13 +35,10 @@ public record ReportKilled(NodeId reporter, long incarnationNumber, Map<NodeId, 
                 draft.kill(live.get(), now);
                 return;
             }
-            ExpiredMember.find(draft.state(), id)
-                    .filter(member -> !member.hasExited()
-                            && member.session().incarnation().matches(incarnation))
-                    .ifPresent(member -> {
-                        requireInScope(caller, id, member.process());
-                        draft.replaceExpiredMember(id, member.afterExit());
-                    });
+            ExpiredMember.find(draft.state(), id, incarnation)
+                    .filter(member -> !member.hasExited())
+                    .ifPresent(member -> requireInScope(caller, id, member.process()));
+            draft.exitLate(id, incarnation);
         });
         return draft.state();
     }

@@ -62,8 +62,8 @@ public record ReportReady(
         // registry restores that epoch when one of the cluster's members registers again. A node that is not
         // leader-eligible cannot restore it (B8), so tell such a node to retry later. Refusing it with EPOCH_ENDED
         // would make it discard the state of a cluster that is still valid.
-        boolean mayBecomeCurrent =
-                epoch == bootstrap.epoch() || (epoch > bootstrap.epoch() && before.mayAdoptLaterEpoch());
+        boolean mayBecomeCurrent = epoch == bootstrap.epoch()
+                || (epoch > bootstrap.epoch() && (before.expectsLaterEpoch() || before.isClusterGone()));
         if (!node.role().isLeaderEligible() && epoch > node.epoch() && mayBecomeCurrent) {
             throw Refusal.BOOTSTRAP_PENDING.because("epoch: the session has not registered in epoch " + epoch
                     + " yet; repeat the report after a member of that epoch has returned");

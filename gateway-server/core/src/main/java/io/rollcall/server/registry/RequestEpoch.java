@@ -20,7 +20,7 @@ import java.util.Set;
  *     expired may only have been cut off by a network outage. To give them time to reconnect, the next epoch starts
  *     only after this node has been connected for a whole node timeout
  * @param probeId 0 if the node has not yet probed (tried to connect to) the members whose leases have expired. If it
- *     has reached none of them, it sends the {@link EpochWait#probeId} that identifies those members
+ *     has reached none of them, it sends the {@link EpochWait.Probes#id} that identifies those members
  * @param refusing the IDs of the members that have refused the connection, as opposed to not answering
  * @param now the wall-clock time, for display
  */
@@ -52,23 +52,54 @@ public record RequestEpoch(
 
     @Override
     public Result decide(Draft draft) {
+        Node node = requireCaller(draft.state(), id, incarnationNumber);
+        if (node.epoch() == draft.state().bootstrap().epoch()) {
+            EpochWait.in(draft.state(), policy)
+                    .ifPresentOrElse(wait -> advance(draft, wait, node), () -> draft.openNextEpoch(now));
+        }
         NamespaceState state = draft.state();
-        Node node = requireCaller(state, id, incarnationNumber);
-        if (node.epoch() == state.bootstrap().epoch()) {
-            Optional<EpochWait> wait = EpochWait.in(state, policy);
-            if (wait.isPresent() && !isOver(wait.get(), node, state)) {
-                return waiting(node, state, wait.get());
-            } else if (wait.isPresent() && wait.get().kind() == EpochWait.Kind.EXITED_BATCH) {
-                wait.get()
-                        .toProbe()
-                        .forEach(member ->
-                                draft.replaceExpiredMember(member.session().node(), null));
-                return waiting(
-                        node, draft.state(), EpochWait.in(draft.state(), policy).orElseThrow());
+        if (node.epoch() != state.bootstrap().epoch()) {
+            return new Result(state, Optional.empty(), Duration.ZERO, List.of());
+        }
+        EpochWait wait = EpochWait.in(state, policy).orElseThrow();
+        Duration untilProbe = wait instanceof EpochWait.Return ? untilTimeout(node) : Duration.ZERO;
+        return new Result(state, Optional.of(wait), untilProbe, MemberProcess.toCheckBy(node, state, policy));
+    }
+
+    /** Makes the change, if any, that this request allows. */
+    private void advance(Draft draft, EpochWait wait, Node node) {
+        boolean hasWaited = untilTimeout(node).isZero();
+        switch (wait) {
+            case EpochWait.Adoption(LaterEpoch later) -> draft.adopt(later, now);
+            case EpochWait.Return probes -> {
+                if (hasWaited) {
+                    applyProbes(draft, probes, true);
+                }
             }
+            case EpochWait.ServerStop probes -> applyProbes(draft, probes, hasWaited);
+            case EpochWait.Grant _,
+                    EpochWait.Lease _,
+                    EpochWait.Reset _,
+                    EpochWait.Retired _,
+                    EpochWait.Restore _,
+                    EpochWait.ProcessEnd _ -> {}
+        }
+    }
+
+    private void applyProbes(Draft draft, EpochWait.Probes probes, boolean hasWaited) {
+        List<FormerMember> members = probes.members();
+        boolean areGone = (members.isEmpty() || probes.id() == probeId)
+                && members.stream()
+                        .allMatch(member -> member.isGoneAfterProbe(refusing.contains(idOf(member)), hasWaited));
+        if (areGone && probes.hasMore()) {
+            members.forEach(member -> draft.replaceExpiredMember(idOf(member), null));
+        } else if (areGone) {
             draft.openNextEpoch(now);
         }
-        return new Result(draft.state(), Optional.empty(), Duration.ZERO, List.of());
+    }
+
+    private static NodeId idOf(FormerMember member) {
+        return member.stored().session().node();
     }
 
     static Node requireCaller(NamespaceState state, NodeId id, long incarnationNumber) {
@@ -81,29 +112,7 @@ public record RequestEpoch(
         return node;
     }
 
-    private Result waiting(Node node, NamespaceState state, EpochWait wait) {
-        Duration untilProbe = wait.kind() == EpochWait.Kind.PROBE ? untilTimeout(node) : Duration.ZERO;
-        return new Result(state, Optional.of(wait), untilProbe, MemberProcess.toCheckBy(node, state, policy));
-    }
-
     private Duration untilTimeout(Node node) {
         return Comparators.max(Duration.ZERO, node.timing().nodeTimeout().minus(connected));
-    }
-
-    private boolean isOver(EpochWait wait, Node node, NamespaceState state) {
-        boolean hasWaited = untilTimeout(node).isZero();
-        return switch (wait.kind()) {
-            case PROBE -> hasWaited && (wait.toProbe().isEmpty() || provesEnd(wait, state, true));
-            case EXITED, EXITED_BATCH -> provesEnd(wait, state, hasWaited);
-            case LEASE, PROCESS, RESTORE, RESET, RETIRED -> false;
-        };
-    }
-
-    private boolean provesEnd(EpochWait wait, NamespaceState state, boolean hasWaited) {
-        return wait.probeId() == probeId
-                && wait.toProbe().stream()
-                        .filter(member -> state.bootstrap().precautions().wasReached(member.session()))
-                        .allMatch(member ->
-                                refusing.contains(member.session().node()) || (member.hasExited() && hasWaited));
     }
 }

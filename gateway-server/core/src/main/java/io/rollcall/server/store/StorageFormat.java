@@ -17,7 +17,7 @@ public enum StorageFormat {
     BACKUP(13);
 
     /** How often the formats have been raised since the first release. Raise it once between two releases at most. */
-    private static final int TIMES_RAISED = 1;
+    private static final int TIMES_RAISED = 2;
 
     private final int oldest;
 

@@ -9,7 +9,6 @@ import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.advice.ClusterIssues;
-import io.rollcall.server.registry.advice.EpochWaitAdvice;
 import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.Health;
@@ -375,7 +374,7 @@ class ClusterHealthTest extends HealthHistory {
         metadata = SUPERVISED;
         NamespaceState state = play(history + ", join 9").state();
         EpochWait wait = EpochWait.in(state, BootstrapPolicy.ONCE).orElseThrow();
-        String forTheNode = EpochWaitAdvice.remedy(wait, new NamespaceName("alpha"), state.bootstrap());
+        String forTheNode = Waits.advice(wait, alpha).remedy();
 
         List<String> phrases = List.of("cluster reset", "when-empty", "volume recover");
         assertThat(phrases).filteredOn(forTheNode::contains).containsExactly(expected.split(", "));
@@ -517,9 +516,8 @@ class ClusterHealthTest extends HealthHistory {
     void b4_aCrashedMember_isNotProbed_butARetiredSilentOneStillIs() {
         play("memory 2, crash 1, expire 2, remove 2, remove 2, join 3");
 
-        assertThat(EpochWait.in(alpha.state(), BootstrapPolicy.WHEN_EMPTY)
-                        .orElseThrow()
-                        .toProbe())
+        assertThat(Waits.toProbe(
+                        EpochWait.in(alpha.state(), BootstrapPolicy.WHEN_EMPTY).orElseThrow()))
                 .extracting(ExpiredMember::host)
                 .containsExactly("10.0.0.2");
         assertThat(alpha.state().endedSessions().of(NodeId.of(2))).hasSize(1);

@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.base.config.TestSettings;
-import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
-import io.rollcall.server.registry.advice.EpochWaitAdvice;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -58,7 +56,7 @@ class EndedProcessesTest {
 
         assertThat(result.untilProbe()).isZero();
         assertThat(result.toCheck()).isEmpty();
-        assertThat(result.remaining().orElseThrow().toProbe())
+        assertThat(Waits.toProbe(result.remaining().orElseThrow()))
                 .extracting(ExpiredMember::address)
                 .containsExactly("10.0.0.1:5000");
         assertThat(alpha.state().node(NodeId.of(1)).isPresent())
@@ -72,7 +70,7 @@ class EndedProcessesTest {
     void b4_afterAChildHasAcceptedAProbe_aRefusalCountsAtOnce_andSilenceAfterATimeout(
             boolean refuses, boolean hasWaited, boolean opens) {
         exit(1, "");
-        alpha.decide(new RecordProbes(NodeId.of(2), Map.of(NodeId.of(1), 1L), alpha.now));
+        alpha.decide(new RecordProbes(NodeId.of(2), Map.of(NodeId.of(1), 1L), Map.of(), alpha.now));
 
         assertThat(opensAfterProbes(2, hasWaited ? TIMEOUT : Duration.ZERO, refuses ? new int[] {1} : new int[0]))
                 .isEqualTo(opens);
@@ -128,16 +126,13 @@ class EndedProcessesTest {
         NodeDetails restarted = new NodeDetails("10.0.0.1", port, List.of(), Map.of());
         alpha.register(1, 11, 0, JOINING, restarted.inProcess(new NodeProcess(HERE, 11, 0)));
         EpochWait wait = EpochWait.in(alpha.state(), alpha.policy).orElseThrow();
-        assertThat(wait.kind()).isEqualTo(EpochWait.Kind.PROCESS);
-        assertThat(EpochWaitAdvice.remedy(
-                        wait, new NamespaceName("alpha"), alpha.state().bootstrap()))
-                .startsWith("resume or stop that process");
+        assertThat(wait).isInstanceOf(EpochWait.ProcessEnd.class);
+        assertThat(Waits.advice(wait, alpha).remedy()).startsWith("resume or stop that process");
 
         alpha.decide(new ReportKilled(NodeId.of(1), 11, Map.of(NodeId.of(1), 1L), alpha.now));
 
         assertThat(EpochWait.in(alpha.state(), alpha.policy)
-                        .map(left -> EpochWaitAdvice.remedy(
-                                left, new NamespaceName("alpha"), alpha.state().bootstrap()))
+                        .map(left -> Waits.advice(left, alpha).remedy())
                         .orElse("none"))
                 .endsWith(port == 5000 ? "none" : "still listen at the members' addresses, such as 10.0.0.1:5000");
     }
@@ -188,10 +183,7 @@ class EndedProcessesTest {
         List<Integer> batches = new ArrayList<>();
 
         do {
-            batches.add(request(2, Duration.ZERO, 0)
-                    .remaining()
-                    .orElseThrow()
-                    .toProbe()
+            batches.add(Waits.toProbe(request(2, Duration.ZERO, 0).remaining().orElseThrow())
                     .size());
         } while (!opensAfterProbes(2, Duration.ZERO) && batches.size() < 5);
 
@@ -235,7 +227,7 @@ class EndedProcessesTest {
     }
 
     private boolean opensAfterProbes(int node, Duration connected, int... refusing) {
-        long probeId = EpochWait.in(alpha.state(), alpha.policy).orElseThrow().probeId();
+        long probeId = Waits.probeId(EpochWait.in(alpha.state(), alpha.policy).orElseThrow());
         return request(node, connected, probeId, refusing).remaining().isEmpty();
     }
 }

@@ -6,7 +6,7 @@ import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.health.ClusterHealth;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -20,7 +20,7 @@ abstract class HealthHistory {
 
     final SynchronousNamespace alpha = new SynchronousNamespace();
     final Map<Integer, Long> sessions = new HashMap<>();
-    final List<Session> disconnected = new ArrayList<>();
+    final Map<Session, Instant> disconnected = new HashMap<>();
     Map<String, String> metadata = Map.of();
     List<String> capabilities = List.of();
 
@@ -51,7 +51,7 @@ abstract class HealthHistory {
             case "exit" -> alpha.decide(new ReportExit(NodeId.of(node), session, "", alpha.now));
             case "throw" -> alpha.decide(new ReportExit(NodeId.of(node), session, "ValueError", alpha.now));
             case "disconnect" ->
-                disconnected.add(before.live(NodeId.of(node)).orElseThrow().session());
+                disconnected.put(before.live(NodeId.of(node)).orElseThrow().session(), alpha.now);
             case "etcd", "galera", "ratis", "torchrun", "wrapped", "memory" -> form(verb, node);
             case "awaitCa" -> {
                 metadata = Map.of("rollcall.waiting-for", SupervisorStatus.CLUSTER_CA);
@@ -126,9 +126,8 @@ abstract class HealthHistory {
 
     /** Requests the next epoch as a node that has waited long enough, and has reached no expired member. */
     private void requestEpoch(int node, long session) {
-        long probe = EpochWait.in(alpha.state(), alpha.policy)
-                .map(EpochWait::probeId)
-                .orElse(0L);
+        long probe =
+                EpochWait.in(alpha.state(), alpha.policy).map(Waits::probeId).orElse(0L);
         alpha.requestEpoch(node, session, Duration.ofDays(1), probe);
     }
 

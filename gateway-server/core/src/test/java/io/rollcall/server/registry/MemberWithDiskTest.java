@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
-import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
-import io.rollcall.server.registry.advice.EpochWaitAdvice;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -75,8 +73,7 @@ class MemberWithDiskTest {
 
         EpochWait wait = EpochWait.in(alpha.state(), BootstrapPolicy.ONCE).orElseThrow();
 
-        assertThat(EpochWaitAdvice.remedy(
-                        wait, new NamespaceName("alpha"), alpha.state().bootstrap()))
+        assertThat(Waits.advice(wait, alpha).remedy())
                 .contains("volume recover")
                 .doesNotContain("reset");
     }

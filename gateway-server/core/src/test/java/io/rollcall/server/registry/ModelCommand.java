@@ -99,7 +99,7 @@ interface ModelCommand {
             NamespaceState before = server.state();
             long probeId = EpochWait.in(before, BootstrapPolicy.WHEN_EMPTY)
                     .filter(wait -> hasProbed)
-                    .map(EpochWait::probeId)
+                    .map(Waits::probeId)
                     .orElse(0L);
             try {
                 server.decide(new RequestEpoch(

@@ -128,6 +128,7 @@ final class RegistryModel {
                     && !(mayHaveRestarted && leader != null && leader != existing.session);
             return "updated" + (hasGrant ? ", bootstrap" : ", join");
         }
+        boolean keepsWaiting = existing != null && existing.isJoining && existing.epoch < epoch; // H4
         if (existing != null && !isRetry) {
             drop(existing.session);
         }
@@ -136,7 +137,7 @@ final class RegistryModel {
             takePartInBootstrap(request, session);
         }
         Entry entry = new Entry(session, epoch, request, now);
-        entry.joinedAt = isRetry ? existing.joinedAt : now;
+        entry.joinedAt = isRetry || keepsWaiting ? existing.joinedAt : now;
         entries.put(request.node(), entry);
         return (isRetry ? "updated" : "registered") + (session == bootstrapNode ? ", bootstrap" : ", join");
     }
@@ -153,12 +154,13 @@ final class RegistryModel {
         if (request.memberOfEpoch() != 0 && request.memberOfEpoch() < epoch + (endsEpoch ? 1 : 0)) {
             return "EPOCH_ENDED"; // B7
         }
-        return isConfirmed && request.memberOfEpoch() > epoch ? "EPOCH_UNKNOWN" : null;
+        boolean mayAdopt = !isConfirmed || (request.isWhenEmpty() && isClusterGone());
+        return !mayAdopt && request.memberOfEpoch() > epoch ? "EPOCH_UNKNOWN" : null;
     }
 
     private void takePartInBootstrap(ModelCommand.Register request, Session session) {
         if (request.memberOfEpoch() != 0) {
-            if (!isConfirmed) {
+            if (!isConfirmed || request.memberOfEpoch() > epoch) {
                 adopt(request.memberOfEpoch());
             }
             return;
@@ -181,7 +183,7 @@ final class RegistryModel {
 
     /** B7: the cluster of a returning member replaces any grant. */
     private void adopt(long memberOfEpoch) {
-        Session holder = bootstrapNode;
+        Session holder = isConfirmed ? null : bootstrapNode;
         bootstrapNode = null;
         if (holder != null && isLive(holder)) {
             drop(holder);
@@ -197,7 +199,7 @@ final class RegistryModel {
         if (entry == null || entry.session.incarnation != incarnation) {
             return "SESSION_ENDED";
         }
-        boolean mayBecomeCurrent = isConfirmed ? reportedEpoch == epoch : reportedEpoch >= epoch;
+        boolean mayBecomeCurrent = isConfirmed && !isClusterGone() ? reportedEpoch == epoch : reportedEpoch >= epoch;
         if (!entry.isEligible && reportedEpoch > entry.epoch && mayBecomeCurrent) {
             return "BOOTSTRAP_PENDING"; // B8: this node cannot make the registry adopt its epoch.
         }
@@ -250,7 +252,7 @@ final class RegistryModel {
         boolean mustWait = !silent.isEmpty() || bootstrapNode == null;
         boolean isFoundAlive = entries.values().stream()
                 .filter(it -> it.status.equals("active") && it.isJoining && it.isEligible)
-                .anyMatch(it -> silent.stream().anyMatch(node -> canCheck(it.session.node, node)));
+                .anyMatch(it -> silent.stream().anyMatch(node -> canCheck(it.session.node, node) && !isActive(node)));
         if (entry.epoch != epoch
                 || isFoundAlive
                 || !isClusterGone()
@@ -260,6 +262,12 @@ final class RegistryModel {
         }
         openEpoch(epoch + 1);
         return "opened";
+    }
+
+    /** In this model, all sessions of a node have the same process. */
+    private boolean isActive(int node) {
+        Entry entry = live(node);
+        return entry != null && entry.status.equals("active");
     }
 
     static boolean hasProcess(int node) {
@@ -354,6 +362,9 @@ final class RegistryModel {
                         ? incarnation == 0 || entry.session.incarnation == incarnation
                         : entry.isLive() && entry.session.incarnation == incarnation);
         if (!isTarget) {
+            if (!byOperator && isAwaited(node, incarnation)) {
+                mayReturn.remove(node); // B4
+            }
             return "not_found";
         }
         if (entry.isLive()) {

@@ -19,7 +19,7 @@ final class RegistryView {
                 + conflict(state.leader().conflict()) + "\n"
                 + state.nodes().values().stream().map(RegistryView::line).collect(Collectors.joining("\n"))
                 + "\nsuspected " + state.suspected() + " failed " + state.failed() + "\nmay return "
-                + EpochWait.expiredMembers(state).stream()
+                + ExpiredMember.allIn(state).stream()
                         .filter(member -> !member.hasExited())
                         .map(member -> member.session().node())
                         .toList();

@@ -31,7 +31,7 @@ class RequestEpochTest {
     @Test
     void b4_aMemberThatDeregistered_causesNoWait() {
         alpha.suspect(1);
-        assertThat(remaining().kind()).isEqualTo(EpochWait.Kind.LEASE);
+        assertThat(remaining()).isInstanceOf(EpochWait.Lease.class);
         alpha.remove(1, 11);
         assertThat(opens(Duration.ZERO, 0)).isTrue();
         assertThat(opens(TIMEOUT, 0)).as("a repeated request").isFalse();
@@ -40,7 +40,7 @@ class RequestEpochTest {
     @Test
     void b4_afterAnExpiry_theEpochEndsOnlyAfterAWholeTimeout_andAProbeOfTheSameSessions() {
         alpha.expire(1);
-        long outdated = remaining().probeId();
+        long outdated = probeId();
         alpha.register(1, 12, 1, MEMBER);
         assertThat(opens(TIMEOUT, outdated)).as("the member has returned").isFalse();
         alpha.expire(1);
@@ -49,8 +49,8 @@ class RequestEpochTest {
         assertThat(alpha.register(3, 33, 0, JOINING).isBootstrapNode()).isFalse();
         assertThat(toProbe()).containsExactly("10.0.0.1:5000");
         assertThat(opens(TIMEOUT, outdated)).isFalse();
-        assertThat(opens(TIMEOUT.minusMillis(1), remaining().probeId())).isFalse();
-        assertThat(opens(TIMEOUT, remaining().probeId())).isTrue();
+        assertThat(opens(TIMEOUT.minusMillis(1), probeId())).isFalse();
+        assertThat(opens(TIMEOUT, probeId())).isTrue();
     }
 
     @Test
@@ -58,11 +58,11 @@ class RequestEpochTest {
         alpha.register(3, 33, 1, MEMBER);
         alpha.expire(1);
         alpha.expire(3);
-        alpha.decide(new RecordProbes(NodeId.of(2), Map.of(NodeId.of(1), 11L), alpha.now));
+        alpha.decide(new RecordProbes(NodeId.of(2), Map.of(NodeId.of(1), 11L), Map.of(), alpha.now));
         alpha.forget(1);
 
-        assertThat(remaining().waitingFor()).contains("node 1", "to refuse connections");
-        assertThat(opens(TIMEOUT, remaining().probeId()))
+        assertThat(Waits.advice(remaining(), alpha).waitingFor()).contains("node 1", "to refuse connections");
+        assertThat(opens(TIMEOUT, probeId()))
                 .as("a timeout, or a client of the first release")
                 .isFalse();
         assertThat(opensAfterRefusalOf(3)).isFalse();
@@ -72,25 +72,19 @@ class RequestEpochTest {
     @Test
     void b4_aProbe_countsOnlyForItsSession_andOnlyFromAWaitingNode() {
         alpha.expire(1);
-        alpha.decide(new RecordProbes(NodeId.of(2), Map.of(NodeId.of(1), 11L), alpha.now));
+        alpha.decide(new RecordProbes(NodeId.of(2), Map.of(NodeId.of(1), 11L), Map.of(), alpha.now));
         alpha.register(1, 12, 1, MEMBER);
         alpha.expire(1);
         alpha.register(4, 44, 0, NodeRole.INELIGIBLE);
-        alpha.decide(new RecordProbes(NodeId.of(2), Map.of(NodeId.of(1), 11L), alpha.now));
-        alpha.decide(new RecordProbes(NodeId.of(4), Map.of(NodeId.of(1), 12L), alpha.now));
+        alpha.decide(new RecordProbes(NodeId.of(2), Map.of(NodeId.of(1), 11L), Map.of(), alpha.now));
+        alpha.decide(new RecordProbes(NodeId.of(4), Map.of(NodeId.of(1), 12L), Map.of(), alpha.now));
 
-        assertThat(opens(TIMEOUT, remaining().probeId())).isTrue();
+        assertThat(opens(TIMEOUT, probeId())).isTrue();
     }
 
     private boolean opensAfterRefusalOf(int member) {
         return alpha.decide(new RequestEpoch(
-                        NodeId.of(2),
-                        22,
-                        TIMEOUT,
-                        remaining().probeId(),
-                        Set.of(NodeId.of(member)),
-                        alpha.policy,
-                        alpha.now))
+                        NodeId.of(2), 22, TIMEOUT, probeId(), Set.of(NodeId.of(member)), alpha.policy, alpha.now))
                 .remaining()
                 .isEmpty();
     }
@@ -128,17 +122,20 @@ class RequestEpochTest {
     }
 
     @Test
-    void b4_withTooManyMembersToProbe_theEpochContinues() {
+    void b4_tooManySilentMembersForOneResponse_areProbedInBatches() {
         for (int node = 3; node < 3 + EpochWait.MAX_PROBED; node++) {
             alpha.register(node, node, 1, MEMBER);
             alpha.expire(node);
         }
         alpha.expire(1);
-        assertThat(remaining().waitingFor()).contains("1025 expired members");
-        assertThat(opens(TIMEOUT, remaining().probeId())).isFalse();
+        assertThat(opens(TIMEOUT.minusMillis(1), probeId())).isFalse();
+        assertThat(toProbe()).hasSize(EpochWait.MAX_PROBED);
 
-        alpha.register(1, 12, 0, JOINING);
-        assertThat(opens(TIMEOUT, remaining().probeId())).isTrue();
+        assertThat(opens(TIMEOUT, probeId())).as("one member remains").isFalse();
+
+        assertThat(toProbe()).hasSize(1);
+        assertThat(opens(TIMEOUT.minusMillis(1), probeId())).isFalse();
+        assertThat(opens(TIMEOUT, probeId())).isTrue();
     }
 
     @Test
@@ -150,7 +147,7 @@ class RequestEpochTest {
         assertThat(state.readyNodes()).isEmpty();
         assertThat(state.leaderNode()).isEmpty();
         assertThat(alpha.register(3, 33, 0, JOINING).isBootstrapNode()).isFalse();
-        assertThat(remaining().kind()).isEqualTo(EpochWait.Kind.LEASE);
+        assertThat(remaining()).isInstanceOf(EpochWait.Lease.class);
         alpha.expire(1);
         assertThat(toProbe()).containsExactly("10.0.0.1:5000");
     }
@@ -161,7 +158,7 @@ class RequestEpochTest {
 
         assertThat(opens(Duration.ZERO, 0)).isFalse();
         assertThat(toProbe()).containsExactly("10.0.0.1:5000");
-        assertThat(opens(TIMEOUT, remaining().probeId())).isTrue();
+        assertThat(opens(TIMEOUT, probeId())).isTrue();
     }
 
     @Test
@@ -174,7 +171,7 @@ class RequestEpochTest {
         alpha.remove(3, 33);
 
         assertThat(alpha.register(4, 44, 0, JOINING).isBootstrapNode()).isFalse();
-        assertThat(remaining().waitingFor()).endsWith("the members have disks");
+        assertThat(Waits.advice(remaining(), alpha).waitingFor()).endsWith("the members have disks");
         assertThat(alpha.reset(true, 1).bootstrap()).isEqualTo(Bootstrap.open(2));
     }
 
@@ -193,7 +190,7 @@ class RequestEpochTest {
     void b4_underOnce_aRequestSucceedsOnlyAfterThePolicyHasChanged() {
         alpha.remove(1, 11);
         alpha.policy = BootstrapPolicy.ONCE;
-        assertThat(remaining().waitingFor()).contains("the bootstrap policy is once");
+        assertThat(Waits.advice(remaining(), alpha).waitingFor()).contains("the bootstrap policy is once");
         alpha.policy = BootstrapPolicy.WHEN_EMPTY;
         assertThat(opens(Duration.ZERO, 0)).isTrue();
     }
@@ -207,8 +204,12 @@ class RequestEpochTest {
         return alpha.requestEpoch(2, 22, TIMEOUT, 0).remaining().orElseThrow();
     }
 
+    private long probeId() {
+        return Waits.probeId(remaining());
+    }
+
     private List<String> toProbe() {
-        return remaining().toProbe().stream().map(ExpiredMember::address).toList();
+        return Waits.toProbe(remaining()).stream().map(ExpiredMember::address).toList();
     }
 
     private static NodeDetails at(String host, Map<String, String> metadata) {

@@ -33,29 +33,29 @@ class RestoredTest {
             ONCE       | unused   | waited                               | bootstraps 1
             WHEN_EMPTY | unused   | waited                               | bootstraps 1
             ONCE       | unused   | reset                                | bootstraps 2
-            ONCE       | unused   | member 1                             | waits for RESET in 1
-            WHEN_EMPTY | unused   | member 3, waited                     | waits for LEASE in 3
+            ONCE       | unused   | member 1                             | waits for Reset in 1
+            WHEN_EMPTY | unused   | member 3, waited                     | waits for Lease in 3
             ONCE       | unused   | refused, waited                      | AWAITING_MEMBERS
             ONCE       | unused   | waited, refused                      | AWAITING_MEMBERS
             ONCE       | unused   | refused, waited, restored, waited    | AWAITING_MEMBERS
             ONCE       | unused   | refused, waited, reset               | bootstraps 2
             ONCE       | unused   | refused, waited, readmitted          | bootstraps 1
             ONCE       | creating | nothing                              | AWAITING_MEMBERS
-            ONCE       | creating | member 1, waited                     | waits for RESET in 1
+            ONCE       | creating | member 1, waited                     | waits for Reset in 1
             ONCE       | creating | waited                               | bootstraps 1
-            ONCE       | running  | member 2                             | waits for RESET in 2
-            ONCE       | running  | refused, waited, member 2            | waits for RESET in 2
-            WHEN_EMPTY | running  | member 2, waited                     | waits for LEASE in 2
-            WHEN_EMPTY | running  | expired                              | waits for RESTORE in 1
-            WHEN_EMPTY | running  | expired, waited                      | waits for PROBE in 1
-            WHEN_EMPTY | running  | expired, waited, member 2            | waits for LEASE in 2
-            WHEN_EMPTY | left     | nothing                              | waits for RESTORE in 1
+            ONCE       | running  | member 2                             | waits for Reset in 2
+            ONCE       | running  | refused, waited, member 2            | waits for Reset in 2
+            WHEN_EMPTY | running  | member 2, waited                     | waits for Lease in 2
+            WHEN_EMPTY | running  | expired                              | waits for Restore in 1
+            WHEN_EMPTY | running  | expired, waited                      | waits for Return in 1
+            WHEN_EMPTY | running  | expired, waited, member 2            | waits for Lease in 2
+            WHEN_EMPTY | left     | nothing                              | waits for Restore in 1
             WHEN_EMPTY | left     | waited                               | bootstraps 2
-            WHEN_EMPTY | left     | member 2                             | waits for LEASE in 2
-            WHEN_EMPTY | left     | member 2, member 4                   | waits for LEASE in 4
-            WHEN_EMPTY | left     | refused, waited                      | waits for RESTORE in 1
-            WHEN_EMPTY | left     | refused, member 2, waited, leaves    | waits for RESTORE in 2
-            WHEN_EMPTY | left     | member 2, waited, leaves, refused    | waits for RESTORE in 2
+            WHEN_EMPTY | left     | member 2                             | waits for Lease in 2
+            WHEN_EMPTY | left     | member 2, member 4                   | waits for Lease in 4
+            WHEN_EMPTY | left     | refused, waited                      | waits for Restore in 1
+            WHEN_EMPTY | left     | refused, member 2, waited, leaves    | waits for Restore in 2
+            WHEN_EMPTY | left     | member 2, waited, leaves, refused    | waits for Restore in 2
             WHEN_EMPTY | left     | refused, waited, reset               | bootstraps 2
             """)
     void b11_aNewNode_bootstrapsOnlyIfNoClusterCanBeRunning(
@@ -108,7 +108,9 @@ class RestoredTest {
                             + alpha.requestEpoch(9, 99, Duration.ofDays(1), 0)
                                     .remaining()
                                     .orElseThrow()
-                                    .kind() + " in " + epoch;
+                                    .getClass()
+                                    .getSimpleName()
+                            + " in " + epoch;
         } catch (RefusedException e) {
             assertThat(e).hasMessageContaining("restored gateway").hasMessageContaining("rollcall cluster reset");
             return e.refusal().name();
@@ -144,7 +146,7 @@ class RestoredTest {
         play("waited");
 
         assertThat(alpha.state().endedSessions().of(NodeId.of(2), 22)).hasValue(SessionEnd.Reason.EXPIRED);
-        assertThat(EpochWait.in(alpha.state(), alpha.policy).orElseThrow().toProbe())
+        assertThat(Waits.toProbe(EpochWait.in(alpha.state(), alpha.policy).orElseThrow()))
                 .extracting(ExpiredMember::address)
                 .containsExactly("10.0.0.2:5000");
     }

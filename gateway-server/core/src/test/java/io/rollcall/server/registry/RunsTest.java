@@ -129,7 +129,7 @@ class RunsTest {
 
         Duration timeout = TestSettings.TIMING.nodeTimeout();
         long probeId =
-                alpha.requestEpoch(2, 22, timeout, 0).remaining().orElseThrow().probeId();
+                Waits.probeId(alpha.requestEpoch(2, 22, timeout, 0).remaining().orElseThrow());
         alpha.requestEpoch(2, 22, timeout, probeId);
         assertThat(register(2, 23, 0, JOINING, "b").state().bootstrap().run()).isEqualTo("b");
     }

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
@@ -193,9 +194,10 @@ class ProvisioningIT {
                     .isEqualTo(1);
             assertReason(admin, "cluster reset " + name + " --reason x", 1, "NODES_RUNNING");
 
-            EpochWait wait = new EpochWait(EpochWait.Kind.RESET, "", null, List.of());
-            String advice =
-                    EpochWaitAdvice.remedy(wait, new NamespaceName(name), new Bootstrap(1, null, true, false, null));
+            EpochWait wait = new EpochWait.Grant();
+            String advice = new EpochWaitAdvice(
+                            wait, new NamespaceName(name), new Bootstrap(1, null, true, false, null), Instant.EPOCH)
+                    .remedy();
             assertThat(admin.ok(advice.replaceFirst(".*'rollcall ([^']*)'.*", "$1 --yes"))
                             .out())
                     .startsWith("epoch 2 started");

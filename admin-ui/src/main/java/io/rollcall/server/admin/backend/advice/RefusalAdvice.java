@@ -216,7 +216,8 @@ public final class RefusalAdvice {
                 "compare the pod's service account, StatefulSet and token audience with the Kubernetes rule on the"
                         + " namespace's Settings tab";
             case NOT_ENROLLED, IDENTITY_IN_USE ->
-                "keep the machine's data and credentials. If it should have its ID again, run"
+                "if the program has exited and had temporary credentials, run it again. Otherwise, keep the machine's"
+                        + " data and credentials. If it should have its ID again, run"
                         + " 'rollcall join-token create NAMESPACE --node-id NODE', and then " + ENROLL
                         + " on the machine. This locks out any other machine with the ID";
             case KEY_REPLACED ->

@@ -32,7 +32,7 @@ final class ChangeDescriber {
 
     /** The methods whose changes show a node as failed or suspected only because it already was. */
     private static final Set<String> REPEAT_EARLIER_STATUS =
-            Set.of("RecordSuccessor", "RecordLastUpdate", "RequestEpoch");
+            Set.of("RecordSuccessor", "ExcuseEarlierRuns", "RecordLastUpdate", "RecordProbes", "RequestEpoch");
 
     private final String method;
     private final List<Map<?, ?>> changes;
@@ -120,7 +120,7 @@ final class ChangeDescriber {
 
     /** Returns the severity of the worst change, or empty if all changes are routine. */
     Optional<Severity> severity() {
-        if (REPEAT_EARLIER_STATUS.contains(method)) {
+        if (REPEAT_EARLIER_STATUS.contains(method) || changes.stream().anyMatch(it -> isLateExit(method, it))) {
             return Optional.empty();
         }
         if (changes.stream().anyMatch(fields -> hasFailed(fields) || fields.containsKey("conflict_with"))) {
@@ -130,6 +130,13 @@ final class ChangeDescriber {
                 .anyMatch(fields -> "suspected".equals(fields.get("status"))
                         || (method.equals("ReportReady") && fields.containsKey("unready")));
         return isWarning ? Optional.of(Severity.WARNING) : Optional.empty();
+    }
+
+    /** A node's own report ends a session as removed, so any other reason shows that the session had ended before. */
+    private static boolean isLateExit(String method, Map<?, ?> fields) {
+        return (method.equals("RemoveNode") || method.equals("ReportExit"))
+                && (fields.get("ended") instanceof String reason)
+                && (reason.equals("expired") || reason.equals("replaced"));
     }
 
     private static boolean hasFailed(Map<?, ?> fields) {
@@ -211,6 +218,15 @@ final class ChangeDescriber {
         if (method.equals("RecordSuccessor")) {
             return fields.containsKey("has_successor") ? "was replaced" : "took over from a failed node";
         }
+        if (method.equals("ExcuseEarlierRuns")) {
+            return "stopped counting as missing, because a later run had finished";
+        }
+        if (method.equals("RecordProbes")) {
+            return "was no longer probed, because a waiting node had the same server address";
+        }
+        if (isLateExit(method, fields)) {
+            return "exited after the end of an earlier session";
+        }
         if ("reset".equals(fields.get("ended"))) {
             return "was dropped and had to register again";
         }
@@ -272,6 +288,9 @@ final class ChangeDescriber {
             case "RecordProbes" ->
                 Optional.of(Clause.ofCluster("had an expired member that still accepted connections"));
             case "UpdateRestored" -> Optional.of(Clause.ofCluster(restoreState(fields)));
+            case "RecordRestoreOutlook" -> Optional.of(Clause.ofCluster("kept waiting after a restore"));
+            case "RecordLaterEpoch" ->
+                Optional.of(Clause.ofCluster("refused a member of the later epoch " + fields.get("later_epoch")));
             default -> Optional.empty();
         };
     }

@@ -7,6 +7,7 @@ import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeMap;
 import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.Restored;
 import io.rollcall.server.registry.SessionEnd;
 import io.rollcall.server.registry.leader.LeaderRegister;
 import java.util.HashMap;
@@ -80,7 +81,15 @@ final class MethodInference {
         } else if (!Objects.equals(before.listedMembers(), after.listedMembers())) {
             return "RegisterNode";
         } else if (after.restored().isPresent() && !after.restored().equals(before.restored())) {
-            return "UpdateRestored";
+            Restored restored = after.restored().get();
+            boolean isSameWait = before.restored()
+                    .filter(it -> it.at().equals(restored.at()) && it.isWaiting() == restored.isWaiting())
+                    .filter(it -> it.refused().equals(restored.refused()))
+                    .isPresent();
+            return isSameWait ? "RecordRestoreOutlook" : "UpdateRestored";
+        } else if (!Objects.equals(
+                after.precautions().laterEpoch(), before.precautions().laterEpoch())) {
+            return "RecordLaterEpoch";
         } else if (after.precautions().isGrantReceived()
                 && !before.precautions().isGrantReceived()) {
             return "RecordGrantReceipt";

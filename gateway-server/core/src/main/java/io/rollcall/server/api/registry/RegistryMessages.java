@@ -6,11 +6,12 @@ import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.EpochWait;
 import io.rollcall.server.registry.ExpiredMember;
+import io.rollcall.server.registry.FormerMember;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeStatus;
-import io.rollcall.server.registry.Precautions;
 import io.rollcall.server.registry.RequestEpoch;
 import io.rollcall.server.registry.advice.EpochWaitAdvice;
 import io.rollcall.server.registry.leader.LeaderRegister;
@@ -108,23 +109,24 @@ public record RegistryMessages(Leases leases, Clock clock) {
                         .setPid(member.process().pid())
                         .setStartTime(member.process().startTime())));
         result.remaining().ifPresent(wait -> {
+            Instant now = clock.instant();
+            Bootstrap bootstrap = result.state().bootstrap();
             Duration left = result.untilProbe();
-            Node holder = wait.leaseHolder();
-            if (holder != null && holder.status() == NodeStatus.SUSPECTED) {
-                Instant now = clock.instant();
+            if (wait instanceof EpochWait.Lease(Node holder) && holder.status() == NodeStatus.SUSPECTED) {
                 left = holder.timing()
                         .nodeTimeout()
                         .minus(Duration.between(leases.renewedAt(namespace, holder, now), now));
-            } else if (left.isZero()) {
-                response.setProbeId(wait.probeId());
-                Precautions precautions = result.state().bootstrap().precautions();
-                for (ExpiredMember member : wait.toProbe()) {
-                    response.addToProbe(probeTarget(member).setHasAccepted(precautions.wasReached(member.session())));
+            } else if (wait instanceof EpochWait.Probes probes && left.isZero()) {
+                response.setProbeId(probes.id());
+                for (FormerMember member : probes.members()) {
+                    boolean hasAccepted =
+                            bootstrap.precautions().wasReached(member.stored().session());
+                    response.addToProbe(probeTarget(member.stored()).setHasAccepted(hasAccepted));
                 }
             }
-            response.setWaitingFor(wait.waitingFor())
-                    .setRemedy(EpochWaitAdvice.remedy(
-                            wait, namespace, result.state().bootstrap()))
+            EpochWaitAdvice advice = new EpochWaitAdvice(wait, namespace, bootstrap, now);
+            response.setWaitingFor(advice.waitingFor())
+                    .setRemedy(advice.remedy())
                     .setTimeLeftMs(Math.max(0, left.toMillis()));
         });
         return response;
@@ -223,12 +225,12 @@ public record RegistryMessages(Leases leases, Clock clock) {
         return NodeFields.nodeId("node_id", id);
     }
 
-    /** Returns the incarnation number of each member that has accepted a probe. */
-    static Map<NodeId, Long> accepted(List<ProbeTarget> members) {
-        NodeFields.requireProbed("accepted", members.size());
+    /** Returns the incarnation number of each member in a field that reports the results of probes. */
+    static Map<NodeId, Long> probed(String field, List<ProbeTarget> members) {
+        NodeFields.requireProbed(field, members.size());
         Map<NodeId, Long> incarnations = new HashMap<>();
         members.forEach(
-                member -> incarnations.put(NodeFields.nodeId("accepted", member.getNodeId()), member.getIncarnation()));
+                member -> incarnations.put(NodeFields.nodeId(field, member.getNodeId()), member.getIncarnation()));
         return incarnations;
     }
 

@@ -18,6 +18,7 @@ import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.cluster.membership.LocalNetwork;
 import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.Command;
+import io.rollcall.server.registry.LaterEpoch;
 import io.rollcall.server.registry.LostBranchDetector;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
@@ -25,6 +26,7 @@ import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeQuery;
 import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.RateLimitedCommand;
+import io.rollcall.server.registry.RecordLaterEpoch;
 import io.rollcall.server.registry.RecordProbes;
 import io.rollcall.server.registry.RegisterNode;
 import io.rollcall.server.registry.Registry;
@@ -32,6 +34,7 @@ import io.rollcall.server.registry.ReportKilled;
 import io.rollcall.server.registry.ReportReady;
 import io.rollcall.server.registry.RequestEpoch;
 import io.rollcall.server.registry.ResetBootstrap;
+import io.rollcall.server.registry.RestoreSignals;
 import io.rollcall.server.registry.advice.ClusterIssues;
 import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.advice.UnreachableAddresses;
@@ -123,21 +126,20 @@ public record RegistryService(
         long limit = request.hasNodesLimit()
                 ? NodeFields.atLeast("nodes_limit", request.getNodesLimit(), 0)
                 : Long.MAX_VALUE;
+        RegisterNode register = new RegisterNode(
+                id,
+                details.withSourceAddress(CurrentCall.identity().host()),
+                request.getIncarnation(),
+                memberOfEpoch,
+                quotas.of(namespace).registry(),
+                clock.instant(),
+                role,
+                quotas.bootstrapPolicy(namespace),
+                request.getIncarnation() == 0 ? settings.legacyTiming(namespace) : settings.timing(namespace),
+                request.getHasDisk(),
+                request.getExclusive());
         Command<RegisterNode.Registration> command = RateLimitedCommand.wrapIfLimited(
-                DeferredRefusal.current(),
-                new RegisterNode(
-                        id,
-                        details.withSourceAddress(CurrentCall.identity().host()),
-                        request.getIncarnation(),
-                        memberOfEpoch,
-                        quotas.of(namespace).registry(),
-                        clock.instant(),
-                        role,
-                        quotas.bootstrapPolicy(namespace),
-                        request.getIncarnation() == 0 ? settings.legacyTiming(namespace) : settings.timing(namespace),
-                        request.getHasDisk(),
-                        request.getExclusive()),
-                RegisterNode.Registration::isIncarnationOnly);
+                DeferredRefusal.current(), register, RegisterNode.Registration::isIncarnationOnly);
         NamespaceRegistry served = registry.of(namespace);
         NamespaceState before = served.state();
         CallIdentity identity = CurrentCall.identity();
@@ -147,16 +149,21 @@ public record RegistryService(
                         : served.submit(identity, command))
                 .exceptionallyCompose(failure -> {
                     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                    if (cause instanceof RefusedException e && e.refusal() == Refusal.EPOCH_UNKNOWN) {
-                        lostBranches.reportUnknownEpoch(namespace, memberOfEpoch, caller);
-                    } else if (cause instanceof RefusedException e
-                            && e.refusal() == Refusal.NODE_ID_IN_USE
+                    if (!(cause instanceof RefusedException e)) {
+                        return CompletableFuture.failedFuture(failure);
+                    } else if (e.refusal() == Refusal.NODE_ID_IN_USE
                             && renewer.wasRenewedWithin(namespace, id, waited)) {
                         throw Refusal.DUPLICATE_NODE.because(e.getMessage() + ", which is sending heartbeats");
                     }
-                    return CompletableFuture.failedFuture(failure);
+                    return afterRefusal(e.refusal(), register, served, caller)
+                            .thenCompose(done -> CompletableFuture.failedFuture(failure));
                 })
-                .whenComplete((registration, failure) -> release.run())
+                .whenComplete((registration, failure) -> {
+                    release.run();
+                    if (registration != null && revealsRollback(register, before)) {
+                        lostBranches.reportUnknownEpoch(namespace, memberOfEpoch, true, caller);
+                    }
+                })
                 .thenCompose(registration -> relaunches
                         .afterChange(served, before, registration.state(), id)
                         .thenApply(done -> registration))
@@ -172,6 +179,29 @@ public record RegistryService(
             // thread or the event loop.
             Replies.send(reply, registered, toReply, listExecutor);
         }
+    }
+
+    /** Returns whether an accepted node belongs to a later epoch than a registry that has neither lost data nor been restored. */
+    private static boolean revealsRollback(RegisterNode request, NamespaceState before) {
+        return request.memberOfEpoch() > before.bootstrap().epoch() && !before.expectsLaterEpoch();
+    }
+
+    /** Records what a refused registration shows about the namespace. The future completes before the node is told. */
+    private CompletableFuture<?> afterRefusal(
+            Refusal refusal, RegisterNode request, NamespaceRegistry namespace, Caller caller) {
+        if (refusal == Refusal.AWAITING_MEMBERS) {
+            RestoreSignals.of(namespace).addWaitingNode();
+        } else if (refusal == Refusal.EPOCH_UNKNOWN) {
+            LaterEpoch later =
+                    new LaterEpoch(request.memberOfEpoch(), request.details().run());
+            RecordLaterEpoch record = new RecordLaterEpoch(later, request.policy(), request.now());
+            boolean isAdoptable = !namespace.state().bootstrap().needsReset(request.policy());
+            lostBranches.reportUnknownEpoch(namespace.name(), later.number(), isAdoptable, caller);
+            if (request.role().isLeaderEligible() && record.changes(namespace.state())) {
+                return namespace.submit(record);
+            }
+        }
+        return CompletableFuture.completedFuture(null);
     }
 
     /**
@@ -241,7 +271,8 @@ public record RegistryService(
         Duration connected = Duration.ofMillis(NodeFields.atLeast("connected_ms", request.getConnectedMs(), 0));
         BootstrapPolicy policy = quotas.bootstrapPolicy(namespace);
         requireWithinRate();
-        Map<NodeId, Long> reached = RegistryMessages.accepted(request.getAcceptedList());
+        Map<NodeId, Long> reached = RegistryMessages.probed("accepted", request.getAcceptedList());
+        Map<NodeId, Long> own = RegistryMessages.probed("own", request.getOwnList());
         Map<NodeId, Long> killed = RegistryMessages.killed(request.getKilledList());
         RequestEpoch command = new RequestEpoch(
                 caller.node(),
@@ -253,9 +284,9 @@ public record RegistryService(
                 clock.instant());
         NamespaceRegistry served = registry.of(namespace);
         CallIdentity identity = CurrentCall.identity();
-        CompletableFuture<?> recorded = reached.isEmpty()
+        CompletableFuture<?> recorded = reached.isEmpty() && own.isEmpty()
                 ? CompletableFuture.completedFuture(null)
-                : served.submit(identity, new RecordProbes(caller.node(), reached, clock.instant()));
+                : served.submit(identity, new RecordProbes(caller.node(), reached, own, clock.instant()));
         if (!killed.isEmpty()) {
             ReportKilled report = new ReportKilled(caller.node(), request.getIncarnation(), killed, clock.instant());
             recorded = recorded.thenCompose(done -> served.submit(identity, report));

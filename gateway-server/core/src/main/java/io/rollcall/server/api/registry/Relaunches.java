@@ -12,11 +12,13 @@ import io.rollcall.server.registry.RecordSuccessor;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.liveness.Leases;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,17 +73,19 @@ public final class Relaunches {
         if (newcomer == null || !isEphemeral.test(id)) {
             return CompletableFuture.completedFuture(null);
         }
-        List<NodeId> absent =
-                leases.absent(name).filter(isEphemeral).limit(MAX_CANDIDATES).toList();
-        List<Session> disconnected = leases.disconnected(name)
-                .filter(session -> isEphemeral.test(session.node()))
-                .limit(MAX_CANDIDATES)
+        List<NodeId> candidates = Stream.concat(
+                        leases.absent(name).filter(isEphemeral).limit(MAX_CANDIDATES),
+                        leases.disconnected(name)
+                                .map(Session::node)
+                                .filter(isEphemeral)
+                                .limit(MAX_CANDIDATES))
                 .toList();
-        if (absent.isEmpty() && disconnected.isEmpty()) {
+        if (candidates.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
+        Instant now = clock.instant();
         return namespace
-                .submit(new RecordSuccessor(newcomer, absent, disconnected, clock.instant()))
+                .submit(new RecordSuccessor(newcomer, candidates, leases.brokenStreams(name, candidates, now), now))
                 .exceptionally(failure -> {
                     log.warn(
                             "{}: node {} could not take the place of a failed node: {}",

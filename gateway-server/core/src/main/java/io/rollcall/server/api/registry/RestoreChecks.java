@@ -1,35 +1,45 @@
 package io.rollcall.server.api.registry;
 
+import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
 import io.rollcall.server.access.auth.LastRefusal;
 import io.rollcall.server.access.auth.LastRefusals;
+import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.cluster.forward.Forwarding;
+import io.rollcall.server.registry.Command;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryPart;
+import io.rollcall.server.registry.RestoreSignals;
 import io.rollcall.server.registry.Restored;
 import io.rollcall.server.registry.Restored.RefusedNode;
 import io.rollcall.server.registry.UpdateRestored;
 import io.rollcall.server.registry.liveness.LeaseSweeper;
+import io.rollcall.server.tenant.TenantPart;
 import io.rollcall.server.tenant.identity.EnrollmentState;
 import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Follows the nodes that return to a {@linkplain Restored restored} namespace (B11). Every gateway reports the nodes
- * that it refuses. The owner stores them, removes those that have been readmitted, and ends the wait once all nodes have
- * had time to return. Must be used by one thread at a time.
+ * that it refuses, and does so again after each refusal. The owner stores them, removes those that have been readmitted or
+ * have stayed away, and ends the wait once all nodes have had time to return. Must be used by one thread at a time.
  */
 public final class RestoreChecks {
     public static final Duration INTERVAL = Duration.ofMillis(500);
@@ -40,16 +50,21 @@ public final class RestoreChecks {
     private final LeaseSweeper sweeper;
     private final LastRefusals refusals;
     private final EnrollmentState enrollment;
+    private final NamespaceQuotas quotas;
     private final Forwarding forwarding;
+    private final Ticker ticker;
 
     /** The namespaces whose last command is still being committed. */
     private final Set<NamespaceName> pending = ConcurrentHashMap.newKeySet();
 
-    public RestoreChecks(RegistryPart nodes, LastRefusals refusals, EnrollmentState enrollment, Forwarding forwarding) {
+    public RestoreChecks(
+            RegistryPart nodes, LastRefusals refusals, TenantPart tenants, Forwarding forwarding, Ticker ticker) {
         this.registry = nodes.registry();
         this.sweeper = nodes.sweeper();
         this.refusals = refusals;
-        this.enrollment = enrollment;
+        this.enrollment = tenants.state();
+        this.quotas = tenants.quotas();
+        this.ticker = ticker;
         this.forwarding = forwarding;
     }
 
@@ -65,32 +80,47 @@ public final class RestoreChecks {
         NamespaceName name = namespace.name();
         // Read the time first. A node that is refused just before the wait ends is then stored with that end.
         boolean endsWait = restored.isWaiting() && sweeper.hasCompleteNodeList(name);
-        List<RefusedNode> refused = refusals.lockoutsOf(name).stream()
+        List<Map.Entry<NodeId, LastRefusal>> lockouts = refusals.lockoutsOf(name);
+        List<RefusedNode> refused = lockouts.stream()
                 .flatMap(lockout -> asEvidence(name, lockout, restored).stream())
                 .filter(node -> !restored.refused().contains(node) && !isReadmitted(name, node, state, restored))
                 .distinct()
                 .limit(Restored.MAX_REFUSED - restored.refused().size())
                 .toList();
+        RestoreTimers timers = namespace.runtime().get(RestoreTimers.class, RestoreTimers::new);
+        Set<RefusedNode> refusedAgain = timers.findRefusedAgain(restored, lockouts);
         if (!namespace.isOwner()) {
-            if (!refused.isEmpty()) {
-                forwarding.reportRefused(name, refused);
+            if (!refused.isEmpty() || !refusedAgain.isEmpty()) {
+                forwarding.reportRefused(name, ImmutableList.copyOf(Iterables.concat(refused, refusedAgain)));
             }
             return;
         }
-        List<RefusedNode> readmitted = restored.refused().stream()
-                .filter(node -> isReadmitted(name, node, state, restored))
+        RestoreSignals signals = RestoreSignals.of(namespace);
+        timers.update(
+                restored, Sets.union(refusedAgain, signals.takeRefused()), signals.takeWaitingNode(), ticker.read());
+        LongFunction<Duration> service = time -> sweeper.serviceSince(namespace, time);
+        boolean mayForget = !state.bootstrap().needsReset(quotas.bootstrapPolicy(name));
+        List<RefusedNode> released = restored.refused().stream()
+                .filter(node -> isReadmitted(name, node, state, restored)
+                        || (mayForget && timers.untilForgotten(node, service).isZero()))
                 .toList();
-        if ((endsWait || !refused.isEmpty() || !readmitted.isEmpty()) && pending.add(name)) {
-            namespace
-                    .submit(new UpdateRestored(
-                            refused, readmitted, endsWait, registry.clock().instant()))
-                    .whenComplete((after, failure) -> {
-                        pending.remove(name);
-                        if (failure != null) { // A failing store has its own alarm.
-                            log.debug(
-                                    "{}: cannot store the state of the restore; the next check retries", name, failure);
-                        }
-                    });
+        Instant now = registry.clock().instant();
+        if (endsWait || !refused.isEmpty() || !released.isEmpty()) {
+            submit(namespace, new UpdateRestored(refused, released, endsWait, now));
+        } else {
+            timers.changedOutlook(restored, mayForget, service, now).ifPresent(outlook -> submit(namespace, outlook));
+        }
+    }
+
+    private void submit(NamespaceRegistry namespace, Command<?> command) {
+        NamespaceName name = namespace.name();
+        if (pending.add(name)) {
+            namespace.submit(command).whenComplete((after, failure) -> {
+                pending.remove(name);
+                if (failure != null) { // A failing store has its own alarm.
+                    log.debug("{}: cannot store the state of the restore; the next check retries", name, failure);
+                }
+            });
         }
     }
 
@@ -100,7 +130,7 @@ public final class RestoreChecks {
      * <p>The backup may lack even the CA of such a node, and a client with an expired certificate only tries to renew
      * it. The gateway then cannot verify the node's claim. Such claims count only while the namespace waits, so that an
      * unauthenticated client cannot prevent a bootstrap later on. During the wait, a false claim does count, and can
-     * keep the namespace from starting a new cluster until an operator resets it.
+     * keep the namespace from starting a new cluster for as long as it is repeated.
      */
     private Optional<RefusedNode> asEvidence(
             NamespaceName name, Map.Entry<NodeId, LastRefusal> lockout, Restored restored) {

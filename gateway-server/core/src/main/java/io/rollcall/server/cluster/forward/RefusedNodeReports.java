@@ -3,8 +3,10 @@ package io.rollcall.server.cluster.forward;
 import io.rollcall.peer.RefusedNodes;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.RestoreSignals;
 import io.rollcall.server.registry.Restored.RefusedNode;
 import io.rollcall.server.registry.UpdateRestored;
 import java.util.List;
@@ -19,8 +21,9 @@ record RefusedNodeReports(Registry registry) {
         List<RefusedNode> refused = report.getNodesList().stream()
                 .map(node -> new RefusedNode(NodeId.of(node.getNodeId()), node.getKey()))
                 .toList();
-        return registry.of(new NamespaceName(report.getNamespace()))
-                .submit(new UpdateRestored(
-                        refused, List.of(), false, registry.clock().instant()));
+        NamespaceRegistry namespace = registry.of(new NamespaceName(report.getNamespace()));
+        RestoreSignals.of(namespace).addRefused(refused);
+        return namespace.submit(
+                new UpdateRestored(refused, List.of(), false, registry.clock().instant()));
     }
 }

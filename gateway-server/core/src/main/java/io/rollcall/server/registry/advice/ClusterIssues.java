@@ -101,21 +101,27 @@ public record ClusterIssues(
         cluster.state()
                 .bootstrap()
                 .restored()
-                .filter(restored -> !restored.refused().isEmpty() && wait.isEmpty())
+                .filter(restored -> restored.preventsGrant() && wait.isEmpty())
+                .filter(restored -> !restored.refused().isEmpty() || cluster.hasUnlistedWaitingNode())
                 .filter(restored -> !(isRunning && explained.containsAll(restored.refusedIds())))
-                .ifPresent(restored -> issues.add(ofRefusedAfterRestore(restored)));
+                .ifPresent(restored -> issues.add(ofRestore(restored)));
         return issues;
     }
 
     /** The refusals themselves disappear once the nodes stop, but they keep preventing a grant (B11). */
-    private Issue ofRefusedAfterRestore(Restored restored) {
+    private Issue ofRestore(Restored restored) {
+        boolean hasRefused = !restored.refused().isEmpty();
         return new Issue(
                 Severity.WARNING,
-                "awaiting_readmission",
-                "the restored gateway has refused " + Issue.naming(restored.refusedIds()) + ", which the backup lacks",
+                hasRefused ? "awaiting_readmission" : Reason.NO_READY_MEMBER.code(),
+                hasRefused
+                        ? "the restored gateway has refused " + Issue.naming(restored.refusedIds())
+                                + ", which the backup lacks"
+                        : "a new node is waiting for " + restored.waitingFor(now),
                 restored.at(),
-                "no new cluster can start, because a refused node may be running one",
-                "enroll each of these nodes again under its ID",
+                "no new cluster can start, because " + (hasRefused ? "a refused" : "an unknown")
+                        + " node may be running one" + restored.describeEnd(now),
+                adviceOn(new EpochWait.Restore(restored)).nextStep(),
                 "if no cluster is running, run 'rollcall cluster reset " + namespace + " --force --reason TEXT'",
                 List.of(),
                 "");
@@ -252,9 +258,8 @@ public record ClusterIssues(
         boolean hasDisks = cluster.state().bootstrap().hasDisks();
         if (hasDisks && cluster.health() == Health.DOWN) {
             return EpochWait.in(cluster.state(), policy)
-                    .filter(wait -> wait.kind() == EpochWait.Kind.RETIRED)
-                    .map(wait -> EpochWaitAdvice.lastResort(
-                            wait, namespace, cluster.state().bootstrap()))
+                    .filter(EpochWait.Retired.class::isInstance)
+                    .map(wait -> adviceOn(wait).lastResort())
                     .orElseGet(advice::forOutage);
         } else if (reason == Reason.CLUSTER_RESET) {
             return advice.forReset();
@@ -278,38 +283,35 @@ public record ClusterIssues(
                 .isPresent();
         // Nodes of one run (one repetition of an experiment) normally wait until the previous run has ended. Report
         // these nodes only if they are still waiting after the previous run has lost its last member.
-        List<NodeHealth> waiting = byReason.getOrDefault(
-                isCreatorSilent ? Reason.WAITING_FOR_THE_BOOTSTRAP : Reason.NO_READY_MEMBER,
-                state.isClusterGone() ? cluster.waitingForAnotherRun() : List.of());
-        if (waiting.isEmpty() || state.bootstrap().hasDisks()) {
-            return Optional.empty();
+        List<NodeHealth> waiting = byReason.get(Reason.NO_READY_MEMBER);
+        if (waiting == null && (isCreatorSilent || state.bootstrap().confirmed())) {
+            waiting = byReason.get(Reason.WAITING_FOR_THE_BOOTSTRAP);
         }
-        return EpochWait.in(state, policy)
-                .map(wait -> new Issue(
+        if (waiting == null) {
+            waiting = state.isClusterGone() ? cluster.waitingForAnotherRun() : List.of();
+        }
+        return waiting.isEmpty() || state.bootstrap().hasDisks() ? Optional.empty() : ofWaiting(waiting);
+    }
+
+    private Optional<Issue> ofWaiting(List<NodeHealth> waiting) {
+        NodeHealth first = Collections.min(waiting, Comparator.comparing(NodeHealth::since));
+        Node longestWaiting = cluster.state().node(NodeId.of(first.id())).orElseThrow();
+        return EpochWait.in(cluster.state(), policy)
+                .map(this::adviceOn)
+                .map(advice -> new Issue(
                         severity(),
                         Reason.NO_READY_MEMBER.code(),
-                        "joining nodes are waiting for " + wait.waitingFor(),
-                        earliest(waiting),
-                        outlook(wait, Collections.min(waiting, Comparator.comparing(NodeHealth::since))),
-                        remedyFor(wait, isCreatorSilent),
-                        EpochWaitAdvice.lastResort(wait, namespace, state.bootstrap()),
+                        "joining nodes are waiting for " + advice.waitingFor(),
+                        first.since(),
+                        advice.outlook(longestWaiting, renewedAt),
+                        advice.nextStep(),
+                        advice.lastResort(),
                         waiting.stream().map(NodeHealth::id).toList(),
                         ""));
     }
 
-    private String remedyFor(EpochWait wait, boolean isCreatorSilent) {
-        String check = "check whether the awaited nodes are still running, and restore their connection to the gateway";
-        if (wait.kind() == EpochWait.Kind.RESTORE) {
-            return "readmit any refused nodes, or wait for the members to return";
-        }
-        if (policy != BootstrapPolicy.ONCE || isCreatorSilent) {
-            return EpochWaitAdvice.aboutProcesses(wait).orElse(check);
-        }
-        return wait.kind() == EpochWait.Kind.RETIRED ? allowNewCluster() : allowNewCluster() + "; otherwise, " + check;
-    }
-
-    private String allowNewCluster() {
-        return EpochWaitAdvice.allowNewCluster(namespace);
+    private EpochWaitAdvice adviceOn(EpochWait wait) {
+        return new EpochWaitAdvice(wait, namespace, cluster.state().bootstrap(), now);
     }
 
     /**
@@ -322,42 +324,12 @@ public record ClusterIssues(
     private String warningAboutRestart() {
         boolean wouldWait = !cluster.state().bootstrap().hasDisks()
                 && EpochWait.in(cluster.state(), policy)
-                        .filter(wait -> wait.kind() == EpochWait.Kind.RETIRED)
+                        .filter(EpochWait.Retired.class::isInstance)
                         .isPresent();
-        return wouldWait ? "; no member is left, so a restarted node will wait for one; " + allowNewCluster() : "";
-    }
-
-    /** Describes when the joining nodes will stop waiting for a cluster, if no operator intervenes. */
-    private String outlook(EpochWait wait, NodeHealth longestWaiting) {
-        Node holder = wait.leaseHolder();
-        if (holder != null) {
-            return "without a heartbeat, that node's lease expires in " + secondsLeft(holder, renewedAt.apply(holder))
-                    + " s";
-        }
-        if (wait.kind() == EpochWait.Kind.RESTORE) {
-            return "a new cluster starts only if no member returns, and no node is refused";
-        }
-        if (wait.kind() == EpochWait.Kind.PROCESS) {
-            return "no new cluster starts while a waiting node finds that process on its machine; its log has the PID";
-        }
-        if (wait.kind() == EpochWait.Kind.EXITED || wait.kind() == EpochWait.Kind.EXITED_BATCH) {
-            return "a new cluster starts as soon as no child process accepts connections at those members' addresses";
-        }
-        if (wait.kind() != EpochWait.Kind.PROBE) {
-            return "the wait ends when a member that has the cluster's data returns";
-        }
-        // A waiting node must stay connected to the gateway for a whole node timeout before it may start a new cluster.
-        // This estimate assumes that the node has been connected since it registered. If the node has lost its
-        // connection since then, it must wait longer. The gateway cannot tell, so the message says "at the earliest".
-        Node node = cluster.state().node(NodeId.of(longestWaiting.id())).orElseThrow();
-        long left = secondsLeft(node, node.joinedAt());
-        return "a new cluster starts " + (left > 0 ? "in " + left + " s at the earliest, and " : "")
-                + "only if no expired member accepts a connection from a waiting node";
-    }
-
-    private long secondsLeft(Node node, Instant since) {
-        Duration left = Duration.between(now, since.plus(node.timing().nodeTimeout()));
-        return Math.max(0, Math.round(left.toMillis() / 1000.0));
+        return wouldWait
+                ? "; no member is left, so a restarted node will wait for one; "
+                        + EpochWaitAdvice.allowNewCluster(namespace)
+                : "";
     }
 
     private Issue ofConflict(LeaderConflict conflict) {

@@ -12,6 +12,7 @@ import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.Restored;
 import io.rollcall.server.registry.Software;
 import io.rollcall.server.registry.health.ExpectationRule.Expected;
 import io.rollcall.server.registry.health.ExpectationRule.Standing;
@@ -134,14 +135,7 @@ public final class ClusterHealth {
         members = new Members(state, software.kind(), readyMembers, membersAmong(awaited, state));
         flapping = FlappingRule.select(state, idsOf(awaited), now);
         faults = faultsOf(state, awaited, members, flapping);
-        health = isCurrent
-                ? decide(
-                        ready(),
-                        awaited,
-                        members,
-                        faults,
-                        !waitingForAnotherRun().isEmpty())
-                : Health.UNKNOWN;
+        health = isCurrent ? decide() : Health.UNKNOWN;
         validUntil = Stream.concat(
                         awaited.stream().map(Expected::until), flapping.stream().map(FlappingNode::until))
                 .min(Comparator.naturalOrder())
@@ -149,8 +143,8 @@ public final class ClusterHealth {
     }
 
     /** Applies the rules that name the health. The first that matches decides. */
-    private static Health decide(
-            int ready, List<Expected> awaited, Members members, List<Fault> faults, boolean isNextRunWaiting) {
+    private Health decide() {
+        int ready = ready();
         boolean areAllFaultsElsewhere = faults.size()
                 == awaited.stream()
                         .filter(it -> it.standing() == Standing.FAILED_ELSEWHERE)
@@ -159,9 +153,10 @@ public final class ClusterHealth {
         boolean isServing = needsMember ? members.ready() > 0 : ready > 0;
 
         if (ready == 0 && awaited.isEmpty()) {
-            return isNextRunWaiting ? Health.FORMING : Health.EMPTY;
+            return hasUnlistedWaitingNode() || !waitingForAnotherRun().isEmpty() ? Health.FORMING : Health.EMPTY;
         } else if (faults.isEmpty()) {
-            return awaited.isEmpty() && !members.isBetweenRounds() ? Health.HEALTHY : Health.FORMING;
+            boolean isComplete = awaited.isEmpty() && !members.isBetweenRounds() && !hasUnlistedWaitingNode();
+            return isComplete ? Health.HEALTHY : Health.FORMING;
         } else if (areAllFaultsElsewhere) {
             return Health.DEGRADED;
         } else if (!isServing || members.isRaftGroupWithoutLeader()) {
@@ -371,6 +366,13 @@ public final class ClusterHealth {
         return notReady()
                 .filter(node -> node.reason() == NodeHealth.Reason.WAITING_FOR_ANOTHER_RUN)
                 .toList();
+    }
+
+    /** Returns whether a restored namespace turns away a new node, because it cannot give that node the grant yet (B11). */
+    public boolean hasUnlistedWaitingNode() {
+        Bootstrap bootstrap = state.bootstrap();
+        return !bootstrap.confirmed()
+                && bootstrap.restored().map(Restored::hasWaitingNode).isPresent();
     }
 
     /** Returns the expected members that are not ready. Nodes that are joining for the first time are excluded. */

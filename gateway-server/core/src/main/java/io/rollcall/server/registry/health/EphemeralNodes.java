@@ -10,6 +10,7 @@ import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeStatus;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -28,6 +29,7 @@ final class EphemeralNodes {
     private final NamespaceState state;
     private final IntFunction<Machine> machines;
     private final Supplier<Set<Equivalence>> readyRoles = Suppliers.memoize(this::findReadyRoles);
+    private final Supplier<Instant> launchTime = Suppliers.memoize(this::findLaunchTime);
 
     EphemeralNodes(NamespaceState state, IntFunction<Machine> machines) {
         this.state = state;
@@ -50,7 +52,8 @@ final class EphemeralNodes {
 
     /**
      * Returns whether a failed or suspected node has been replaced, either by its successor or, outside named runs, by
-     * the cluster of a later epoch.
+     * the cluster of a later epoch. After a reported failure, that cluster must not have a node that was already running,
+     * because the peers of a crashed task can form a cluster although nothing was restarted.
      */
     boolean isReplaced(NodeHealth health, Node node) {
         if (node.status() == NodeStatus.ACTIVE || !contains(health)) {
@@ -59,7 +62,9 @@ final class EphemeralNodes {
         Bootstrap bootstrap = state.bootstrap();
         if (node.epoch() != bootstrap.epoch()) {
             boolean hasLaterCluster = bootstrap.confirmed() || bootstrap.epoch() - node.epoch() > 1;
-            return node.hasSuccessor() || (hasLaterCluster && node.details().run() == null);
+            boolean isOutlived = health.reason() == NodeHealth.Reason.REPORTED_FAILURE
+                    && launchTime.get().isBefore(node.statusSince());
+            return hasLaterCluster && node.details().run() == null && !isOutlived;
         }
         boolean mayLackQuorum =
                 isLeaderlessSince(deadline(health)) && !readyRoles.get().isEmpty();
@@ -86,6 +91,17 @@ final class EphemeralNodes {
         return state.leader().term() > 0
                 && state.leader().leader() == null
                 && state.leader().since().isBefore(deadline);
+    }
+
+    /** Returns when the oldest of the active, leader-eligible nodes outside named runs registered. */
+    private Instant findLaunchTime() {
+        return state.liveNodes()
+                .filter(node ->
+                        node.status() == NodeStatus.ACTIVE && node.role().isLeaderEligible())
+                .filter(node -> node.details().run() == null)
+                .map(Node::joinedAt)
+                .min(Comparator.naturalOrder())
+                .orElse(Instant.MAX);
     }
 
     private Set<Equivalence> findReadyRoles() {

@@ -19,7 +19,7 @@ import java.util.function.IntFunction;
  * read no clock. For example, assume that node 3 of a cluster without disks has crashed:
  *
  * <ul>
- * <li>If it reported its failure, it is expected for as long as it is listed, even after the next run has begun.
+ * <li>If it reported its failure, it is expected until a later run has finished without one, or it is no longer listed.
  * <li>If it went silent, it is expected until the other members have finished, or a new epoch has begun.
  * <li>If it went silent in a named run, it counts like a reported failure, because that run's result may be incomplete.
  * <li>If it is ephemeral, and so cannot return, it is expected only until it is replaced; see {@link EphemeralNodes}.
@@ -71,7 +71,9 @@ final class ExpectationRule {
             return Optional.of(new Expected(health, Standing.ELIGIBLE, Instant.MAX));
         }
         Node node = state.node(id).orElseThrow();
-        if (ephemeral.isReplaced(health, node)) {
+        boolean isSuperseded =
+                node.hasSuccessor() && node.epoch() != state.bootstrap().epoch();
+        if (isSuperseded || ephemeral.isReplaced(health, node)) {
             return Optional.empty();
         } else if (!isOfAnotherCluster(node)) {
             return Optional.of(new Expected(health, standingOf(node), ephemeral.expectedUntil(health)));

@@ -182,8 +182,16 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
             return Reason.STARTING;
         } else if (node.epoch() != bootstrap.epoch()) {
             return Reason.EARLIER_EPOCH;
+        } else if (bootstrap.confirmed() && hasReadyMember) {
+            return Reason.STARTING;
         } else if (bootstrap.confirmed()) {
-            return hasReadyMember ? Reason.STARTING : Reason.NO_READY_MEMBER;
+            // The wait after a restore is no fault if it ends by itself.
+            boolean awaitsRestore = !bootstrap.hasDisks()
+                    && bootstrap
+                            .restored()
+                            .filter(restored -> restored.isWaiting() || restored.forgetAt() != null)
+                            .isPresent();
+            return awaitsRestore ? Reason.WAITING_FOR_THE_BOOTSTRAP : Reason.NO_READY_MEMBER;
         }
         return node.session().equals(bootstrap.bootstrapNode())
                 ? Reason.CREATING_THE_CLUSTER

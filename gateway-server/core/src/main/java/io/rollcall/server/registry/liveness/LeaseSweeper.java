@@ -2,6 +2,7 @@ package io.rollcall.server.registry.liveness;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.collect.Comparators;
+import com.google.common.primitives.Longs;
 import io.rollcall.server.base.config.LeaseSettings;
 import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -174,6 +175,20 @@ public final class LeaseSweeper implements AutoCloseable {
                         .map(this::sweepOf)
                         .filter(sweep -> !sweep.mayNodesBeReconnecting(promotedAt))
                         .isPresent();
+    }
+
+    /**
+     * Returns for how long nodes have been able to reach this owner of the namespace since a {@link Ticker} time. The
+     * result omits the gateway's pauses, and everything before the latest restart, takeover or loss of a gateway. It is
+     * zero if this gateway is not the owner. May be called from any thread.
+     */
+    public Duration serviceSince(NamespaceRegistry namespace, long time) {
+        Long promotedAt = leases.promotedAt(namespace.name());
+        if (promotedAt == null) {
+            return Duration.ZERO;
+        }
+        long interruptedAt = sweepOf(namespace).lastBacklogOr(promotedAt);
+        return Duration.ofNanos(Longs.min(pauses.since(time), pauses.since(promotedAt), pauses.since(interruptedAt)));
     }
 
     /** Stops sweeping. Status changes that have not yet been submitted to the registry's writer are discarded. */

@@ -160,6 +160,22 @@ public final class Leases implements RegistryListener {
                 .map(Lease::session);
     }
 
+    /**
+     * Returns the wall-clock times at which the heartbeat streams of the given nodes broke. Omits a node that has sent a
+     * heartbeat since, or whose stream did not break while this gateway owned the namespace.
+     */
+    public Map<Session, Instant> brokenStreams(NamespaceName namespace, Collection<NodeId> nodes, Instant now) {
+        NamespaceLeases owned = namespaces.get(namespace);
+        Map<Session, Instant> times = new HashMap<>();
+        for (NodeId node : nodes) {
+            Lease lease = owned == null ? null : owned.byNode().get(node);
+            if (lease != null && lease.brokenStream() instanceof Lease.BrokenStream broken) {
+                times.put(lease.session(), now.minusNanos(ticker.read() - broken.at()));
+            }
+        }
+        return times;
+    }
+
     /** Returns the suspected and failed nodes that have no successor, if this gateway owns the namespace. */
     public Stream<NodeId> absent(NamespaceName namespace) {
         NamespaceLeases owned = namespaces.get(namespace);

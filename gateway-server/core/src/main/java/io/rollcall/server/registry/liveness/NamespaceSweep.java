@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -199,6 +200,11 @@ final class NamespaceSweep {
                 && rules.isWithinTimeout(lastBacklog, lease.timing())
                 && rules.heartbeatAge(lease)
                         <= MAX_RECONNECT_TIME.plus(lease.timing().nodeTimeout()).toNanos();
+    }
+
+    /** Returns when nodes were last known to be delayed in reconnecting. May be called from any thread. */
+    long lastBacklogOr(long time) {
+        return Objects.requireNonNullElse(backlogAt, time);
     }
 
     boolean mayNodesBeReconnecting(long promotedAt) {

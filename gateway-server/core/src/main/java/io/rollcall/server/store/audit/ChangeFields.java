@@ -7,6 +7,7 @@ import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.Departure;
+import io.rollcall.server.registry.LaterEpoch;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.Precautions;
@@ -82,6 +83,8 @@ public final class ChangeFields {
         put("grant_received", precautions.isGrantReceived() ? true : null);
         int reached = precautions.reachedMembers().size();
         put("reached_members", reached == 0 ? null : reached);
+        LaterEpoch later = precautions.laterEpoch();
+        put("later_epoch", later == null ? null : later.number());
         bootstrap.restored().ifPresent(restored -> {
             put("awaits_members", restored.isWaiting());
             put(

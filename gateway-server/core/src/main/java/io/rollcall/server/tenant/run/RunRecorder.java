@@ -6,11 +6,14 @@ import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.base.threads.SharedTimer;
+import io.rollcall.server.registry.ExcuseEarlierRuns;
 import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Ownership;
+import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryListener;
-import io.rollcall.server.registry.liveness.Leases;
+import io.rollcall.server.registry.RegistryPart;
 import io.rollcall.server.tenant.history.HistoryLogs;
 import io.rollcall.server.tenant.history.WriteQueue;
 import io.rollcall.server.tenant.namespace.record.ManagedNamespace.Ref;
@@ -29,7 +32,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Records the runs of the namespaces that this gateway owns. The registry's writer thread derives the runs, and the
- * recorder's own thread stores them within the limits of a {@link WriteQueue}. Thread-safe.
+ * recorder's own thread stores them within the limits of a {@link WriteQueue}. That thread also lets a run that has
+ * finished {@linkplain ExcuseEarlierRuns excuse the earlier ones}. Thread-safe.
  */
 public final class RunRecorder implements RegistryListener, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RunRecorder.class);
@@ -44,8 +48,11 @@ public final class RunRecorder implements RegistryListener, AutoCloseable {
     /** The runs that have changed since their namespace's log was last stored. */
     private final Map<NamespaceName, RunLog> unsaved = new ConcurrentHashMap<>();
 
-    /** Null until {@link #start}, because the registry needs its listeners before it has leases. */
-    private volatile @Nullable Leases leases;
+    /** The epoch of each namespace's latest finished run, until that run has excused the earlier ones. */
+    private final Map<NamespaceName, Long> finished = new ConcurrentHashMap<>();
+
+    /** Null until {@link #start}, because the registry needs its listeners before it exists. */
+    private volatile @Nullable RegistryPart nodes;
 
     public RunRecorder(BasePart base, HistoryLogs<RunLog> logs) {
         this.logs = logs;
@@ -55,8 +62,9 @@ public final class RunRecorder implements RegistryListener, AutoCloseable {
     }
 
     /** Starts storing the runs. */
-    public void start(Leases registryLeases) {
-        leases = registryLeases;
+    public void start(RegistryPart registryPart) {
+        nodes = registryPart;
+        thread.repeat(() -> excuseEarlierRuns(registryPart.registry()), WriteQueue.TICK);
         thread.repeat(() -> write(writes::writeDue), WriteQueue.TICK);
     }
 
@@ -74,6 +82,7 @@ public final class RunRecorder implements RegistryListener, AutoCloseable {
     @Override
     public void promoted(NamespaceName name, NamespaceState state, Ownership ownership) {
         logs.of(name).map(RunLog::namespace).ifPresent(namespace -> {
+            of(name).forEach(run -> noteIfFinished(name, run)); // The previous owner may have stopped in between.
             Run latest = Iterables.getLast(of(name), null);
             trackers.put(
                     name, new RunTracker(state, latest, () -> unreachable(name), run -> record(name, namespace, run)));
@@ -81,7 +90,7 @@ public final class RunRecorder implements RegistryListener, AutoCloseable {
     }
 
     private Stream<Session> unreachable(NamespaceName name) {
-        return Stream.ofNullable(leases).flatMap(all -> all.unreachable(name));
+        return Stream.ofNullable(nodes).flatMap(part -> part.leases().unreachable(name));
     }
 
     private void record(NamespaceName name, Ref namespace, Run run) {
@@ -89,11 +98,38 @@ public final class RunRecorder implements RegistryListener, AutoCloseable {
                 name,
                 (same, earlier) ->
                         merge(new RunLog(namespace, List.of()), earlier).with(List.of(run)));
+        noteIfFinished(name, run);
+    }
+
+    /** A run in which no node became ready shows nothing about the earlier failures. */
+    private void noteIfFinished(NamespaceName name, Run run) {
+        if (run.outcome() == Run.Outcome.FINISHED && run.nodes() > 0) {
+            finished.put(name, run.epoch());
+        }
+    }
+
+    /** Keeps a namespace until the check finds nothing left to change, so that a failed commit is repeated. */
+    private void excuseEarlierRuns(Registry registry) {
+        finished.forEach((name, epoch) -> {
+            ExcuseEarlierRuns command = new ExcuseEarlierRuns(epoch);
+            registry.find(name)
+                    .filter(namespace -> command.changes(namespace.state()))
+                    .ifPresentOrElse(namespace -> submit(namespace, command), () -> finished.remove(name, epoch));
+        });
+    }
+
+    private static void submit(NamespaceRegistry namespace, ExcuseEarlierRuns command) {
+        namespace.submit(command).whenComplete((after, failure) -> {
+            if (failure != null) { // A failing store has its own alarm.
+                log.debug("{}: cannot excuse the earlier runs; the next check retries", namespace.name(), failure);
+            }
+        });
     }
 
     @Override
     public void demoted(NamespaceName name) {
         trackers.remove(name);
+        finished.remove(name);
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.rollcall.server.registry.ResetBootstrap;
 import io.rollcall.server.registry.Restored;
 import io.rollcall.server.registry.Restored.RefusedNode;
 import io.rollcall.server.registry.UpdateRestored;
+import io.rollcall.server.registry.Waits;
 import io.rollcall.server.registry.simulation.SimulatedMember.Storage;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -340,7 +341,7 @@ class BootstrapSimulationTest {
                     && member.storage.hasBeenReady
                     && members.stream().noneMatch(each -> each.isEligible && each.storage.hasBeenReady)
                     && EpochWait.in(gateway.state, gateway.policy).stream()
-                            .flatMap(wait -> wait.toProbe().stream())
+                            .flatMap(wait -> Waits.toProbe(wait).stream())
                             .anyMatch(expired -> expired.port() == member.session.port);
         }
 

@@ -14,6 +14,7 @@ import io.rollcall.server.registry.ReportExit;
 import io.rollcall.server.registry.ReportKilled;
 import io.rollcall.server.registry.ReportReady;
 import io.rollcall.server.registry.RequestEpoch;
+import io.rollcall.server.registry.Waits;
 import io.rollcall.server.registry.simulation.SimulatedSession.Registration;
 import java.time.Duration;
 import java.time.Instant;
@@ -150,7 +151,7 @@ final class SimulatedMember {
                     result.remaining()
                             .filter(wait -> probeId == 0
                                     && result.untilProbe().isZero()
-                                    && !wait.toProbe().isEmpty())
+                                    && !Waits.toProbe(wait).isEmpty())
                             .ifPresent(wait -> probe(wait, all, checker));
                 },
                 refusal -> isRequesting = false);
@@ -192,7 +193,7 @@ final class SimulatedMember {
         all.stream()
                 .filter(other -> other != this && (session.isIsolated || other.session.isIsolated))
                 .forEach(other -> unreachable.add(other.session.listedIncarnation));
-        for (ExpiredMember member : wait.toProbe()) {
+        for (ExpiredMember member : Waits.toProbe(wait)) {
             SimulatedSession listener = all.stream()
                     .map(other -> other.session)
                     .filter(other -> other.port == member.port())
@@ -212,12 +213,13 @@ final class SimulatedMember {
                 return;
             }
         }
-        sendRequest(wait.probeId(), isOlderClient ? Set.of() : refusing, unreachable, all, checker);
+        sendRequest(Waits.probeId(wait), isOlderClient ? Set.of() : refusing, unreachable, all, checker);
     }
 
     private void reportReached(ExpiredMember member, SimulatedSession listener) {
         long incarnation = member.session().incarnation().number();
-        RecordProbes report = new RecordProbes(id, Map.of(member.session().node(), incarnation), Instant.EPOCH);
+        RecordProbes report =
+                new RecordProbes(id, Map.of(member.session().node(), incarnation), Map.of(), Instant.EPOCH);
         gateway.call(
                 () -> {
                     listener.isReportedAsReached |= listener.listedIncarnation == incarnation
