@@ -40,7 +40,7 @@ class EndedProcessesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"exit", "exception", "kill", "expiry and exit", "expiry and kill"})
+    @ValueSource(strings = {"exit", "exception", "kill", "expiry and exit", "expiry and kill", "expiry and close"})
     void b4_aMemberWhoseProcessHasEnded_isProbedAtOnce(String ending) {
         if (ending.startsWith("expiry")) {
             alpha.expire(1);
@@ -48,6 +48,8 @@ class EndedProcessesTest {
         if (ending.endsWith("kill")) {
             alpha.suspect(1);
             kill(2, 1);
+        } else if (ending.endsWith("close")) {
+            assertThat(alpha.remove(1, 1).found()).isFalse();
         } else {
             exit(1, ending.equals("exception") ? "ValueError" : "");
         }
@@ -145,6 +147,44 @@ class EndedProcessesTest {
 
         assertThat(request(3, TIMEOUT, 0).toCheck()).isEmpty();
         assertThat(opensAfterProbes(3, TIMEOUT)).isTrue();
+    }
+
+    @Test
+    void b4_aProcessThatHasAnActiveSession_isNotWaitedFor_unlessThatSessionFallsSilentToo() {
+        alpha.register(3, 3, 0, JOINING, details(3, HERE).inProcess(new NodeProcess(HERE, 1, 0)));
+        alpha.expire(1);
+        alpha.suspect(3);
+        assertThat(opensAfterProbes(2, TIMEOUT)).isFalse();
+
+        alpha.recover(3);
+
+        assertThat(request(2, TIMEOUT, 0).toCheck()).isEmpty();
+        assertThat(opensAfterProbes(2, Duration.ZERO)).isFalse();
+        assertThat(opensAfterProbes(2, TIMEOUT)).isTrue();
+    }
+
+    @Test
+    void b4_aLateClose_countsOnlyForItsOwnSession_andNotFromAnOperator() {
+        alpha.expire(1);
+
+        alpha.remove(1, 99);
+        alpha.removeAsOperator(1);
+        alpha.removeAsOperator(1);
+
+        assertThat(request(2, TIMEOUT, 0).remaining()).containsInstanceOf(EpochWait.ProcessEnd.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5000, true", "5001, false"})
+    void b4_aWaitingNodesOwnServer_isProbedByNobody_whileThatNodeIsActive(int port, boolean counts) {
+        exit(1, "");
+        alpha.register(3, 3, 0, JOINING, new NodeDetails("alias", port, List.of(), Map.of()));
+
+        alpha.decide(new RecordProbes(NodeId.of(3), Map.of(), Map.of(NodeId.of(1), 1L), alpha.now));
+
+        assertThat(EpochWait.in(alpha.state(), alpha.policy).isEmpty()).isEqualTo(counts);
+        alpha.suspect(3);
+        assertThat(request(2, TIMEOUT, 0).remaining()).containsInstanceOf(EpochWait.ServerStop.class);
     }
 
     @Test

@@ -77,6 +77,7 @@ abstract class HealthHistory {
                 run = "seed-" + node;
                 alpha.policy = BootstrapPolicy.WHEN_EMPTY;
             }
+            case "finish" -> alpha.decide(new ExcuseEarlierRuns(node));
             case "request" -> requestEpoch(node, session);
             case "elect" ->
                 alpha.report(node, session, node, alpha.state().leader().term() + 1);

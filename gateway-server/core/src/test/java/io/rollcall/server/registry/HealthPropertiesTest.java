@@ -44,6 +44,7 @@ class HealthPropertiesTest {
             new FlappingHistory(seed).check();
             new RollingRestart(seed).check();
             new EphemeralServices(seed).check();
+            new ClearedFaults(seed).check();
         }
     }
 

@@ -157,7 +157,11 @@ final class RegistryInvariants {
                                 && node.role().isLeaderEligible()),
                 "B5: a legacy client's session ends with its epoch",
                 after);
-        if (!previous.confirmed() && isAdoption(command, current)) {
+        boolean mayAdopt = !previous.confirmed()
+                || (command instanceof ModelCommand.Register request
+                        && request.isWhenEmpty()
+                        && before.isClusterGone());
+        if (mayAdopt && isAdoption(command, current)) {
             require(current.epoch() > previous.epoch(), "B7: the epoch never decreases", current);
             return;
         }

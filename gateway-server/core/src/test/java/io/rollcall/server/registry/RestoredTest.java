@@ -92,6 +92,12 @@ class RestoredTest {
             case "restored" -> alpha.restore(alpha.state());
             case "member" -> alpha.register(2, ++incarnation, Long.parseLong(step[1]), MEMBER);
             case "leaves" -> alpha.remove(2, incarnation);
+            case "left" -> alpha.remove(1, 11);
+            case "tries" -> {
+                assertThatThrownBy(() -> play("member", step[1])).hasMessageContaining("has recorded another cluster");
+                alpha.decide(
+                        new RecordLaterEpoch(new LaterEpoch(Long.parseLong(step[1]), null), alpha.policy, alpha.now));
+            }
             case "expired" -> alpha.expire(1);
             case "reset" -> alpha.reset(true, 0);
             default -> throw new AssertionError(step[0]);
@@ -100,17 +106,14 @@ class RestoredTest {
 
     private String startNewNode() {
         try {
-            RegisterNode.Registration registration = alpha.register(9, 99, 0, JOINING);
+            RegisterNode.Registration registration = alpha.register(9, ++incarnation, 0, JOINING);
             long epoch = registration.node().epoch();
             return registration.isBootstrapNode()
                     ? "bootstraps " + epoch
-                    : "waits for "
-                            + alpha.requestEpoch(9, 99, Duration.ofDays(1), 0)
-                                    .remaining()
-                                    .orElseThrow()
-                                    .getClass()
-                                    .getSimpleName()
-                            + " in " + epoch;
+                    : alpha.requestEpoch(9, incarnation, Duration.ZERO, 0)
+                            .remaining()
+                            .map(wait -> "waits for " + wait.getClass().getSimpleName() + " in " + epoch)
+                            .orElseGet(this::startNewNode);
         } catch (RefusedException e) {
             assertThat(e).hasMessageContaining("restored gateway").hasMessageContaining("rollcall cluster reset");
             return e.refusal().name();
@@ -134,6 +137,28 @@ class RestoredTest {
         alpha.expire(1);
 
         assertThatThrownBy(() -> play("member", "2")).hasMessageContaining("has recorded another cluster");
+    }
+
+    @ParameterizedTest(name = "{0}, {1}: {2}")
+    @CsvSource(delimiter = '|', textBlock = """
+            WHEN_EMPTY | expired, member 3                  | waits for Lease in 3
+            WHEN_EMPTY | left, member 3                     | waits for Lease in 3
+            WHEN_EMPTY | tries 3                            | waits for Lease in 1
+            WHEN_EMPTY | tries 3, left                      | waits for Return in 3
+            WHEN_EMPTY | tries 3, tries 2, expired          | waits for Return in 3
+            WHEN_EMPTY | tries 3, reset                     | bootstraps 2
+            ONCE       | tries 3, expired, tries 3          | waits for Reset in 1
+            """)
+    void b7_aRolledBackGateway_neverGrantsAnEpochThatAMemberHasPresented(
+            BootstrapPolicy policy, String history, String expected) {
+        alpha.policy = policy;
+        alpha.register(1, 11, 0, JOINING);
+        alpha.ready(1, 11, 1, true);
+        for (String step : history.split(", ", -1)) {
+            play(step.split(" ", -1));
+        }
+
+        assertThat(startNewNode()).isEqualTo(expected);
     }
 
     @Test

@@ -45,6 +45,17 @@ class SuccessorsTest extends HealthHistory {
             run 1, memory 2, throw 1 2, join 4, request 4, join 4, ready 4       | degraded 1/2
             run 1, memory 1, throw 1, join 4, request 4, join 4, ready 4         | healthy 1/1
             run 1, memory 1, throw 1, run 2, join 4, request 4, join 4, ready 4  | degraded 1/2
+            memory 2, join 3, throw 2, ready 3                                   | degraded 2/3
+            memory 1, join 2 3, throw 2, ready 3                                 | degraded 2/3
+            memory 2, join 3, suspect 2, ready 3                                 | degraded 2/3
+            memory 2, join 3, expire 2, ready 3                                  | degraded 2/3
+            memory 2, join 3, disconnect 2, ready 3, suspect 2                   | degraded 2/3
+            memory 2, unready 2, join 3, throw 2, ready 3                        | degraded 2/3
+            memory 2, disconnect 2, join 3, suspect 2, ready 3                   | healthy 2/2
+            memory 2, suspect 2, join 3, expire 2, ready 3                       | healthy 2/2
+            join 1 2 3, throw 1, join 2 3, ready 2 3                             | degraded 2/3
+            join 1 2 3, throw 1, join 2 3, ready 2 3, join 4, ready 4            | healthy 3/3
+            memory 1, join 2, throw 1, request 2, join 2, ready 2                | degraded 1/2
             """)
     void h4_aSuccessor_countsAsTheReturnOfOneFailedNode(String history, String expected) {
         machine = new Machine(true, true, Optional.empty());
@@ -54,6 +65,32 @@ class SuccessorsTest extends HealthHistory {
 
         assertThat(cluster.health().label() + " " + cluster.ready() + "/" + cluster.expected())
                 .isEqualTo(expected);
+    }
+
+    /** In each history, node 1 or the service 9 has failed in epoch 1, before the run of epoch 2 finished. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            run 1, memory 1, throw 1                         | false | empty 0/0
+            run 1, memory 1, throw 1                         | true  | empty 0/0
+            run 1, memory 1, expire 1                        | false | empty 0/0
+            memory 1, throw 1                                | false | empty 0/0
+            run 1, memory 1, join 2, suspect 2, throw 1      | false | empty 0/0
+            run 1, memory 1, service 9, throw 9, exit 1      | false | empty 0/0
+            service 9, throw 9, run 1, memory 1, exit 1      | false | degraded 0/1
+            """)
+    void h4_aFinishedRun_excusesTheEarlierRuns(String history, boolean isEphemeral, String expected) {
+        machine = new Machine(true, isEphemeral, Optional.empty());
+        alpha.policy = BootstrapPolicy.WHEN_EMPTY;
+        assertThat(play(history + ", run 2, join 4, request 4, join 4, ready 4, exit 4")
+                        .health())
+                .isIn(Health.DEGRADED, Health.DOWN);
+        int listed = alpha.state().nodes().size();
+
+        ClusterHealth cluster = play("finish 2");
+
+        assertThat(cluster.health().label() + " " + cluster.ready() + "/" + cluster.expected())
+                .isEqualTo(expected);
+        assertThat(alpha.state().nodes().size()).isEqualTo(listed);
     }
 
     /** In each history, OLD is the node that has served last, and NEW is its successor. */

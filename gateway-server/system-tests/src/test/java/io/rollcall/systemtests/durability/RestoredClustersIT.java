@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Iterables;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.client.ClusterMember;
 import io.rollcall.client.ClusterStart;
@@ -13,6 +14,7 @@ import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionListener;
 import io.rollcall.protocol.JoinToken;
+import io.rollcall.server.api.registry.RestoreChecks;
 import io.rollcall.server.store.etcd.EtcdClient;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.EtcdRegistry;
@@ -307,10 +309,86 @@ class RestoredClustersIT {
         }
     }
 
-    private void assertRefused(EnrollmentClient.Reply credentials, InProcessGateway at) throws Exception {
+    /** The node is refused again at a standby after ten minutes, so the owner learns of that only from its report. */
+    @Tag("e2e")
+    @ParameterizedTest
+    @CsvSource({"when-empty, true", "once, false"})
+    void b11_aRefusedNode_isForgotten_onlyOnceNoGatewayHasRefusedItForFifteenMinutes(String policy, boolean isForgotten)
+            throws Exception {
+        start("etcd", policy);
+        AdminCli.at(gateway).ok("namespace create shop --bootstrap-policy " + policy);
+        backUp();
+        EnrollmentClient.Reply member =
+                new EnrollmentClient("shop").enroll(gateway, new EnrollingGateway(gateway).token("shop", "node/1"));
+        restore();
+        InProcessGateway standby = builder(dir.resolve("standby"), restoredPrefix)
+                .certs(gateway.certs())
+                .start();
+        resources.add(standby);
+        MemberChannel waiting = assertRefused(member, standby);
+        if (isForgotten) {
+            awaitStatus(standby, "shop: forming", "forgets them in about 15 min");
+            gateway.elapse(Duration.ofMinutes(10));
+            awaitStatus(gateway, "forgets them in about 5 min");
+            MemberChannel again = connect(member, standby);
+            assertThatThrownBy(() -> NodeCalls.listed(again)).hasMessageContaining("UNAVAILABLE");
+            awaitStatus(gateway, "forgets them in about 15 min");
+            gateway.elapse(Duration.ofMinutes(10));
+            awaitStatus(gateway, "forgets them in about 5 min");
+        }
+
+        gateway.elapse(Duration.ofMinutes(isForgotten ? 6 : 16));
+
+        if (isForgotten) {
+            await().ignoreException(StatusRuntimeException.class)
+                    .until(() -> NodeCalls.registerAsJoining(waiting, 2, 2).getIsBootstrap());
+        } else {
+            awaitStatus(gateway, "has refused node 1");
+            await().during(RestoreChecks.INTERVAL.multipliedBy(3))
+                    .untilAsserted(() -> assertThat(obstacle(waiting, 2))
+                            .contains("refuses, such as node 1")
+                            .doesNotContain("forgets"));
+        }
+    }
+
+    /** A gateway cluster notices most rollbacks of etcd by itself, so this test only presents the later epoch. */
+    @Test
+    @Tag("e2e")
+    void b7_aLaterEpochThatAStandbyHasRefused_isAdoptedInsteadOfGranted() throws Exception {
+        start("etcd", "when-empty");
+        InProcessGateway standby = builder(dir.resolve("standby"), firstPrefix)
+                .certs(gateway.certs())
+                .start();
+        resources.add(standby);
+        ClusterMember recorded = startMember(1);
+        try (MemberChannel later = NodeCalls.node(standby, 2)) {
+            Runnable returns = () -> NodeCalls.join(
+                    later, 2, request -> request.setJoining(false).setMemberOfEpoch(2));
+            await().untilAsserted(
+                            () -> assertThatThrownBy(returns::run).hasMessageContaining("recorded another cluster"));
+            recorded.close();
+
+            ClusterMember newNode = client(3).join(NodeDescription.of("10.0.0.3", 5000), new SessionListener() {});
+            newNode.awaitView(view -> view.revision().epoch() == 2, JvmSetup.TIMEOUT);
+            returns.run();
+
+            ClusterStart start = newNode.awaitStart(JvmSetup.TIMEOUT);
+            assertThat(start.bootstrap()).isFalse();
+            assertThat(start.members()).extracting(Node::id).containsExactly(2);
+        }
+        assertThat(Iterables.concat(gateway.log(), standby.log()))
+                .anyMatch(line -> line.contains("is a member of epoch 2, which this registry had not reached"));
+    }
+
+    private static void awaitStatus(InProcessGateway at, String... texts) {
+        await().untilAsserted(() ->
+                assertThat(AdminCli.at(at).run("status shop").out()).contains(texts));
+    }
+
+    private MemberChannel assertRefused(EnrollmentClient.Reply credentials, InProcessGateway at) throws Exception {
         MemberChannel refused = connect(credentials, at);
         assertThatThrownBy(() -> NodeCalls.listed(refused)).hasMessageContaining("UNAVAILABLE");
-        awaitRefusedNode(2);
+        return awaitRefusedNode(2);
     }
 
     /** Enrolls a new node, and waits until it is told about the refused one. */

@@ -34,7 +34,7 @@ import io.rollcall.server.registry.ReportKilled;
 import io.rollcall.server.registry.ReportReady;
 import io.rollcall.server.registry.RequestEpoch;
 import io.rollcall.server.registry.ResetBootstrap;
-import io.rollcall.server.registry.RestoreSignals;
+import io.rollcall.server.registry.RestoreTimers;
 import io.rollcall.server.registry.advice.ClusterIssues;
 import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.advice.UnreachableAddresses;
@@ -190,7 +190,7 @@ public record RegistryService(
     private CompletableFuture<?> afterRefusal(
             Refusal refusal, RegisterNode request, NamespaceRegistry namespace, Caller caller) {
         if (refusal == Refusal.AWAITING_MEMBERS) {
-            RestoreSignals.of(namespace).addWaitingNode();
+            RestoreTimers.of(namespace).recordWaitingNode();
         } else if (refusal == Refusal.EPOCH_UNKNOWN) {
             LaterEpoch later =
                     new LaterEpoch(request.memberOfEpoch(), request.details().run());

@@ -3,7 +3,6 @@ package io.rollcall.server.api.registry;
 import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Sets;
 import io.rollcall.server.access.auth.LastRefusal;
 import io.rollcall.server.access.auth.LastRefusals;
 import io.rollcall.server.access.limits.NamespaceQuotas;
@@ -17,7 +16,7 @@ import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryPart;
-import io.rollcall.server.registry.RestoreSignals;
+import io.rollcall.server.registry.RestoreTimers;
 import io.rollcall.server.registry.Restored;
 import io.rollcall.server.registry.Restored.RefusedNode;
 import io.rollcall.server.registry.UpdateRestored;
@@ -33,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,22 +87,21 @@ public final class RestoreChecks {
                 .distinct()
                 .limit(Restored.MAX_REFUSED - restored.refused().size())
                 .toList();
-        RestoreTimers timers = namespace.runtime().get(RestoreTimers.class, RestoreTimers::new);
-        Set<RefusedNode> refusedAgain = timers.findRefusedAgain(restored, lockouts);
+        List<RefusedNode> refusedAgain = findRefusedAgain(namespace, restored, lockouts);
         if (!namespace.isOwner()) {
             if (!refused.isEmpty() || !refusedAgain.isEmpty()) {
                 forwarding.reportRefused(name, ImmutableList.copyOf(Iterables.concat(refused, refusedAgain)));
             }
             return;
         }
-        RestoreSignals signals = RestoreSignals.of(namespace);
-        timers.update(
-                restored, Sets.union(refusedAgain, signals.takeRefused()), signals.takeWaitingNode(), ticker.read());
+        RestoreTimers timers = RestoreTimers.of(namespace);
+        timers.recordRefusals(refusedAgain);
+        timers.update(restored, ticker.read());
         LongFunction<Duration> service = time -> sweeper.serviceSince(namespace, time);
         boolean mayForget = !state.bootstrap().needsReset(quotas.bootstrapPolicy(name));
         List<RefusedNode> released = restored.refused().stream()
-                .filter(node -> isReadmitted(name, node, state, restored)
-                        || (mayForget && timers.untilForgotten(node, service).isZero()))
+                .filter(node ->
+                        isReadmitted(name, node, state, restored) || (mayForget && timers.mayForget(node, service)))
                 .toList();
         Instant now = registry.clock().instant();
         if (endsWait || !refused.isEmpty() || !released.isEmpty()) {
@@ -110,6 +109,29 @@ public final class RestoreChecks {
         } else {
             timers.changedOutlook(restored, mayForget, service, now).ifPresent(outlook -> submit(namespace, outlook));
         }
+    }
+
+    /** The refusals that the previous check of a namespace has seen. */
+    private static final class SeenRefusals {
+        private Set<Map.Entry<NodeId, LastRefusal>> lockouts = Set.of();
+    }
+
+    /**
+     * Returns the recorded nodes that this gateway has refused since the last check, on any evidence. While the record is
+     * full, its nodes also stand for those that did not fit, so any refusal counts for all of them.
+     */
+    private static List<RefusedNode> findRefusedAgain(
+            NamespaceRegistry namespace, Restored restored, List<Map.Entry<NodeId, LastRefusal>> lockouts) {
+        SeenRefusals seen = namespace.runtime().get(SeenRefusals.class, SeenRefusals::new);
+        Set<NodeId> ids = lockouts.stream()
+                .filter(lockout -> !seen.lockouts.contains(lockout))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+        seen.lockouts = Set.copyOf(lockouts);
+        boolean isFull = restored.refused().size() == Restored.MAX_REFUSED;
+        return restored.refused().stream()
+                .filter(node -> isFull ? !ids.isEmpty() : ids.contains(node.id()))
+                .toList();
     }
 
     private void submit(NamespaceRegistry namespace, Command<?> command) {

@@ -6,7 +6,7 @@ import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;
-import io.rollcall.server.registry.RestoreSignals;
+import io.rollcall.server.registry.RestoreTimers;
 import io.rollcall.server.registry.Restored.RefusedNode;
 import io.rollcall.server.registry.UpdateRestored;
 import java.util.List;
@@ -22,7 +22,7 @@ record RefusedNodeReports(Registry registry) {
                 .map(node -> new RefusedNode(NodeId.of(node.getNodeId()), node.getKey()))
                 .toList();
         NamespaceRegistry namespace = registry.of(new NamespaceName(report.getNamespace()));
-        RestoreSignals.of(namespace).addRefused(refused);
+        RestoreTimers.of(namespace).recordRefusals(refused);
         return namespace.submit(
                 new UpdateRestored(refused, List.of(), false, registry.clock().instant()));
     }

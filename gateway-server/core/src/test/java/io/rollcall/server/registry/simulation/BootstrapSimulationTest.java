@@ -31,9 +31,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Simulates nodes that form a cluster while processes crash, disks and messages are lost, leases expire, the network
- * splits, processes are paused or leave a server behind, proxies close connections, addresses are reused, an operator resets the namespace, and the registry is lost or
- * restored from an older backup. {@link SafetyChecker} checks every step. After the faults have stopped, all nodes must serve in one cluster. With several runs, each
- * node moves on to its next run at its own pace, and that cluster must belong to the last run.
+ * splits, processes are paused, outlive their members or leave a server behind, proxies close connections, addresses
+ * change or are reused, an operator resets the namespace, and the registry is lost or restored from an older backup.
+ * {@link SafetyChecker} checks every step. After the faults have stopped, all nodes must serve in one cluster. With several
+ * runs, each node moves on to its next run at its own pace, and that cluster must belong to the last run. Other trials end
+ * with an {@link Aftermath}, which checks that the next cluster forms in time, and without an operator.
  *
  * <p>{@code -Drollcall.seeds} sets the number of trials, and {@code -Drollcall.seed} repeats one trial.
  */
@@ -54,6 +56,30 @@ class BootstrapSimulationTest {
     @CsvSource({"ONCE, true", "ONCE, false", "WHEN_EMPTY, false", "WHEN_EMPTY, true"})
     void b11_exactlyOneClusterForms_despiteRestoresOfOlderBackups(BootstrapPolicy policy, boolean hasDisks) {
         simulate(SEEDS / 2, policy, hasDisks, 0, true);
+    }
+
+    @ParameterizedTest
+    @Tag("e2e")
+    @EnumSource
+    void b4_b7_b11_aClusterThatIsGone_formsAgainInTime(LastFault last) {
+        seeds(SEEDS).forEach(seed -> recovers(seed, last));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void b4_b7_b11_aClusterThatIsGone_formsAgainInTime_inASampleOfTheTrials(LastFault last) {
+        seeds(50).forEach(seed -> recovers(seed, last));
+    }
+
+    /** What happens to the registry just before the faults stop. */
+    enum LastFault {
+        NONE,
+        RESTORE,
+        ROLLBACK
+    }
+
+    private static void recovers(long seed, LastFault last) {
+        new Trial(seed, BootstrapPolicy.WHEN_EMPTY, false, 0, last == LastFault.RESTORE).checkAftermath(last);
     }
 
     /** Runs the first few trials of the tests above, which take too long for the default run. */
@@ -133,19 +159,42 @@ class BootstrapSimulationTest {
                 if (gateway.isReliable && members.stream().allMatch(this::isListedAndServing)) {
                     return true;
                 }
-                try {
-                    if (step > faultySteps + MAX_STEPS_TO_FORM) {
+                boolean isOverdue = step > faultySteps + MAX_STEPS_TO_FORM;
+                explainingFailure("step " + step, () -> {
+                    if (isOverdue) {
                         throw new AssertionError("a cluster forms after the faults have stopped");
                     }
                     step(random.nextInt(stepsPerFault) == 0);
-                } catch (AssertionError e) {
-                    throw new AssertionError(
-                            e.getMessage() + "; violated in step " + step + " of -Drollcall.seed=" + seed + ": "
-                                    + gateway.state,
-                            e);
-                }
+                });
             }
             return false;
+        }
+
+        /** The namespace must recover even if the trial has met one of the exceptions to the other guarantees. */
+        void checkAftermath(LastFault last) {
+            int stepsPerFault = 8 << random.nextInt(4);
+            explainingFailure("the aftermath", () -> {
+                for (int step = 50 + random.nextInt(900); step > 0; step--) {
+                    step(random.nextInt(stepsPerFault) == 0);
+                }
+                switch (last) {
+                    case NONE -> {}
+                    case RESTORE -> restore();
+                    case ROLLBACK -> gateway.rollBack(backups.get(random.nextInt(backups.size())));
+                }
+                new Aftermath(gateway, checker, random).check(members);
+            });
+        }
+
+        private void explainingFailure(String part, Runnable check) {
+            try {
+                check.run();
+            } catch (AssertionError e) {
+                throw new AssertionError(
+                        e.getMessage() + "; violated in " + part + " of -Drollcall.seed=" + seed + ": "
+                                + EpochWait.in(gateway.state, gateway.policy) + " in " + gateway.state,
+                        e);
+            }
         }
 
         private void step(boolean isDisruptive) {
@@ -158,7 +207,12 @@ class BootstrapSimulationTest {
                 repair(member);
             } else {
                 switch (random.nextInt(8)) {
-                    case 0, 1 -> member.session.step();
+                    case 0, 1 -> {
+                        member.session.step();
+                        gateway.closed.stream()
+                                .filter(closed -> random.nextInt(8) == 0)
+                                .forEach(ClosedMember::step);
+                    }
                     case 2, 3, 4 -> {
                         if (!member.session.isPaused) {
                             runApplication(member);
@@ -241,11 +295,13 @@ class BootstrapSimulationTest {
         }
 
         private void injectFault(SimulatedMember member) {
-            int kind = random.nextInt(member.session.isOrphaned ? 31 : 74);
+            int kind = random.nextInt(member.session.isOrphaned ? 31 : 80);
             if (random.nextInt(4) == 0) {
                 backups.add(gateway.state);
             }
-            if (kind >= 68) {
+            if (kind >= 74) {
+                close(member);
+            } else if (kind >= 68) {
                 gateway.state.live(member.id).ifPresent(node -> apply(node, LeaseVerdict.Kind.SUSPECT));
             } else if (kind >= 62) {
                 endProcess(member);
@@ -284,6 +340,15 @@ class BootstrapSimulationTest {
             }
         }
 
+        /** The program stops its server and closes its member. Its process lives on, and may host the next one. */
+        private void close(SimulatedMember member) {
+            gateway.closed.add(new ClosedMember(member, gateway));
+            startAgain(member, false);
+            if (random.nextBoolean()) {
+                members.get(member.id.value()).session.process = member.session.process;
+            }
+        }
+
         /** The process exits or is killed, and its server may outlive it. */
         private void endProcess(SimulatedMember member) {
             if (random.nextBoolean()) {
@@ -293,6 +358,7 @@ class BootstrapSimulationTest {
                     && gateway.processes.get(member.id) == member.session
                     && random.nextBoolean()) {
                 outlastPredecessors(member);
+                gateway.endProcessOf(member);
                 member.session.isOrphaned = true;
                 member.session.isCutOff = true;
                 member.session.isPaused = false;
@@ -311,6 +377,7 @@ class BootstrapSimulationTest {
             member.session.isPaused = false;
             member.session.isIsolated = false;
             member.session.isUnknown = false;
+            gateway.stopIdleProcessesWithMissedCloses(members);
             expireIf(member, node -> !node.session().incarnation().matches(member.session.incarnation));
             // The last run never ends, so a node that is still waiting for an earlier run would wait forever. Move it
             // on to its next run.
@@ -330,15 +397,17 @@ class BootstrapSimulationTest {
                             .isPresent()
                     && members.stream().noneMatch(each -> each.isEligible && each.storage.hasBeenReady)) {
                 reset(); // The refused nodes were not members.
-            } else if (hasServiceTakenProbedPort(member)) {
+            } else if (hasStrangerTakenProbedPort(member)) {
                 reset();
             }
         }
 
-        /** A ready service at an expired member's address cannot be told from that member, so the nodes wait. */
-        private boolean hasServiceTakenProbedPort(SimulatedMember member) {
-            return !member.isEligible
-                    && member.storage.hasBeenReady
+        /**
+         * A service at an expired member's address cannot be told from that member, so the nodes wait. The same applies to
+         * a node that cannot look up its own sockets.
+         */
+        private boolean hasStrangerTakenProbedPort(SimulatedMember member) {
+            return (!member.isEligible || member.session.process == null)
                     && members.stream().noneMatch(each -> each.isEligible && each.storage.hasBeenReady)
                     && EpochWait.in(gateway.state, gateway.policy).stream()
                             .flatMap(wait -> Waits.toProbe(wait).stream())
@@ -346,6 +415,11 @@ class BootstrapSimulationTest {
         }
 
         private void restart(SimulatedMember member, boolean deletesData) {
+            gateway.endProcessOf(member);
+            startAgain(member, deletesData);
+        }
+
+        private void startAgain(SimulatedMember member, boolean deletesData) {
             Storage storage = hasDisks && !deletesData ? member.storage : new Storage();
             int port = random.nextBoolean() ? member.session.port : freePort();
             stopped.add(member);

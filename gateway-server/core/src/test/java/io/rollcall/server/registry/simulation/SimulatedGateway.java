@@ -8,14 +8,18 @@ import io.rollcall.server.registry.Command;
 import io.rollcall.server.registry.Draft;
 import io.rollcall.server.registry.MarkRestored;
 import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.NodeProcess;
+import io.rollcall.server.registry.RestoreTimers;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** One namespace that runs the real commands, behind a network that reorders, loses and duplicates messages. */
 final class SimulatedGateway {
@@ -24,8 +28,16 @@ final class SimulatedGateway {
     int registryId;
     boolean isReliable;
 
+    /** How often an older state has been put back. */
+    int rewinds;
+
     /** The process that registered last for each node. */
     final Map<NodeId, SimulatedSession> processes = new HashMap<>();
+
+    /** The members that were closed by processes that still exist. */
+    final List<ClosedMember> closed = new ArrayList<>();
+
+    RestoreTimers restoreTimers = new RestoreTimers();
 
     private final Random random;
     private final List<Runnable> messages = new ArrayList<>();
@@ -79,18 +91,52 @@ final class SimulatedGateway {
         }
     }
 
+    void deliverAll() {
+        while (!messages.isEmpty()) {
+            messages.removeFirst().run();
+        }
+    }
+
+    void discardDuplicates() {
+        duplicates.clear();
+    }
+
+    boolean isLivingOn(@Nullable NodeProcess process) {
+        return process != null && closed.stream().anyMatch(member -> process.equals(member.process));
+    }
+
+    /** Ends the process of a member, which may have closed other members before. */
+    void endProcessOf(SimulatedMember member) {
+        closed.removeIf(earlier -> Objects.equals(earlier.process, member.session.process));
+    }
+
+    /** An operator stops each process whose close the registry may have missed, unless it hosts one of the given nodes. */
+    void stopIdleProcessesWithMissedCloses(List<SimulatedMember> running) {
+        List<NodeProcess> stopped = closed.stream()
+                .filter(member -> member.isMissed() && running.stream().noneMatch(it -> it.runsIn(member.process)))
+                .map(member -> member.process)
+                .toList();
+        closed.removeIf(member -> stopped.contains(member.process));
+    }
+
+    /** Puts back an older state without marking it, as a snapshot of the gateway's machine does. */
+    void rollBack(NamespaceState snapshot) {
+        rewinds++;
+        replaceRegistry(snapshot);
+    }
+
     void loseRegistry() {
         replaceRegistry(NamespaceState.empty(Instant.EPOCH));
     }
 
     void restore(NamespaceState backup) {
-        replaceRegistry(
-                MarkRestored.of(backup, 0, 1, Instant.EPOCH).orElseThrow().after());
+        rollBack(MarkRestored.of(backup, 0, 1, Instant.EPOCH).orElseThrow().after());
     }
 
     private void replaceRegistry(NamespaceState next) {
         state = next;
         registryId++;
+        restoreTimers = new RestoreTimers();
         for (SimulatedSession process : processes.values()) {
             process.isDismissed = true;
             process.isReportedAsReached = false;

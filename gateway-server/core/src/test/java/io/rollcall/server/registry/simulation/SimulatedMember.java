@@ -7,6 +7,7 @@ import io.rollcall.server.registry.EpochWait;
 import io.rollcall.server.registry.ExpiredMember;
 import io.rollcall.server.registry.MemberProcess;
 import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.NodeProcess;
 import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.RecordProbes;
@@ -170,14 +171,24 @@ final class SimulatedMember {
 
     private void reportKilled(List<MemberProcess> toCheck, List<SimulatedMember> all) {
         Map<NodeId, Long> killed = toCheck.stream()
-                .filter(member -> all.stream()
-                        .noneMatch(
-                                it -> !it.session.isOrphaned && member.process().equals(it.session.process)))
+                .filter(member -> all.stream().noneMatch(it -> it.runsIn(member.process())))
+                .filter(member -> !gateway.isLivingOn(member.process()))
                 .collect(Collectors.toMap(
                         member -> member.session().node(),
                         member -> member.session().incarnation().number()));
         ReportKilled report = new ReportKilled(id, session.incarnation, killed, Instant.EPOCH);
         gateway.call(() -> gateway.commit(report), state -> {}, refusal -> {});
+    }
+
+    boolean runsIn(@Nullable NodeProcess process) {
+        return process != null && process.equals(session.process) && !session.isOrphaned;
+    }
+
+    /** Returns whether this is a member whose client still tries to keep it registered. */
+    boolean isServing() {
+        return isEligible
+                && storage.hasBeenReady
+                && !(session.isOrphaned || session.isEvicted || session.hasEpochEnded);
     }
 
     void reportExit() {
@@ -193,10 +204,11 @@ final class SimulatedMember {
         all.stream()
                 .filter(other -> other != this && (session.isIsolated || other.session.isIsolated))
                 .forEach(other -> unreachable.add(other.session.listedIncarnation));
+        boolean isAnyAccepted = false;
         for (ExpiredMember member : Waits.toProbe(wait)) {
             SimulatedSession listener = all.stream()
                     .map(other -> other.session)
-                    .filter(other -> other.port == member.port())
+                    .filter(other -> other.isListening && other.port == member.port())
                     .findAny()
                     .orElse(null);
             if (listener == null) {
@@ -205,15 +217,27 @@ final class SimulatedMember {
                 if (!listener.isReportedAsReached) {
                     unreachable.add(listener.listedIncarnation); // Every report was lost, or was never sent.
                 }
+            } else if (listener == session && session.process != null && !isOlderClient) {
+                reportOwn(member);
+                isAnyAccepted = true;
             } else if (listener == session || !(session.isIsolated || listener.isIsolated)) {
                 listener.queuedConnections += listener.isPaused ? 1 : 0;
                 if (!isOlderClient) {
                     reportReached(member, listener);
                 }
-                return;
+                isAnyAccepted = true;
             }
         }
-        sendRequest(Waits.probeId(wait), isOlderClient ? Set.of() : refusing, unreachable, all, checker);
+        if (!isAnyAccepted) {
+            sendRequest(Waits.probeId(wait), isOlderClient ? Set.of() : refusing, unreachable, all, checker);
+        }
+    }
+
+    private void reportOwn(ExpiredMember member) {
+        Map<NodeId, Long> own =
+                Map.of(member.session().node(), member.session().incarnation().number());
+        gateway.call(
+                () -> gateway.commit(new RecordProbes(id, Map.of(), own, Instant.EPOCH)), state -> {}, refusal -> {});
     }
 
     private void reportReached(ExpiredMember member, SimulatedSession listener) {

@@ -2,13 +2,16 @@ package io.rollcall.server.registry.simulation;
 
 import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.ApplyLeaseVerdicts;
+import io.rollcall.server.registry.LaterEpoch;
 import io.rollcall.server.registry.LeaseVerdict;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeProcess;
 import io.rollcall.server.registry.NodeRole;
+import io.rollcall.server.registry.RecordLaterEpoch;
 import io.rollcall.server.registry.RegisterNode;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Restored.RefusedNode;
@@ -29,6 +32,7 @@ final class SimulatedSession {
     private record HeartbeatReply(boolean isLive, long epoch, Optional<SessionEnd.Reason> ended) {}
 
     long incarnation;
+    long previousIncarnation;
     long memberOfEpoch;
     boolean isJoining = true;
     boolean isUnready;
@@ -36,12 +40,23 @@ final class SimulatedSession {
     boolean isEvicted;
     boolean hasEpochEnded;
     final int port;
+
+    /** One of two names of the machine on which all ports are. Each server listens on all interfaces. */
+    final String host;
+
+    boolean isListening = true;
+    final int rewindsAtStart;
+
+    /** Whether the gateway has refused the member because it has not reached the member's epoch. */
+    boolean isOfUnknownEpoch;
+
     /** The name of the run, which is set before the first step, or null for the unnamed run. */
     @Nullable
     String run;
 
     /** The process, on one of two machines, or null if the client cannot identify it. */
-    final @Nullable NodeProcess process;
+    @Nullable
+    NodeProcess process;
 
     /** Whether the process has ended, but has left a child that serves on its port. */
     boolean isOrphaned;
@@ -100,7 +115,10 @@ final class SimulatedSession {
         this.port = port;
         this.gateway = gateway;
         this.random = random;
+        this.host = random.nextInt(4) == 0 ? "10.0.1.1" : "10.0.0.1";
         this.incarnation = random.nextLong();
+        this.previousIncarnation = incarnation;
+        this.rewindsAtStart = gateway.rewinds;
         this.process = random.nextInt(4) == 0 ? null : new NodeProcess(random.nextInt(2), 1, random.nextLong());
     }
 
@@ -111,6 +129,7 @@ final class SimulatedSession {
         if (isUnknown) {
             List<RefusedNode> self = List.of(new RefusedNode(id, ""));
             gateway.commit(new UpdateRestored(self, List.of(), false, Instant.EPOCH));
+            gateway.restoreTimers.recordRefusals(self);
             settledRegistry = gateway.registryId;
             return;
         }
@@ -123,9 +142,7 @@ final class SimulatedSession {
         NodeRole role = NodeRole.of(isJoining, isEligible);
         RegisterNode request = new RegisterNode(
                 id,
-                new NodeDetails("10.0.0.1", port, List.of(), Map.of())
-                        .inRun(run)
-                        .inProcess(process),
+                new NodeDetails(host, port, List.of(), Map.of()).inRun(run).inProcess(process),
                 session,
                 memberOfEpoch,
                 Registrations.UNBOUNDED,
@@ -144,7 +161,7 @@ final class SimulatedSession {
                             && gateway.state.endedSessions().of(id, session).isEmpty()) {
                         settledRegistry = gateway.registryId;
                     }
-                    RegisterNode.Registration reply = gateway.commit(request);
+                    RegisterNode.Registration reply = register(request);
                     SimulatedSession previous = gateway.processes.put(id, this);
                     if (previous != null && previous != this) {
                         previous.isDismissed = true;
@@ -168,6 +185,25 @@ final class SimulatedSession {
                 this::onFailure);
     }
 
+    /** Returns whether this process sends heartbeats for the session. */
+    boolean renews(Session session) {
+        return !isUnknown && session.node().equals(id) && session.incarnation().matches(incarnation);
+    }
+
+    /** Follows {@code RegistryService}. */
+    private RegisterNode.Registration register(RegisterNode request) {
+        try {
+            return gateway.commit(request);
+        } catch (RefusedException e) {
+            if (e.refusal() == Refusal.EPOCH_UNKNOWN && isEligible) {
+                isOfUnknownEpoch = true;
+                LaterEpoch later = new LaterEpoch(request.memberOfEpoch(), run);
+                gateway.commit(new RecordLaterEpoch(later, gateway.policy, Instant.EPOCH));
+            }
+            throw e;
+        }
+    }
+
     private HeartbeatReply heartbeat(long session) {
         boolean isLive = gateway.state.live(id, session).isPresent();
         if (isLive) {
@@ -188,6 +224,7 @@ final class SimulatedSession {
         isEvicted = reason == SessionEnd.Reason.REPLACED || reason.isRemoval();
         hasEpochEnded = reason == SessionEnd.Reason.RESET && memberOfEpoch != 0;
         if (!reply.isLive() || latest == null || reply.epoch() > latest.epoch()) {
+            previousIncarnation = incarnation;
             incarnation = random.nextLong();
             isRegistered = false;
             isInDoubt = false;

@@ -1,29 +1,23 @@
-package io.rollcall.server.api.registry;
+package io.rollcall.server.registry;
 
 import com.google.common.collect.Comparators;
-import io.rollcall.server.access.auth.LastRefusal;
-import io.rollcall.server.base.identity.NodeId;
-import io.rollcall.server.registry.RecordRestoreOutlook;
-import io.rollcall.server.registry.Restored;
 import io.rollcall.server.registry.Restored.RefusedNode;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Measures how long the refused nodes of one restored namespace have stayed away, and whether a new node is waiting (B11).
- * The times are monotonic and held only in memory, so a new owner starts over. Each {@code service} argument returns how
- * long the owner has served since such a time. Not thread-safe.
+ * The times are monotonic nanoseconds and are held only in memory, so a new owner starts over. Each {@code service}
+ * argument returns how long the owner has served since such a time. Thread-safe.
  */
-final class RestoreTimers {
+public final class RestoreTimers {
     /** A running client retries at least every 30 s, so a node that has stayed away for this long has probably stopped. */
     private static final Duration LONGEST_RETRY = Duration.ofMinutes(1);
 
@@ -33,50 +27,48 @@ final class RestoreTimers {
     private static final Duration DRIFT_AFTERWARD = Duration.ofSeconds(15);
 
     private final Map<RefusedNode, Long> refusedAt = new HashMap<>();
-    private Set<Map.Entry<NodeId, LastRefusal>> seen = Set.of();
+    private boolean hasTurnedAwayNode;
     private @Nullable Long turnedAwayAt;
 
-    /**
-     * Returns the recorded nodes that this gateway has refused since the last call, on any evidence. While the record is
-     * full, its nodes also stand for those that did not fit, so any refusal counts for all of them.
-     */
-    Set<RefusedNode> findRefusedAgain(Restored restored, List<Map.Entry<NodeId, LastRefusal>> lockouts) {
-        boolean isFull = restored.refused().size() == Restored.MAX_REFUSED;
-        Set<RefusedNode> again = new HashSet<>();
-        for (Map.Entry<NodeId, LastRefusal> lockout : lockouts) {
-            if (!seen.contains(lockout)) {
-                restored.refused().stream()
-                        .filter(node -> isFull || node.id().equals(lockout.getKey()))
-                        .forEach(again::add);
-            }
-        }
-        seen = Set.copyOf(lockouts);
-        return again;
+    public static RestoreTimers of(NamespaceRegistry namespace) {
+        return namespace.runtime().get(RestoreTimers.class, RestoreTimers::new);
     }
 
-    /** Starts the time of each node that is new in the record or was refused again. Call this before the other methods. */
-    void update(Restored restored, Set<RefusedNode> refusedAgain, boolean hasTurnedAwayNode, long now) {
-        refusedAt
-                .keySet()
-                .removeIf(node ->
-                        refusedAgain.contains(node) || !restored.refused().contains(node));
+    /** Records that a gateway has refused the nodes, so that their times start over. */
+    public synchronized void recordRefusals(Collection<RefusedNode> nodes) {
+        nodes.forEach(refusedAt::remove);
+    }
+
+    /** Records that a new node could not register, because it would have received the grant. */
+    public synchronized void recordWaitingNode() {
+        hasTurnedAwayNode = true;
+    }
+
+    /** Starts the times of what has been recorded since the last call. The owner must call this periodically. */
+    public synchronized void update(Restored restored, long now) {
+        refusedAt.keySet().retainAll(restored.refused());
         restored.refused().forEach(node -> refusedAt.putIfAbsent(node, now));
         if (hasTurnedAwayNode) {
             turnedAwayAt = now;
         } else if (turnedAwayAt != null && now - turnedAwayAt > LONGEST_RETRY.toNanos()) {
             turnedAwayAt = null;
         }
+        hasTurnedAwayNode = false;
     }
 
-    /** Returns how much longer a recorded node must stay away, which is zero once it may be forgotten. */
-    Duration untilForgotten(RefusedNode node, LongFunction<Duration> service) {
+    /** Returns whether a recorded node has stayed away for {@link Restored#FORGET_AFTER}. */
+    public synchronized boolean mayForget(RefusedNode node, LongFunction<Duration> service) {
+        return untilForgotten(node, service).isZero();
+    }
+
+    private Duration untilForgotten(RefusedNode node, LongFunction<Duration> service) {
         Long since = refusedAt.get(node);
         Duration away = since == null ? Duration.ZERO : service.apply(since);
         return Comparators.max(Duration.ZERO, Restored.FORGET_AFTER.minus(away));
     }
 
     /** Returns the command that brings the stored outlook up to date, unless it is accurate enough. */
-    Optional<RecordRestoreOutlook> changedOutlook(
+    public synchronized Optional<RecordRestoreOutlook> changedOutlook(
             Restored restored, boolean mayForget, LongFunction<Duration> service, Instant now) {
         Optional<Duration> left = restored.refused().stream()
                 .filter(node -> mayForget)
