@@ -148,8 +148,8 @@ public final class Draft {
     }
 
     /**
-     * Records the exit of a member whose session has already ended. Nobody waits for its process or its return any longer,
-     * but it must still be probed, and its departure stays as it is (B4).
+     * Records the exit of a member whose session has already ended. Nobody waits for its process or its return any
+     * longer, but it must still be probed, and its departure stays as it is (B4).
      */
     void exitLate(NodeId id, long incarnationNumber) {
         ExpiredMember.find(state, id, incarnationNumber)

@@ -72,8 +72,8 @@ public sealed interface EpochWait {
     }
 
     /**
-     * Members may only be cut off from the gateway. To give them time to return, the waiting node must stay connected for
-     * a node timeout before it probes them. There may be none to probe.
+     * Members may only be cut off from the gateway. To give them time to return, the waiting node must stay connected
+     * for a node timeout before it probes them. There may be none to probe.
      */
     record Return(List<FormerMember> members, boolean hasMore) implements Probes {}
 

@@ -4,9 +4,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Ends the effect of earlier runs on the cluster's health, because a later run has finished without a failure (H4). Their
- * failed and suspected nodes stay listed, but are no longer expected. A service that names no run belongs to none, so its
- * failure stays a fault.
+ * Ends the effect of earlier runs on the cluster's health, because a later run has finished without a failure (H4).
+ * Their failed and suspected nodes stay listed, but are no longer expected. A service that names no run belongs to
+ * none, so its failure stays a fault.
  *
  * @param epoch the epoch of the run that has finished
  */

@@ -14,8 +14,8 @@ public sealed interface FormerMember {
     ExpiredMember stored();
 
     /**
-     * A waiting node can look up the member's process, and has not reported its end. The process may be paused, and need
-     * not have a port that a probe would find.
+     * A waiting node can look up the member's process, and has not reported its end. The process may be paused, and
+     * need not have a port that a probe would find.
      */
     record Local(ExpiredMember stored, NodeProcess process) implements FormerMember {}
 

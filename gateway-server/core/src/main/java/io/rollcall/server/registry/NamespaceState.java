@@ -247,7 +247,8 @@ public record NamespaceState(
 
     /**
      * Returns whether a member of a later epoch would be no surprise, and is therefore adopted under any policy (B7). A
-     * confirmed epoch gives way after a restore, while nodes are still awaited or none of its own members is active (B11).
+     * confirmed epoch gives way after a restore, while nodes are still awaited or none of its own members is active
+     * (B11).
      */
     public boolean expectsLaterEpoch() {
         return !bootstrap.confirmed()

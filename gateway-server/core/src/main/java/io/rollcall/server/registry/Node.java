@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param statusSince the wall-clock time at which the node entered {@code status}, became unready, or ceased to be
  *     unready. It is used for display and for the cluster's health, but never to expire a lease
  * @param epoch the bootstrap epoch in which the node last registered
- * @param joinedAt the wall-clock time at which this session began, or the one that it continues from an earlier epoch. It
- *     is used for display and for the cluster's health, but never to expire a lease
+ * @param joinedAt the wall-clock time at which this session began, or the one that it continues from an earlier epoch.
+ *     It is used for display and for the cluster's health, but never to expire a lease
  * @param revision the revision at which this entry last changed
  * @param timing the heartbeat interval and node timeout of the session. They are stored so that a gateway that takes
  *     over the namespace honors the lease that the node was promised, even if its own settings differ (T1)

@@ -15,15 +15,15 @@ import java.util.Optional;
  * new ID, so the failed node itself can never return. The predecessor stays listed, but is no longer expected, and the
  * successor continues its {@link Lapses}, so that a restart loop is still recognized.
  *
- * <p>The successor must have registered after the first sign of its predecessor's failure. Otherwise, a peer that is only
- * slow to start would make up for a crash.
+ * <p>The successor must have registered after the first sign of its predecessor's failure. Otherwise, a peer that is
+ * only slow to start would make up for a crash.
  *
  * <p>Kills and silences are inherited only within an epoch, because a launcher kills the tasks of every run that a user
  * interrupts. The command returns whether it has found a predecessor.
  *
  * @param candidates other ephemeral nodes that are suspected, have failed, or have lost their heartbeat streams
- * @param brokenStreams when the streams of these nodes broke, if known. A killed program is often restarted before it is
- *     suspected, so the command may suspect one of these sessions early
+ * @param brokenStreams when the streams of these nodes broke, if known. A killed program is often restarted before it
+ *     is suspected, so the command may suspect one of these sessions early
  * @param now the wall-clock time, for display
  */
 public record RecordSuccessor(

@@ -194,8 +194,8 @@ public record RegisterNode(
     }
 
     /**
-     * Returns whether this registration only moves a joining node into the current epoch, for which its client begins a new
-     * session (B5). The node must not look as if it had been restarted (H4).
+     * Returns whether this registration only moves a joining node into the current epoch, for which its client begins a
+     * new session (B5). The node must not look as if it had been restarted (H4).
      */
     private boolean isStillJoining(Node node, NamespaceState state) {
         return node.role().isJoining()

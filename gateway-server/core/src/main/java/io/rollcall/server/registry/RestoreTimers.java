@@ -13,15 +13,20 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures how long the refused nodes of one restored namespace have stayed away, and whether a new node is waiting (B11).
- * The times are monotonic nanoseconds and are held only in memory, so a new owner starts over. Each {@code service}
- * argument returns how long the owner has served since such a time. Thread-safe.
+ * Measures how long the refused nodes of one restored namespace have stayed away, and whether a new node is waiting
+ * (B11). The times are monotonic nanoseconds and are held only in memory, so a new owner starts over. Each {@code
+ * service} argument returns how long the owner has served since such a time. Thread-safe.
  */
 public final class RestoreTimers {
-    /** A running client retries at least every 30 s, so a node that has stayed away for this long has probably stopped. */
-    private static final Duration LONGEST_RETRY = Duration.ofMinutes(1);
+    /**
+     * A running client retries at least every 30 s, so a node that has stayed away for this long has probably stopped.
+     */
+    private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(1);
 
-    /** While a refused node keeps retrying, each attempt moves the end of the wait, which is then stored only this often. */
+    /**
+     * While a refused node keeps retrying, each attempt moves the end of the wait, which is then stored only this
+     * often.
+     */
     private static final Duration DRIFT_WHILE_RETRYING = Duration.ofMinutes(5);
 
     private static final Duration DRIFT_AFTERWARD = Duration.ofSeconds(15);
@@ -50,7 +55,7 @@ public final class RestoreTimers {
         restored.refused().forEach(node -> refusedAt.putIfAbsent(node, now));
         if (hasTurnedAwayNode) {
             turnedAwayAt = now;
-        } else if (turnedAwayAt != null && now - turnedAwayAt > LONGEST_RETRY.toNanos()) {
+        } else if (turnedAwayAt != null && now - turnedAwayAt > MAX_RETRY_DELAY.toNanos()) {
             turnedAwayAt = null;
         }
         hasTurnedAwayNode = false;
@@ -86,7 +91,7 @@ public final class RestoreTimers {
         if (stored == null || left.isEmpty()) {
             return stored == null && left.isEmpty();
         }
-        boolean isRetrying = Restored.FORGET_AFTER.minus(left.get()).compareTo(LONGEST_RETRY) < 0;
+        boolean isRetrying = Restored.FORGET_AFTER.minus(left.get()).compareTo(MAX_RETRY_DELAY) < 0;
         Duration drift = Duration.between(stored, now.plus(left.get())).abs();
         return drift.compareTo(isRetrying ? DRIFT_WHILE_RETRYING : DRIFT_AFTERWARD) < 0;
     }

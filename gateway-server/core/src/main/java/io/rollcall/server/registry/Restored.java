@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param refused at most {@value #MAX_REFUSED} nodes that have returned, but whose credentials the restored gateway does
  *     not accept. The gateway cannot learn whether they are members, so it assumes that they are. Accepting
  *     their certificates instead would also readmit nodes that were revoked since the backup.
- * @param forgetAt the earliest wall-clock time at which the last refused node is forgotten, for display. Null if there is
- *     none, or if only an operator can end the wait for it
+ * @param forgetAt the earliest wall-clock time at which the last refused node is forgotten, for display. Null if there
+ *     is none, or if only an operator can end the wait for it
  * @param hasWaitingNode true if a new node keeps trying to register, but would receive the grant, and otherwise null
  */
 public record Restored(

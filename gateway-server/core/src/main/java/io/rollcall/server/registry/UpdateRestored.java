@@ -10,7 +10,8 @@ import java.util.stream.Stream;
  * Records what has happened in a {@linkplain Restored restored} namespace (B11). Does nothing if the mark is gone.
  *
  * @param refused the nodes that a gateway has refused
- * @param released the nodes that were refused, and now hold a lease or have been silent for {@link Restored#FORGET_AFTER}
+ * @param released the nodes that were refused, and now hold a lease or have been silent for {@link
+ *     Restored#FORGET_AFTER}
  * @param endsWait whether the members have had time to return
  * @param now the wall-clock time, for display
  */

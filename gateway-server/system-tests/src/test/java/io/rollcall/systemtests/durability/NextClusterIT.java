@@ -26,7 +26,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs ephemeral tasks as processes, and checks the health and the next cluster after crashes, restores and rollbacks. */
+/**
+ * Runs ephemeral tasks as processes, and checks the health and the next cluster after crashes, restores and rollbacks.
+ */
 @Tag("e2e")
 class NextClusterIT {
     @TempDir

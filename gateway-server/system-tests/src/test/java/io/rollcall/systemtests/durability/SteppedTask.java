@@ -5,8 +5,8 @@ import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeDescription;
 
 /**
- * A task with a join token in its environment: {@code SteppedTask PORT [RUN]}. It reads one line before it becomes ready,
- * and one before it ends. If that line is "throw", it crashes.
+ * A task with a join token in its environment: {@code SteppedTask PORT [RUN]}. It reads one line before it becomes
+ * ready, and one before it ends. If that line is "throw", it crashes.
  */
 final class SteppedTask {
     private SteppedTask() {}

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.backend.advice;
 
+import io.rollcall.server.registry.Restored;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.rollcall.server.access.auth.LastRefusal;
@@ -174,6 +175,7 @@ public final class NamespaceIssues {
         issues.replaceAll(issue -> diagnoser.names().addTo(issue, name.value()));
         issues.sort(Comparator.comparing(Issue::severity));
         if (cluster.ready() < cluster.total()
+                || cluster.state().bootstrap().restored().map(Restored::forgetAt).isPresent()
                 || !inputs.refused().isEmpty()
                 || !inputs.skewed().isEmpty()) {
             return new CachedResult(inputs, issues, now.plus(MAX_ADVICE_AGE));

@@ -120,6 +120,9 @@ final class MethodInference {
             // change is a later report.
             return "ReportReady";
         }
-        return node.statusSince().equals(node.joinedAt()) ? "RegisterNode" : "";
+        boolean isNewSession = before == null
+                ? node.statusSince().equals(node.joinedAt())
+                : !before.session().equals(node.session());
+        return isNewSession ? "RegisterNode" : "";
     }
 }

@@ -1,5 +1,7 @@
 package io.rollcall.server.admin.backend.events;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.base.identity.Incarnation;
@@ -44,6 +46,20 @@ class ChangeDescriberTest {
     void aNewEpochOfAnEmptyCluster_namesItsCause() {
         assertThat(summary("RequestEpoch", List.of(Map.of("epoch", 2, "confirmed", false))))
                 .isEqualTo("the cluster had no ready member left and began waiting for a bootstrap node in epoch 2");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            RemoveNode        | expired  | node 1 exited after the end of an earlier session
+            ReportExit        | replaced | node 1 exited after the end of an earlier session
+            RecordProbes      | expired  | node 1 was no longer probed, because a waiting node had the same server address
+            ExcuseEarlierRuns | removed  | node 1 stopped counting as missing, because a later run had finished
+            """)
+    void newsAboutAFailedNode_isNotDescribedAsAnotherFailure(String method, String ended, String expected) {
+        List<?> changes = List.of(Map.of("node", 1, "status", "failed", "ended", ended));
+
+        assertThat(summary(method, changes)).isEqualTo(expected);
+        assertThat(new ChangeDescriber(method, changes).severity()).isEmpty();
     }
 
     @Test

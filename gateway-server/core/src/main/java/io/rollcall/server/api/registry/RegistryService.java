@@ -138,8 +138,9 @@ public record RegistryService(
                 request.getIncarnation() == 0 ? settings.legacyTiming(namespace) : settings.timing(namespace),
                 request.getHasDisk(),
                 request.getExclusive());
+        Optional<RefusedException> rateLimit = DeferredRefusal.current();
         Command<RegisterNode.Registration> command = RateLimitedCommand.wrapIfLimited(
-                DeferredRefusal.current(), register, RegisterNode.Registration::isIncarnationOnly);
+                rateLimit, register, RegisterNode.Registration::isIncarnationOnly);
         NamespaceRegistry served = registry.of(namespace);
         NamespaceState before = served.state();
         CallIdentity identity = CurrentCall.identity();
@@ -155,7 +156,7 @@ public record RegistryService(
                             && renewer.wasRenewedWithin(namespace, id, waited)) {
                         throw Refusal.DUPLICATE_NODE.because(e.getMessage() + ", which is sending heartbeats");
                     }
-                    return afterRefusal(e.refusal(), register, served, caller)
+                    return afterRefusal(e.refusal(), register, served, caller, rateLimit)
                             .thenCompose(done -> CompletableFuture.failedFuture(failure));
                 })
                 .whenComplete((registration, failure) -> {
@@ -181,14 +182,17 @@ public record RegistryService(
         }
     }
 
-    /** Returns whether an accepted node belongs to a later epoch than a registry that has neither lost data nor been restored. */
+    /**
+     * Returns whether an accepted node belongs to a later epoch than a registry that has neither lost data nor been
+     * restored.
+     */
     private static boolean revealsRollback(RegisterNode request, NamespaceState before) {
         return request.memberOfEpoch() > before.bootstrap().epoch() && !before.expectsLaterEpoch();
     }
 
     /** Records what a refused registration shows about the namespace. The future completes before the node is told. */
     private CompletableFuture<?> afterRefusal(
-            Refusal refusal, RegisterNode request, NamespaceRegistry namespace, Caller caller) {
+            Refusal refusal, RegisterNode request, NamespaceRegistry namespace, Caller caller, Optional<RefusedException> rateLimit) {
         if (refusal == Refusal.AWAITING_MEMBERS) {
             RestoreTimers.of(namespace).recordWaitingNode();
         } else if (refusal == Refusal.EPOCH_UNKNOWN) {
@@ -198,7 +202,7 @@ public record RegistryService(
             boolean isAdoptable = !namespace.state().bootstrap().needsReset(request.policy());
             lostBranches.reportUnknownEpoch(namespace.name(), later.number(), isAdoptable, caller);
             if (request.role().isLeaderEligible() && record.changes(namespace.state())) {
-                return namespace.submit(record);
+                return namespace.submit(RateLimitedCommand.wrapIfLimited(rateLimit, record, state -> false));
             }
         }
         return CompletableFuture.completedFuture(null);

@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Follows the nodes that return to a {@linkplain Restored restored} namespace (B11). Every gateway reports the nodes
- * that it refuses, and does so again after each refusal. The owner stores them, removes those that have been readmitted or
- * have stayed away, and ends the wait once all nodes have had time to return. Must be used by one thread at a time.
+ * that it refuses, and does so again after each refusal. The owner stores them, removes those that have been readmitted
+ * or have stayed away, and ends the wait once all nodes have had time to return. Must be used by one thread at a time.
  */
 public final class RestoreChecks {
     public static final Duration INTERVAL = Duration.ofMillis(500);
@@ -117,8 +117,8 @@ public final class RestoreChecks {
     }
 
     /**
-     * Returns the recorded nodes that this gateway has refused since the last check, on any evidence. While the record is
-     * full, its nodes also stand for those that did not fit, so any refusal counts for all of them.
+     * Returns the recorded nodes that this gateway has refused since the last check, on any evidence. While the record
+     * is full, its nodes also stand for those that did not fit, so any refusal counts for all of them.
      */
     private static List<RefusedNode> findRefusedAgain(
             NamespaceRegistry namespace, Restored restored, List<Map.Entry<NodeId, LastRefusal>> lockouts) {

@@ -368,7 +368,9 @@ public final class ClusterHealth {
                 .toList();
     }
 
-    /** Returns whether a restored namespace turns away a new node, because it cannot give that node the grant yet (B11). */
+    /**
+     * Returns whether a restored namespace turns away a new node, because it cannot give that node the grant yet (B11).
+     */
     public boolean hasUnlistedWaitingNode() {
         Bootstrap bootstrap = state.bootstrap();
         return !bootstrap.confirmed()

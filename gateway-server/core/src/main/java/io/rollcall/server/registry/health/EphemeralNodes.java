@@ -52,8 +52,8 @@ final class EphemeralNodes {
 
     /**
      * Returns whether a failed or suspected node has been replaced, either by its successor or, outside named runs, by
-     * the cluster of a later epoch. After a reported failure, that cluster must not have a node that was already running,
-     * because the peers of a crashed task can form a cluster although nothing was restarted.
+     * the cluster of a later epoch. After a reported failure, that cluster must not have a node that was already
+     * running, because the peers of a crashed task can form a cluster although nothing was restarted.
      */
     boolean isReplaced(NodeHealth health, Node node) {
         if (node.status() == NodeStatus.ACTIVE || !contains(health)) {

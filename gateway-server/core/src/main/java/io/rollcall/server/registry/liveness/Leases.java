@@ -161,8 +161,8 @@ public final class Leases implements RegistryListener {
     }
 
     /**
-     * Returns the wall-clock times at which the heartbeat streams of the given nodes broke. Omits a node that has sent a
-     * heartbeat since, or whose stream did not break while this gateway owned the namespace.
+     * Returns the wall-clock times at which the heartbeat streams of the given nodes broke. Omits a node that has sent
+     * a heartbeat since, or whose stream did not break while this gateway owned the namespace.
      */
     public Map<Session, Instant> brokenStreams(NamespaceName namespace, Collection<NodeId> nodes, Instant now) {
         NamespaceLeases owned = namespaces.get(namespace);

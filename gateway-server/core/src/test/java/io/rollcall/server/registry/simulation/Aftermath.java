@@ -21,9 +21,9 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * Checks that a namespace recovers by itself after the faults of a trial have stopped (B4). Unlike the trial, it has a
- * clock, and no operator. Some members keep serving for a while, during which no waiting node may get a grant. Once they
- * have ended too, a waiting node must get one within {@link #bound}.
+ * Checks that a namespace recovers by itself after the faults of a trial have stopped (B12). Unlike the trial, it has a
+ * clock, and no operator. Some members keep serving for a while, during which no waiting node may get a grant. Once
+ * they have ended too, a waiting node must get one within {@link #bound}.
  */
 final class Aftermath {
     private static final Duration TIMEOUT = TestSettings.TIMING.nodeTimeout();
@@ -76,7 +76,7 @@ final class Aftermath {
         Duration deadline = now.plus(bound());
         while (!hasGrant()) {
             if (now.compareTo(deadline) >= 0) {
-                throw new AssertionError("B4: a waiting node gets its grant in time once the old cluster is gone");
+                throw new AssertionError("B12: a waiting node gets its grant in time once the old cluster is gone");
             }
             tick();
         }
@@ -143,7 +143,7 @@ final class Aftermath {
             }
         }
         waiting.add(newNode(NodeId.of(newId + 1), 7000));
-        // B4 lists a server that cannot tell that a probe has reached it as a case for an operator.
+        // B12 lists a server that cannot tell that a probe has reached it as a case for an operator.
         waiting.forEach(node -> node.session.isListening = node.session.process != null);
     }
 

@@ -33,9 +33,9 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Simulates nodes that form a cluster while processes crash, disks and messages are lost, leases expire, the network
  * splits, processes are paused, outlive their members or leave a server behind, proxies close connections, addresses
  * change or are reused, an operator resets the namespace, and the registry is lost or restored from an older backup.
- * {@link SafetyChecker} checks every step. After the faults have stopped, all nodes must serve in one cluster. With several
- * runs, each node moves on to its next run at its own pace, and that cluster must belong to the last run. Other trials end
- * with an {@link Aftermath}, which checks that the next cluster forms in time, and without an operator.
+ * {@link SafetyChecker} checks every step. After the faults have stopped, all nodes must serve in one cluster. With
+ * several runs, each node moves on to its next run at its own pace, and that cluster must belong to the last run. Other
+ * trials end with an {@link Aftermath}, which checks that the next cluster forms in time, and without an operator.
  *
  * <p>{@code -Drollcall.seeds} sets the number of trials, and {@code -Drollcall.seed} repeats one trial.
  */
@@ -61,13 +61,13 @@ class BootstrapSimulationTest {
     @ParameterizedTest
     @Tag("e2e")
     @EnumSource
-    void b4_b7_b11_aClusterThatIsGone_formsAgainInTime(LastFault last) {
+    void b7_b11_b12_aClusterThatIsGone_formsAgainInTime(LastFault last) {
         seeds(SEEDS).forEach(seed -> recovers(seed, last));
     }
 
     @ParameterizedTest
     @EnumSource
-    void b4_b7_b11_aClusterThatIsGone_formsAgainInTime_inASampleOfTheTrials(LastFault last) {
+    void b7_b11_b12_aClusterThatIsGone_formsAgainInTime_inASampleOfTheTrials(LastFault last) {
         seeds(50).forEach(seed -> recovers(seed, last));
     }
 
@@ -397,16 +397,16 @@ class BootstrapSimulationTest {
                             .isPresent()
                     && members.stream().noneMatch(each -> each.isEligible && each.storage.hasBeenReady)) {
                 reset(); // The refused nodes were not members.
-            } else if (hasStrangerTakenProbedPort(member)) {
+            } else if (hasOtherServerTakenProbedPort(member)) {
                 reset();
             }
         }
 
         /**
-         * A service at an expired member's address cannot be told from that member, so the nodes wait. The same applies to
-         * a node that cannot look up its own sockets.
+         * A service at an expired member's address cannot be told from that member, so the nodes wait. The same applies
+         * to a node that cannot look up its own sockets.
          */
-        private boolean hasStrangerTakenProbedPort(SimulatedMember member) {
+        private boolean hasOtherServerTakenProbedPort(SimulatedMember member) {
             return (!member.isEligible || member.session.process == null)
                     && members.stream().noneMatch(each -> each.isEligible && each.storage.hasBeenReady)
                     && EpochWait.in(gateway.state, gateway.policy).stream()

@@ -44,8 +44,8 @@ final class ClosedMember {
     }
 
     /**
-     * Returns whether the registry may never learn of the close, which B4 lists as a case for an operator. An older state
-     * lacks the close, or has a session that the client no longer knows.
+     * Returns whether the registry may never learn of the close, which B12 lists as a case for an operator. An older
+     * state lacks the close, or has a session that the client no longer knows.
      */
     boolean isMissed() {
         return isLockedOut || rewindsAtStart != gateway.rewinds;

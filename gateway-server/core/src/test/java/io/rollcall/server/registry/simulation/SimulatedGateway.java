@@ -28,7 +28,7 @@ final class SimulatedGateway {
     int registryId;
     boolean isReliable;
 
-    /** How often an older state has been put back. */
+    /** How often the registry has been restored or rolled back. */
     int rewinds;
 
     /** The process that registered last for each node. */
@@ -110,7 +110,9 @@ final class SimulatedGateway {
         closed.removeIf(earlier -> Objects.equals(earlier.process, member.session.process));
     }
 
-    /** An operator stops each process whose close the registry may have missed, unless it hosts one of the given nodes. */
+    /**
+     * An operator stops each process whose close the registry may have missed, unless it hosts one of the given nodes.
+     */
     void stopIdleProcessesWithMissedCloses(List<SimulatedMember> running) {
         List<NodeProcess> stopped = closed.stream()
                 .filter(member -> member.isMissed() && running.stream().noneMatch(it -> it.runsIn(member.process)))
@@ -119,7 +121,7 @@ final class SimulatedGateway {
         closed.removeIf(member -> stopped.contains(member.process));
     }
 
-    /** Puts back an older state without marking it, as a snapshot of the gateway's machine does. */
+    /** Returns to an older state without marking it, as a snapshot of the gateway's machine does. */
     void rollBack(NamespaceState snapshot) {
         rewinds++;
         replaceRegistry(snapshot);
