@@ -3,7 +3,6 @@ package io.rollcall.systemtests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.client.GatewayException;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.testing.EtcdProcess;
@@ -124,19 +123,8 @@ class ClusterFaultsIT {
             gateway = builder.certs(gateway.certs()).port(gateway.port()).startProcess();
         }
 
-        /** Returns whether the gateway owns the nodes' namespace, according to its audit log. */
         boolean isOwner() {
-            boolean isOpen = false;
-            for (JsonNode record : new AuditLines(gateway.dataDir()).all()) {
-                String event = record.path("event").asText();
-                boolean isAlpha = record.path("namespace").asText().equals("alpha");
-                if (isAlpha && event.equals("namespace-opened")) {
-                    isOpen = true;
-                } else if ((isAlpha && event.equals("namespace-closed")) || event.equals("gateway-started")) {
-                    isOpen = false;
-                }
-            }
-            return isOpen;
+            return new AuditLines(gateway.dataDir()).isOwnerOf("alpha");
         }
     }
 

@@ -111,10 +111,10 @@ class NextClusterIT {
         later.type("exit");
 
         awaitStatus("lab: empty, 0 of 0 ready");
-        await().untilAsserted(() -> assertThat(
-                        AdminCli.at(gateway).ok("cluster runs lab").out())
-                .containsPattern("seed-1 .*failed")
-                .containsPattern("seed-2 .*finished"));
+        await().untilAsserted(
+                        () -> assertThat(AdminCli.at(gateway).ok("status lab").out())
+                                .containsPattern("seed-1 .*failed")
+                                .containsPattern("seed-2 .*finished"));
     }
 
     @ParameterizedTest
@@ -129,6 +129,7 @@ class NextClusterIT {
         gateway = builder.start();
         awaitStatus("has refused node 1");
         refused.kill();
+        token = new EnrollingGateway(gateway).token("lab", 1).format(); // A restore revokes the join tokens.
 
         ChildProcess next = launch();
         awaitStatus("lab: forming", "forgets them in about 15 min", "one that has exited needs no action");
@@ -143,7 +144,7 @@ class NextClusterIT {
     @ParameterizedTest
     @ValueSource(strings = {"Java", "Python"})
     void b7_aRolledBackGateway_adoptsTheEpochOfARunningMember(String taskLanguage) throws Exception {
-        start(taskLanguage, "sqlite", " --heartbeat-interval 1s --node-timeout 5s");
+        start(taskLanguage, "sqlite", " --set heartbeat-interval=1s --set node-timeout=5s");
         ChildProcess first = becomeReady(launch("seed-1"), "bootstrap 1");
         ChildProcess second = launch("seed-2");
         awaitStatus("waiting for another run");
@@ -154,9 +155,9 @@ class NextClusterIT {
         restartAfterCopying("snapshot", "data");
         ChildProcess third = launch("seed-3");
 
-        awaitStatus("1 of ", "ready in run seed-2");
-        assertThat(AdminCli.at(gateway).run("status lab").out())
-                .containsAnyOf("is a member of epoch 2", "presented revision");
+        await().untilAsserted(() -> assertThat(AdminCli.at(gateway).run("status lab").out())
+                .containsPattern("ready +seed-2")
+                .containsAnyOf("is a member of epoch 2", "which is not in this registry's history"));
         assertThat(third.lines()).noneMatch(line -> line.startsWith("starting"));
         second.type("exit");
         becomeReady(third, "bootstrap 3");

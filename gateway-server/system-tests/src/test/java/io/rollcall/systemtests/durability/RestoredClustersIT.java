@@ -22,6 +22,7 @@ import io.rollcall.server.store.etcd.EtcdRestore;
 import io.rollcall.server.store.etcd.StoreInternals;
 import io.rollcall.server.testing.SharedEtcd;
 import io.rollcall.systemtests.harness.AdminCli;
+import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.BackupCommands;
 import io.rollcall.systemtests.harness.DiscoveryNode;
 import io.rollcall.systemtests.harness.EnrollingGateway;
@@ -31,6 +32,7 @@ import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.JvmSetup;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.NodeCalls;
+import io.rollcall.systemtests.harness.RunningGateway;
 import io.rollcall.testing.TestPorts;
 import io.rollcall.v1.RequestEpochRequest;
 import io.rollcall.v1.RequestEpochResponse;
@@ -309,46 +311,65 @@ class RestoredClustersIT {
         }
     }
 
-    /** The node is refused again at a standby after ten minutes, so the owner learns of that only from its report. */
+    /** The node is refused again at the standby after ten minutes, so the owner learns of that only from its report. */
+    @Test
     @Tag("e2e")
-    @ParameterizedTest
-    @CsvSource({"when-empty, true", "once, false"})
-    void b11_aRefusedNode_isForgotten_onlyOnceNoGatewayHasRefusedItForFifteenMinutes(String policy, boolean isForgotten)
-            throws Exception {
-        start("etcd", policy);
-        AdminCli.at(gateway).ok("namespace create shop --bootstrap-policy " + policy);
+    void b11_aRefusedNode_isForgotten_onlyOnceNoGatewayHasRefusedItForFifteenMinutes() throws Exception {
+        EnrollmentClient.Reply member = restoreWithoutAMember("etcd", "when-empty");
+        InProcessGateway second = builder(dir.resolve("second"), restoredPrefix)
+                .certs(gateway.certs())
+                .start();
+        resources.add(second);
+        MemberChannel waiting = assertRefused(member, second);
+        awaitStatus(second, "shop: forming", "forgets them in about 15 min");
+        List<InProcessGateway> both = List.of(gateway, second);
+        // After this time, the gateways have shared the namespaces, and a new owner has started its count.
+        both.forEach(each -> each.elapse(Duration.ofMinutes(7)));
+        await().until(() -> second.ownedSlots() == RunningGateway.SLOTS / 2);
+        InProcessGateway standby = await().until(
+                        () -> both.stream()
+                                .filter(each -> !new AuditLines(each.dataDir()).isOwnerOf("shop"))
+                                .toList(),
+                        standbys -> standbys.size() == 1)
+                .getFirst();
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            MemberChannel again = connect(member, standby);
+            assertThatThrownBy(() -> NodeCalls.listed(again)).hasMessageContaining("UNAVAILABLE");
+            awaitStatus(standby, "forgets them in about 15 min");
+            both.forEach(each -> each.elapse(Duration.ofMinutes(10)));
+            awaitStatus(standby, "forgets them in about 5 min");
+        }
+        both.forEach(each -> each.elapse(Duration.ofMinutes(6)));
+
+        await().ignoreException(StatusRuntimeException.class)
+                .until(() -> NodeCalls.registerAsJoining(waiting, 2, 2).getIsBootstrap());
+    }
+
+    @Test
+    @Tag("e2e")
+    void b11_underOnce_aRefusedNode_isNeverForgotten() throws Exception {
+        MemberChannel waiting = assertRefused(restoreWithoutAMember("sqlite", "once"), gateway);
+
+        gateway.elapse(Duration.ofMinutes(16));
+
+        await().during(RestoreChecks.INTERVAL.multipliedBy(3))
+                .untilAsserted(() -> assertThat(obstacle(waiting, 2))
+                        .contains("refuses, such as node 1")
+                        .doesNotContain("forgets"));
+    }
+
+    /**
+     * Restores the namespace "shop", and returns the credentials of its node 1, which has enrolled after the backup.
+     */
+    private EnrollmentClient.Reply restoreWithoutAMember(String kind, String bootstrapPolicy) throws Exception {
+        start(kind, bootstrapPolicy);
+        AdminCli.at(gateway).ok("namespace create shop --bootstrap-policy " + bootstrapPolicy);
         backUp();
         EnrollmentClient.Reply member =
                 new EnrollmentClient("shop").enroll(gateway, new EnrollingGateway(gateway).token("shop", "node/1"));
         restore();
-        InProcessGateway standby = builder(dir.resolve("standby"), restoredPrefix)
-                .certs(gateway.certs())
-                .start();
-        resources.add(standby);
-        MemberChannel waiting = assertRefused(member, standby);
-        if (isForgotten) {
-            awaitStatus(standby, "shop: forming", "forgets them in about 15 min");
-            gateway.elapse(Duration.ofMinutes(10));
-            awaitStatus(gateway, "forgets them in about 5 min");
-            MemberChannel again = connect(member, standby);
-            assertThatThrownBy(() -> NodeCalls.listed(again)).hasMessageContaining("UNAVAILABLE");
-            awaitStatus(gateway, "forgets them in about 15 min");
-            gateway.elapse(Duration.ofMinutes(10));
-            awaitStatus(gateway, "forgets them in about 5 min");
-        }
-
-        gateway.elapse(Duration.ofMinutes(isForgotten ? 6 : 16));
-
-        if (isForgotten) {
-            await().ignoreException(StatusRuntimeException.class)
-                    .until(() -> NodeCalls.registerAsJoining(waiting, 2, 2).getIsBootstrap());
-        } else {
-            awaitStatus(gateway, "has refused node 1");
-            await().during(RestoreChecks.INTERVAL.multipliedBy(3))
-                    .untilAsserted(() -> assertThat(obstacle(waiting, 2))
-                            .contains("refuses, such as node 1")
-                            .doesNotContain("forgets"));
-        }
+        return member;
     }
 
     /** A gateway cluster notices most rollbacks of etcd by itself, so this test only presents the later epoch. */

@@ -104,4 +104,19 @@ public final class AuditLines {
             }
         }
     }
+
+    /** Returns whether the gateway owns a namespace, according to this log. */
+    public boolean isOwnerOf(String namespace) {
+        boolean isOpen = false;
+        for (JsonNode record : all()) {
+            String event = record.path("event").asText();
+            boolean isAboutIt = record.path("namespace").asText().equals(namespace);
+            if (isAboutIt && event.equals("namespace-opened")) {
+                isOpen = true;
+            } else if ((isAboutIt && event.equals("namespace-closed")) || event.equals("gateway-started")) {
+                isOpen = false;
+            }
+        }
+        return isOpen;
+    }
 }

@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.backend.advice;
 
-import io.rollcall.server.registry.Restored;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.rollcall.server.access.auth.LastRefusal;
@@ -12,6 +11,7 @@ import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.cluster.membership.LocalNetwork;
 import io.rollcall.server.registry.BootstrapPolicy;
+import io.rollcall.server.registry.Restored;
 import io.rollcall.server.registry.StoreHealth;
 import io.rollcall.server.registry.advice.ClusterIssues;
 import io.rollcall.server.registry.advice.DuplicateAddresses;
@@ -175,7 +175,11 @@ public final class NamespaceIssues {
         issues.replaceAll(issue -> diagnoser.names().addTo(issue, name.value()));
         issues.sort(Comparator.comparing(Issue::severity));
         if (cluster.ready() < cluster.total()
-                || cluster.state().bootstrap().restored().map(Restored::forgetAt).isPresent()
+                || cluster.state()
+                        .bootstrap()
+                        .restored()
+                        .map(Restored::forgetAt)
+                        .isPresent()
                 || !inputs.refused().isEmpty()
                 || !inputs.skewed().isEmpty()) {
             return new CachedResult(inputs, issues, now.plus(MAX_ADVICE_AGE));

@@ -222,7 +222,7 @@ final class ChangeDescriber {
             return "stopped counting as missing, because a later run had finished";
         }
         if (method.equals("RecordProbes")) {
-            return "was no longer probed, because a waiting node had the same server address";
+            return "was no longer probed, because a waiting node had its port";
         }
         if (isLateExit(method, fields)) {
             return "exited after the end of an earlier session";

@@ -1,7 +1,5 @@
 package io.rollcall.server.admin.backend.events;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.base.identity.Incarnation;
@@ -17,6 +15,8 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ChangeDescriberTest {
 
@@ -52,7 +52,7 @@ class ChangeDescriberTest {
     @CsvSource(delimiter = '|', textBlock = """
             RemoveNode        | expired  | node 1 exited after the end of an earlier session
             ReportExit        | replaced | node 1 exited after the end of an earlier session
-            RecordProbes      | expired  | node 1 was no longer probed, because a waiting node had the same server address
+            RecordProbes      | expired  | node 1 was no longer probed, because a waiting node had its port
             ExcuseEarlierRuns | removed  | node 1 stopped counting as missing, because a later run had finished
             """)
     void newsAboutAFailedNode_isNotDescribedAsAnotherFailure(String method, String ended, String expected) {

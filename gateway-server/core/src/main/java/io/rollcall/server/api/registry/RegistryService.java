@@ -139,8 +139,8 @@ public record RegistryService(
                 request.getHasDisk(),
                 request.getExclusive());
         Optional<RefusedException> rateLimit = DeferredRefusal.current();
-        Command<RegisterNode.Registration> command = RateLimitedCommand.wrapIfLimited(
-                rateLimit, register, RegisterNode.Registration::isIncarnationOnly);
+        Command<RegisterNode.Registration> command =
+                RateLimitedCommand.wrapIfLimited(rateLimit, register, RegisterNode.Registration::isIncarnationOnly);
         NamespaceRegistry served = registry.of(namespace);
         NamespaceState before = served.state();
         CallIdentity identity = CurrentCall.identity();
@@ -192,7 +192,11 @@ public record RegistryService(
 
     /** Records what a refused registration shows about the namespace. The future completes before the node is told. */
     private CompletableFuture<?> afterRefusal(
-            Refusal refusal, RegisterNode request, NamespaceRegistry namespace, Caller caller, Optional<RefusedException> rateLimit) {
+            Refusal refusal,
+            RegisterNode request,
+            NamespaceRegistry namespace,
+            Caller caller,
+            Optional<RefusedException> rateLimit) {
         if (refusal == Refusal.AWAITING_MEMBERS) {
             RestoreTimers.of(namespace).recordWaitingNode();
         } else if (refusal == Refusal.EPOCH_UNKNOWN) {
