@@ -8,8 +8,8 @@
 # The address to listen on. Nodes connect to port 8090. Browsers, probes and Prometheus connect to port 8443.
 host: 0.0.0.0
 
-# The directory for the registry, the accounts and the audit log. It must be on a local disk. After the first start,
-# create an empty file named expect-store beside this file, so that the gateway refuses to start if its store is lost.
+# The directory for the registry, the accounts and the audit log. It must be on a local disk. The first start
+# creates the file expect-store beside this file, so that the gateway refuses to start if its store is lost.
 data-dir: /var/lib/rollcall
 
 # The certificate that the gateway presents to its clients, and its private key.

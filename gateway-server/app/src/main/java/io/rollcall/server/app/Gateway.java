@@ -99,6 +99,7 @@ public final class Gateway implements AutoCloseable {
 
         Cluster cluster = lifecycle.register(Cluster.open(base, data.path()));
         ExpectedStore.endFirstStart(config);
+        ExpectedStore.createIfMissing(config);
         RegistryStore store =
                 dependencies.storeDecorator.apply(cluster.storage().registry());
         RecordStore records =

@@ -170,7 +170,39 @@ class LostStoreIT {
 
     @Test
     @Tag("e2e")
-    void d3_anEarlierConfiguration_startsAsBefore_untilItGetsTheFile() throws IOException {
+    void d3_anEarlierConfiguration_getsTheFileAtItsNextStart() throws IOException {
+        start();
+        Files.delete(config.resolve("expect-store"));
+
+        start();
+
+        assertThat(config.resolve("expect-store")).isEmptyFile();
+        delete(data);
+        assertRefused();
+    }
+
+    @Test
+    @Tag("e2e")
+    void d3_aConfigurationWithoutTheFile_getsItOnlyOnceAStoreIsOpen() throws IOException {
+        Files.delete(config.resolve("expect-store"));
+        assertThat(run("check-config").exit()).isZero();
+        Path obstacle = Files.createDirectories(data.resolve("registry.db.create-journal/obstacle"));
+        assertThatIOException().isThrownBy(this::start).withMessageContaining("registry.db.create");
+        assertThat(config.resolve("expect-store")).doesNotExist();
+        delete(obstacle.getParent());
+
+        start("--data-dir=" + dir.resolve("other"));
+
+        delete(data);
+        assertRefused();
+        Files.createFile(data.resolve("registry.db.create"));
+        start();
+    }
+
+    @Test
+    @Tag("e2e")
+    void d3_aDevelopmentConfiguration_acceptsAnEmptyDirectory_untilItGetsTheFile() throws IOException {
+        Files.writeString(config.resolve("gateway.yaml"), "dev: true\n", StandardOpenOption.APPEND);
         Files.delete(config.resolve("expect-store"));
         start();
         delete(data);

@@ -1,6 +1,7 @@
 package io.rollcall.server.store.sqlite;
 
 import io.rollcall.file.DurableFiles;
+import io.rollcall.file.FileErrors;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.system.FileFailure;
@@ -12,13 +13,17 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a gateway from taking an empty or missing data directory for a new installation (D3). Such a directory holds no
  * evidence of earlier use, so the evidence is the file {@value #FILE}, beside the configuration file.
  *
  * <pre>
- * no file                        Only the data directory's own files can show that a store was lost.
+ * no file                        Only the data directory's own files can show that a store was lost. A gateway
+ *                                without "dev" creates an empty file once its store is open.
  * the file, as init wrote it     The gateway may create its store. It then empties the file, before it serves anyone.
  * the file, empty or a copy      The store must exist, unless an operator permits a new one; see DatabaseCreation.
  * </pre>
@@ -29,6 +34,13 @@ import java.util.Optional;
 public final class ExpectedStore {
     /** The name of the file in the configuration directory. */
     public static final String FILE = "expect-store";
+
+    private static final Logger log = LoggerFactory.getLogger(ExpectedStore.class);
+    private static final String UNPROTECTED =
+            "if its data directory is ever lost or not mounted, the gateway will start with an empty store";
+
+    /** The directories of names such as {@code /dev/stdin}, where a file would not survive a reboot. */
+    private static final Set<String> DESCRIPTOR_DIRECTORIES = Set.of("/dev", "/dev/fd", "/proc/self/fd");
 
     private ExpectedStore() {}
 
@@ -78,6 +90,43 @@ public final class ExpectedStore {
             DurableFiles.force(file);
         } catch (IOException e) {
             throw new IOException(file + " " + FileFailure.describe("cannot be written", e, "check its disk"), e);
+        }
+    }
+
+    /**
+     * Durably creates an empty {@value #FILE} for a gateway on SQLite without {@code dev}, unless that name exists.
+     * Call this method when the store is open, so that a start that fails earlier can be repeated. A read-only
+     * configuration is valid, so a failure causes only a warning.
+     */
+    public static void createIfMissing(GatewayConfig config) {
+        if (!config.isEmbedded() || config.get(Setting.DEV) || fileOf(config).isPresent()) {
+            return;
+        }
+        Path file = config.directory()
+                .filter(directory -> !DESCRIPTOR_DIRECTORIES.contains(directory.toString()))
+                .map(directory -> directory.resolve(FILE))
+                .orElse(null);
+        if (file == null) {
+            log.warn(
+                    "{}, because it has no configuration file beside which it could create {}. Put its settings in a"
+                            + " file, and name that file with --config",
+                    UNPROTECTED,
+                    FILE);
+            return;
+        }
+        try {
+            Files.createFile(file);
+            DurableFiles.force(file);
+            DurableFiles.forceParentDirectory(file);
+            log.info("created {}, so the gateway will refuse to start if its store is missing", file);
+        } catch (IOException e) {
+            log.warn(
+                    "{}, because it cannot create {} ({}). Add an empty file of that name to the configuration. With"
+                            + " the Helm chart, instead run 'helm upgrade' while the pod is ready, or set"
+                            + " persistence.expectStore to true",
+                    UNPROTECTED,
+                    file,
+                    FileErrors.reason(e));
         }
     }
 

@@ -107,7 +107,13 @@ class KubernetesGuideIT {
         assertThatTheConsoleWorksUnderEachName(pod);
         assertThatTheServiceMonitorCanScrape(pod);
         run("kubectl -n rollcall wait --for=jsonpath={.status.disruptionsAllowed}=1 --timeout=80s pdb/rollcall");
-        assertThatNoGatewayWarned();
+        assertThat(pod.log())
+                .as("until the release's first upgrade, the only warning asks for that upgrade")
+                .anyMatch(line -> line.startsWith("{") && line.contains("\"INFO\""))
+                .filteredOn(KubernetesGuideIT::isWarning)
+                .singleElement()
+                .asString()
+                .contains("expect-store", "helm upgrade");
 
         addATenant(pod);
         revokeANode(pod, node);
