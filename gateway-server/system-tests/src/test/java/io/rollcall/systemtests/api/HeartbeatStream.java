@@ -13,6 +13,8 @@ import java.util.concurrent.TimeUnit;
 final class HeartbeatStream implements StreamObserver<HeartbeatResponse> {
     private final CompletableFuture<HeartbeatResponse> reply =
             new CompletableFuture<HeartbeatResponse>().orTimeout(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    private final CompletableFuture<Boolean> end =
+            new CompletableFuture<Boolean>().orTimeout(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     private final StreamObserver<HeartbeatRequest> requests;
 
     HeartbeatStream(MemberChannel channel, int node, long incarnation) {
@@ -25,6 +27,11 @@ final class HeartbeatStream implements StreamObserver<HeartbeatResponse> {
 
     CompletableFuture<HeartbeatResponse> reply() {
         return reply;
+    }
+
+    /** Returns a future that completes when the gateway has closed the stream cleanly. */
+    CompletableFuture<Boolean> end() {
+        return end;
     }
 
     /** Closes the stream cleanly. */
@@ -40,10 +47,12 @@ final class HeartbeatStream implements StreamObserver<HeartbeatResponse> {
     @Override
     public void onError(Throwable error) {
         reply.completeExceptionally(error);
+        end.completeExceptionally(error);
     }
 
     @Override
     public void onCompleted() {
         reply.completeExceptionally(new AssertionError("the stream closed without a reply"));
+        end.complete(true);
     }
 }

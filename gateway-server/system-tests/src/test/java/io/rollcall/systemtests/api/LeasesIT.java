@@ -62,6 +62,11 @@ class LeasesIT {
     private static final Duration TICK = Duration.ofMillis(1);
     private static final String[] SHORT_TIMES = {"--node-timeout", "2s", "--heartbeat-interval", "300ms"};
 
+    /** With these options, a node is suspected as soon as its stream breaks, and for no other reason. */
+    private static final String[] ONLY_STREAMS_COUNT = {
+        "--heartbeat-interval=2s", "--node-timeout=1d", "--suspect-after=1d", "--stream-grace=0s"
+    };
+
     private static InProcessGateway startFrozen(Path dir, String... options) throws IOException {
         InProcessGateway gateway = InProcessGateway.start(dir, options);
         gateway.clock().freeze();
@@ -191,10 +196,10 @@ class LeasesIT {
             register(silent, 2);
             gateway.elapse(half);
 
-            // Simulate a long pause of the gateway process. A pause does not count against leases. However, the gateway
-            // treats the pause as starting only when its next periodic lease check was due. The leases are therefore
-            // still charged for one check interval (SWEEP).
-            gateway.clock().jump(TIMEOUT.multipliedBy(100));
+            // Simulate a pause that is too short to break a connection. A pause does not count against leases. However,
+            // the gateway treats the pause as starting only when its next periodic lease check was due. The leases are
+            // therefore still charged for one check interval (SWEEP).
+            gateway.clock().jump(Duration.ofMillis(900));
             gateway.elapse(half.minus(SWEEP).minus(TICK));
             assertThat(status(silent, 2)).isEqualTo("suspected");
             assertThat(heartbeat(returning, 1).getStatus()).isEqualTo("acknowledged");
@@ -204,6 +209,109 @@ class LeasesIT {
             assertThat(status(silent, 2))
                     .as("the time before the pause counts against the lease")
                     .isEqualTo("failed");
+        }
+    }
+
+    @Test
+    void t4_aLongPause_isLoggedOnce_andStartsTheTimeoutAgain(@TempDir Path dir) throws Exception {
+        try (InProcessGateway gateway = startFrozen(dir, SHORT_TIMES);
+                MemberChannel silent = NodeCalls.node(gateway, 1)) {
+            register(silent, 1);
+            gateway.elapse(SUSPECT_AFTER.minus(TICK));
+
+            gateway.clock().jump(Duration.ofMinutes(2));
+            gateway.elapse(SUSPECT_AFTER.minus(TICK));
+            assertThat(status(silent, 1)).isEqualTo("active");
+            gateway.elapse(TIMEOUT.minus(SUSPECT_AFTER));
+            assertThat(status(silent, 1)).isEqualTo("suspected");
+            gateway.elapse(TICK.multipliedBy(2));
+            assertThat(status(silent, 1)).isEqualTo("failed");
+
+            assertThat(gateway.log())
+                    .filteredOn(line -> line.contains("was paused"))
+                    .singleElement()
+                    .asString()
+                    .contains(" WARN ", "for 2 min;");
+        }
+    }
+
+    @Test
+    @Tag("e2e")
+    void t4_clientsThatBackOffDuringAPause_areNotSuspected(@TempDir Path dir) throws Exception {
+        try (GatewayProcess gateway = GatewayProcess.start(dir, ONLY_STREAMS_COUNT);
+                Sessions sessions = new Sessions(gateway, 3);
+                MemberChannel late = NodeCalls.node(gateway, 4)) {
+            // The real clients may happen to reconnect at once, so node 4 stands for one in its longest backoff.
+            register(late, 4);
+            HeartbeatStream stream = new HeartbeatStream(late, 4, 4);
+            assertThat(stream.reply().get().getStatus()).isEqualTo("acknowledged");
+            sessions.awaitHeartbeats();
+            long revision = sessions.revision();
+
+            pause(gateway, Duration.ofSeconds(10), stream::complete);
+
+            // The first heartbeat may be one that was sent during the pause.
+            sessions.awaitHeartbeats();
+            sessions.awaitHeartbeats();
+            assertThat(sessions.revision()).as("no node was suspected").isEqualTo(revision);
+            await("the warning").until(() -> gateway.log().stream().anyMatch(line -> line.contains("was paused")));
+        }
+    }
+
+    @Test
+    @Tag("e2e")
+    void t4_aStreamThatBreaksAtAPausedStandby_isNotReportedToTheOwner(@TempDir Path dir) throws Exception {
+        // The standby keeps its etcd lease, because the loss of a gateway would protect the nodes by itself.
+        String longLease = "--cluster-lease-ttl=1m";
+        try (InProcessGateway owner = GatewayBuilder.in(dir.resolve("a"))
+                        .onEtcd()
+                        .options(ONLY_STREAMS_COUNT)
+                        .options(longLease)
+                        .start();
+                MemberChannel control = NodeCalls.node(owner, 2);
+                GatewayProcess standby = GatewayBuilder.in(dir.resolve("b"))
+                        .onEtcd()
+                        .certs(owner.certs())
+                        .options(ONLY_STREAMS_COUNT)
+                        .options(longLease)
+                        .startProcess();
+                MemberChannel node = NodeCalls.node(standby, 1);
+                MemberChannel other = NodeCalls.node(standby, 3)) {
+            register(node, 1);
+            register(control, 2);
+            register(other, 3);
+            HeartbeatStream stream = new HeartbeatStream(node, 1, 1);
+            assertThat(stream.reply().get().getStatus()).isEqualTo("acknowledged");
+
+            pause(standby, Duration.ofSeconds(3), stream::complete);
+
+            // The standby would send its report with its next batch of heartbeats.
+            stream.end().get();
+            assertThat(heartbeat(other, 3).getStatus()).isEqualTo("acknowledged");
+            await("a stream that breaks at the owner to make its node suspected")
+                    .until(() -> {
+                        if (status(control, 2).equals("suspected")) {
+                            return true;
+                        }
+                        HeartbeatStream broken = new HeartbeatStream(control, 2, 2);
+                        assertThat(broken.reply().get().getStatus()).isEqualTo("acknowledged");
+                        broken.complete();
+                        broken.end().get();
+                        owner.elapse(TICK);
+                        return status(control, 2).equals("suspected");
+                    });
+            assertThat(status(control, 1)).isEqualTo("active");
+        }
+    }
+
+    private static void pause(GatewayProcess gateway, Duration time, Runnable meanwhile) throws Exception {
+        gateway.process().pause();
+        try {
+            long stopped = System.nanoTime();
+            meanwhile.run();
+            await("the end of the pause").until(() -> System.nanoTime() - stopped > time.toNanos());
+        } finally {
+            gateway.process().resume();
         }
     }
 
@@ -218,11 +326,7 @@ class LeasesIT {
             sessions.awaitHeartbeats();
             long revision = sessions.revision();
 
-            gateway.process().pause();
-            long stopped = System.nanoTime();
-            await("the gateway to be paused for more than two node timeouts")
-                    .until(() -> System.nanoTime() - stopped > 2 * TIMEOUT.toNanos());
-            gateway.process().resume();
+            pause(gateway, TIMEOUT.multipliedBy(2), () -> {});
 
             sessions.awaitHeartbeats();
             assertThat(sessions.registrations())
@@ -466,6 +570,7 @@ class LeasesIT {
             await("a heartbeat from each node")
                     .ignoreExceptions()
                     .untilAsserted(() -> assertThat(nodes())
+                            .filteredOn(node -> node.id() <= clients.size())
                             .hasSize(clients.size())
                             .allMatch(node -> node.lastSeen().isAfter(now)));
         }

@@ -203,7 +203,7 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
         // only needs time to move to another gateway. Do not record such a stream as broken, or the node would soon be
         // marked as suspected.
         if (session != null && !service.freshness().isBehind()) {
-            session.recordBrokenStream(lastRenewedAt, service.renewer().now());
+            service.renewer().recordBrokenStream(session, lastRenewedAt);
         }
     }
 }

@@ -2,10 +2,13 @@ package io.rollcall.server.registry.liveness;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.collect.Lists;
+import io.rollcall.server.base.config.LeaseTiming;
+import io.rollcall.server.registry.liveness.LongPauses.LongPause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the periods in which the gateway itself was paused, because its process was stopped, it was in a long garbage
@@ -27,7 +30,11 @@ import java.util.List;
  * elapsed time. That method also subtracts a pause that {@link #tick} has not recorded yet, so its result is the same
  * just before and just after the late call.
  *
- * <p>Only one thread may call {@link #tick}. The other methods read an immutable snapshot and may run on any thread.
+ * <p>After {@linkplain LongPauses a long pause}, nodes also need time to reconnect, which {@link #silence} and
+ * {@link #mayHaveBrokenStreams} allow for.
+ *
+ * <p>Only one thread at a time may call {@link #start}, {@link #tick} and {@link #recordHandshakeBacklog}. The other
+ * methods read an immutable snapshot and may run on any thread.
  */
 final class GatewayPauses {
     private final Ticker ticker;
@@ -44,7 +51,7 @@ final class GatewayPauses {
         this.ticker = ticker;
         this.period = period.toNanos();
         this.retention = retention.toNanos();
-        this.log = new Log(ticker.read(), List.of());
+        this.log = new Log(ticker.read(), List.of(), LongPauses.NONE);
     }
 
     /**
@@ -55,14 +62,24 @@ final class GatewayPauses {
     private record Pause(long start, long end, long total) {}
 
     /** @param pauses the recorded pauses, oldest first; they do not overlap */
-    private record Log(long lastTick, List<Pause> pauses) {}
+    private record Log(long lastTick, List<Pause> pauses, LongPauses longPauses) {}
 
     long now() {
         return ticker.read();
     }
 
-    /** Records that the gateway is running. Must be called once per period, by a single thread. */
-    void tick() {
+    /** Records that the gateway has started. Its startup is a pause, but not one in which nodes lost connections. */
+    void start() {
+        tick();
+        log = new Log(log.lastTick(), log.pauses(), LongPauses.NONE);
+    }
+
+    /**
+     * Records that the gateway is running. Must be called once per period, by a single thread.
+     *
+     * @return zero, or the time since the previous call if this call is late. The pause may have lasted for that long
+     */
+    Duration tick() {
         long now = ticker.read();
         Log before = log;
         List<Pause> pauses = before.pauses();
@@ -74,7 +91,59 @@ final class GatewayPauses {
             pauses = new ArrayList<>(pauses);
             pauses.add(new Pause(start, now, total(pauses) + now - start));
         }
-        log = new Log(now, pauses);
+        log = new Log(now, pauses, longPauses(before, now));
+        return isLate(before, now) ? Duration.ofNanos(now - before.lastTick()) : Duration.ZERO;
+    }
+
+    /** Records that new connections are currently queued for their TLS handshakes. */
+    void recordHandshakeBacklog() {
+        Log before = log;
+        log = new Log(before.lastTick(), before.pauses(), before.longPauses().withBacklog(ticker.read()));
+    }
+
+    /**
+     * Returns the nanoseconds of silence that count against a lease. This is the time since its renewal, but it starts
+     * again after a long pause, as it does after a restart. Repeated pauses could then keep a dead node alive forever,
+     * so they deduct at most {@link NamespaceSweep#MAX_RECONNECT_TIME} in total.
+     */
+    long silence(long renewedAt, LeaseTiming timing) {
+        Log snapshot = log;
+        long now = ticker.read();
+        long age = since(snapshot, renewedAt, now);
+        LongPause pause = longPauses(snapshot, now).latest(timing);
+        return pause == null
+                ? age
+                : Math.clamp(
+                        since(snapshot, pause.reachableAt(), now),
+                        age - NamespaceSweep.MAX_RECONNECT_TIME.toNanos(),
+                        age);
+    }
+
+    /**
+     * Returns whether a long pause may explain a heartbeat stream that breaks now. That holds until the node has had
+     * the time for one backoff and one call, because the end of its old stream can arrive late.
+     */
+    boolean mayHaveBrokenStreams(LeaseTiming timing) {
+        LongPause pause = latestLongPause(timing);
+        return pause != null
+                && since(pause.end()) <= timing.heartbeatInterval().toNanos() + LongPauses.deadline(timing);
+    }
+
+    /** Returns whether a long pause has ended after the given time. */
+    boolean hadLongPauseAfter(long then, LeaseTiming timing) {
+        LongPause pause = latestLongPause(timing);
+        return pause != null && pause.end() - then > 0;
+    }
+
+    private @Nullable LongPause latestLongPause(LeaseTiming timing) {
+        return longPauses(log, ticker.read()).latest(timing);
+    }
+
+    /** Includes a pause that {@link #tick} has not recorded yet, because streams break before that call. */
+    private LongPauses longPauses(Log snapshot, long now) {
+        return isLate(snapshot, now)
+                ? snapshot.longPauses().withPause(now - snapshot.lastTick(), now)
+                : snapshot.longPauses();
     }
 
     /** Returns the nanoseconds elapsed since the given time, excluding pauses. The result is never negative. */

@@ -167,7 +167,20 @@ public record LeaseRenewer(
         NamespaceLeases owned = leases.find(namespace);
         Lease lease = owned == null ? null : owned.find(node, incarnationNumber);
         if (lease != null) {
-            lease.recordBrokenStream(lastHeartbeat, now());
+            recordBrokenStream(lease, lastHeartbeat);
+        }
+    }
+
+    /**
+     * Records that a session's heartbeat stream has closed, whichever gateway holds its lease. Does nothing shortly
+     * after {@linkplain LongPauses a long pause} of this gateway, because healthy nodes then close their streams too
+     * (T4).
+     *
+     * @param lastHeartbeat the time of the last heartbeat on that stream
+     */
+    public void recordBrokenStream(RenewableSession session, long lastHeartbeat) {
+        if (!leases.excusesBrokenStream(session.announcedTiming())) {
+            session.recordBrokenStream(lastHeartbeat, now());
         }
     }
 }

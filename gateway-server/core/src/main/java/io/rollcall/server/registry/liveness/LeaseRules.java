@@ -12,10 +12,10 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Determines whether a node should be marked as suspected, become active again, expire, or be forgotten (removed from
- * the node list). The decision is based on the time since the node's last heartbeat, excluding {@link GatewayPauses}. A
- * lease is <em>overdue</em> once that time exceeds the node timeout. An overdue lease is <em>sealed</em>, which blocks
- * renewals while its expiry is committed. Checking and sealing are one atomic step, so no heartbeat can renew the lease
- * in between.
+ * the node list). The decision is based on the time since the node's last heartbeat, excluding {@link GatewayPauses}
+ * and starting again after a long one. A lease is <em>overdue</em> once that time exceeds the node timeout. An overdue
+ * lease is <em>sealed</em>, which blocks renewals while its expiry is committed. Checking and sealing are one atomic
+ * step, so no heartbeat can renew the lease in between.
  */
 final class LeaseRules {
     private final GatewayPauses pauses;
@@ -53,7 +53,7 @@ final class LeaseRules {
      * expiry is not being committed either.
      */
     boolean isOverdue(Lease lease) {
-        return lease.isRunning() && heartbeatAge(lease) > timeout(lease);
+        return lease.isRunning() && silence(lease) > timeout(lease);
     }
 
     /** Returns whether a lease has exceeded the node timeout or will exceed it within one heartbeat interval. */
@@ -62,7 +62,7 @@ final class LeaseRules {
         // expires. Their last heartbeats are spread over one heartbeat interval, and so are their timeouts. If each
         // node is counted one interval before its own timeout, all have been counted when the first one is to expire.
         long nearlyOverdueAfter = Math.max(timeout(lease) - interval(lease), suspicionThreshold(lease));
-        return !lease.hasEnded() && heartbeatAge(lease) > nearlyOverdueAfter;
+        return !lease.hasEnded() && silence(lease) > nearlyOverdueAfter;
     }
 
     /** Returns the nanoseconds since the last heartbeat, excluding gateway pauses. */
@@ -81,7 +81,7 @@ final class LeaseRules {
                     ? verdict(lease, Kind.FORGET)
                     : Optional.empty();
         }
-        if (lease.sealIf(renewedAt -> pauses.since(renewedAt) > timeout(lease))) {
+        if (lease.sealIf(renewedAt -> pauses.silence(renewedAt, lease.timing()) > timeout(lease))) {
             return verdict(lease, Kind.EXPIRE);
         }
         return lease.isRunning() ? evaluateRunning(node, lease) : Optional.empty();
@@ -103,10 +103,13 @@ final class LeaseRules {
     /**
      * Evaluates the lease of a node that may have been unable to connect until {@code backlogAt}, for example because
      * TLS handshakes were queued at the gateway (T4). This method counts the node's missed heartbeats only from that
-     * time on. It may mark the node as suspected, but never expires the lease.
+     * time on, but deducts at most {@link NamespaceSweep#MAX_RECONNECT_TIME}. It may mark the node as suspected, but
+     * never expires the lease.
      */
     Optional<LeaseVerdict> evaluateAfterBacklog(Node node, Lease lease, long backlogAt) {
-        return pauses.since(backlogAt) > suspicionThreshold(lease) ? evaluatePostponed(node, lease) : Optional.empty();
+        long silence =
+                Math.max(pauses.since(backlogAt), heartbeatAge(lease) - NamespaceSweep.MAX_RECONNECT_TIME.toNanos());
+        return silence > suspicionThreshold(lease) ? evaluatePostponed(node, lease) : Optional.empty();
     }
 
     /**
@@ -135,6 +138,10 @@ final class LeaseRules {
         return Optional.of(canShorten ? wanted : stored.max(wanted)).filter(next -> !next.equals(stored));
     }
 
+    private long silence(Lease lease) {
+        return pauses.silence(lease.lastRenewal(), lease.timing());
+    }
+
     private static long interval(Lease lease) {
         return TimeUnit.MILLISECONDS.toNanos(lease.timing().intervalMillis());
     }
@@ -148,7 +155,7 @@ final class LeaseRules {
     }
 
     private Optional<LeaseVerdict> evaluateRunning(Node node, Lease lease) {
-        boolean missedHeartbeats = heartbeatAge(lease) > suspicionThreshold(lease);
+        boolean missedHeartbeats = silence(lease) > suspicionThreshold(lease);
         if (node.status() == NodeStatus.ACTIVE) {
             return missedHeartbeats ? trySuspect(lease) : evaluateBrokenStream(lease);
         }
@@ -156,7 +163,7 @@ final class LeaseRules {
     }
 
     private Optional<LeaseVerdict> trySuspect(Lease lease) {
-        return lease.suspectIf(renewedAt -> pauses.since(renewedAt) > suspicionThreshold(lease))
+        return lease.suspectIf(renewedAt -> pauses.silence(renewedAt, lease.timing()) > suspicionThreshold(lease))
                 ? verdict(lease, Kind.SUSPECT)
                 : Optional.empty();
     }
@@ -165,6 +172,7 @@ final class LeaseRules {
         BrokenStream broken = lease.brokenStream();
         return broken != null
                         && pauses.since(broken.at()) > streamGrace
+                        && !pauses.hadLongPauseAfter(broken.at(), lease.timing())
                         && lease.suspectIf(renewedAt -> renewedAt == broken.lastHeartbeat())
                 ? verdict(lease, Kind.SUSPECT)
                 : Optional.empty();

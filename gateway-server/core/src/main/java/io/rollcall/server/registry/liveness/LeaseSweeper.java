@@ -17,6 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Periodically checks all leases and submits the resulting node status changes to the registry's writer thread. Each
@@ -33,6 +35,7 @@ import java.util.function.Supplier;
  * leases.
  */
 public final class LeaseSweeper implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(LeaseSweeper.class);
     private static final Duration MAX_PERIOD = Duration.ofSeconds(1);
     private static final Duration MIN_PERIOD = Duration.ofMillis(20);
 
@@ -46,6 +49,7 @@ public final class LeaseSweeper implements AutoCloseable {
     private final Leases leases;
     private final LeaseSettings settings;
     private final GatewayPauses pauses;
+    private final PauseWarnings warnings;
     private final LeaseRules rules;
     private final Clock clock;
     private CompletableFuture<?> nextSweep = CompletableFuture.completedFuture(null);
@@ -62,6 +66,7 @@ public final class LeaseSweeper implements AutoCloseable {
         // One sweeper checks all namespaces, and a pause of the gateway affects them all. The interval between sweeps
         // is therefore derived from the gateway's default node timeout, and not from any namespace's own timeout.
         this.pauses = new GatewayPauses(ticker, period(settings.defaults().nodeTimeout()), LeaseTiming.MAX_TIMEOUT);
+        this.warnings = new PauseWarnings(period(settings.defaults().nodeTimeout()));
         this.rules = new LeaseRules(settings, pauses);
         this.clock = clock;
     }
@@ -91,6 +96,8 @@ public final class LeaseSweeper implements AutoCloseable {
             Supplier<List<String>> gateways) {
         this.gateways = gateways;
         this.hasHandshakeBacklog = hasHandshakeBacklog;
+        pauses.start();
+        leases.excuseBrokenStreamsWhile(pauses::mayHaveBrokenStreams);
         long period = period(settings.defaults().nodeTimeout()).toNanos();
         executor.scheduleWithFixedDelay(() -> sweepAfter(eventLoopsCaughtUp), period, period, TimeUnit.NANOSECONDS);
     }
@@ -130,10 +137,14 @@ public final class LeaseSweeper implements AutoCloseable {
      */
     void sweep() {
         if (!registry.storeHealth().isWritable()) {
+            warnings.recordUnwritableStore();
             return;
         }
-        pauses.tick();
+        warnings.recordSweep(pauses.tick(), pauses.now()).ifPresent(log::warn);
         boolean hasBacklog = hasHandshakeBacklog.getAsBoolean();
+        if (hasBacklog) {
+            pauses.recordHandshakeBacklog();
+        }
         List<String> currentGateways = gateways.get();
         boolean isGatewayLost = !currentGateways.containsAll(previousGateways);
         previousGateways = currentGateways;

@@ -2,6 +2,7 @@ package io.rollcall.server.registry.liveness;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.collect.Comparators;
+import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,7 @@ public final class Leases implements RegistryListener {
     private final Ticker ticker;
     private final Map<NamespaceName, NamespaceLeases> namespaces = new ConcurrentHashMap<>();
     private final RemoteHeartbeatAges remoteAges;
+    private volatile Predicate<LeaseTiming> excusesBrokenStream = timing -> false;
 
     public Leases(Ticker ticker) {
         this.ticker = ticker;
@@ -203,6 +206,15 @@ public final class Leases implements RegistryListener {
     Long promotedAt(NamespaceName namespace) {
         NamespaceLeases owned = namespaces.get(namespace);
         return owned == null ? null : owned.promotedAt();
+    }
+
+    /** Sets the test of whether the gateway itself may have caused a stream of a node with that timing to break. */
+    void excuseBrokenStreamsWhile(Predicate<LeaseTiming> isExcused) {
+        excusesBrokenStream = isExcused;
+    }
+
+    boolean excusesBrokenStream(LeaseTiming timing) {
+        return excusesBrokenStream.test(timing);
     }
 
     /** Returns the current {@link Ticker} time. */

@@ -154,7 +154,7 @@ class LeaseSweeperTest {
         restart();
         pauseGatewayFor(Duration.ofMinutes(10));
         sweep();
-        assertExpiresAfter(599); // The first sweep period of a pause counts against the lease.
+        assertExpiresAfter(600);
     }
 
     @Test
@@ -222,13 +222,158 @@ class LeaseSweeperTest {
     @Test
     void t4_aGatewayPause_doesNotCountAgainstLeases() {
         sweepAfter(Duration.ofSeconds(20));
-        pauseGatewayFor(Duration.ofMinutes(10));
+        pauseGatewayFor(Duration.ofSeconds(9));
         sweepAfter(Duration.ZERO);
         assertThat(status()).isEqualTo("active");
         sweepAfter(Duration.ofSeconds(38));
         assertThat(status()).isEqualTo("suspected");
         sweepAfter(Duration.ofSeconds(2));
         assertThat(status()).isEqualTo("failed");
+    }
+
+    @Test
+    void t4_afterALongPause_aTimeoutStartsAgain() {
+        sweepAfter(Duration.ofSeconds(20));
+        pauseGatewayFor(Duration.ofSeconds(10));
+        sweep();
+
+        assertFullTimeoutRemains();
+    }
+
+    @Test
+    void t4_whetherAPauseIsLong_dependsOnTheHeartbeatInterval() {
+        timings.put(BETA, SHORT);
+        registry.of(BETA).submit(Registrations.command(1, 11, SHORT)).join();
+        sweepAfter(Duration.ofSeconds(2));
+        pauseGatewayFor(Duration.ofSeconds(3));
+        sweep();
+
+        sweepAfter(Duration.ofSeconds(2));
+        sweeper.sweepNow().join();
+        assertThat(registry.of(BETA).state().suspected()).isZero();
+        assertExpiresAfter(55);
+    }
+
+    @Test
+    void t4_aShortPause_doesNotCancelTheEffectOfALongOne() {
+        sweepAfter(Duration.ofSeconds(20));
+        pauseGatewayFor(Duration.ofMinutes(2));
+        sweep();
+        pauseGatewayFor(Duration.ofSeconds(3));
+        sweep();
+
+        assertExpiresAfter(59);
+    }
+
+    /** The gateway reads the node's last heartbeat and the end of its stream before the sweeper notices the pause. */
+    @Test
+    void t4_aStreamThatBreaksAsALongPauseEnds_isNoSignOfACrash() {
+        pauseGatewayFor(Duration.ofMinutes(2));
+        breakStream();
+
+        assertThat(leases.disconnected(ALPHA)).isEmpty();
+        assertThat(leases.unreachable(ALPHA)).isEmpty();
+        sweep();
+        assertFullTimeoutRemains();
+    }
+
+    @Test
+    void t4_aBrokenStream_countsAgain_oneBackoffAndOneDeadlineAfterALongPause() {
+        pauseGatewayFor(Duration.ofMinutes(2));
+        sweep();
+        sweepAfter(Duration.ofSeconds(19));
+        breakStream();
+        sweepAfter(Duration.ofSeconds(3));
+        assertThat(status()).isEqualTo("active");
+
+        breakStream();
+        sweepAfter(Duration.ofSeconds(3));
+        assertThat(status()).isEqualTo("suspected");
+    }
+
+    @Test
+    void t4_aStreamThatBrokeJustBeforeALongPause_leavesTheNodeTimeToReconnect() {
+        breakStream();
+        pauseGatewayFor(Duration.ofMinutes(2));
+        sweep();
+
+        assertFullTimeoutRemains();
+    }
+
+    @Test
+    void t1_aShortPause_excusesNoBrokenStream() {
+        pauseGatewayFor(Duration.ofSeconds(9));
+        breakStream();
+        sweep();
+
+        sweepAfter(Duration.ofSeconds(3));
+        assertThat(status()).isEqualTo("suspected");
+    }
+
+    @Test
+    void t1_aSlowStart_excusesNoBrokenStream() {
+        pauseGatewayFor(Duration.ofMinutes(2));
+        sweeper.start(CompletableFuture::new, hasHandshakeBacklog::get, () -> gateways);
+        breakStream();
+
+        sweepAfter(Duration.ofSeconds(3));
+        assertThat(status()).isEqualTo("suspected");
+    }
+
+    @Test
+    void t4_afterALongPause_aTimeoutStartsOnlyWhenTheHandshakeBacklogIsOver() {
+        sendHeartbeatsForOverFiveMinutes();
+        pauseGatewayFor(Duration.ofMinutes(2));
+        breakStream();
+        sweepDuringBacklog(Duration.ofMinutes(2));
+
+        assertFullTimeoutRemains();
+    }
+
+    @Test
+    void t2_aBacklogLongAfterAPause_postponesNoExpiry() {
+        pauseGatewayFor(Duration.ofMinutes(2));
+        sendHeartbeatsForOverFiveMinutes();
+
+        sweepDuringBacklog(Duration.ofSeconds(61));
+        assertThat(status()).isEqualTo("failed");
+    }
+
+    @Test
+    void t4_repeatedPauses_postponeASuspicionAndAnExpiryByAtMostFiveMinutes() {
+        // Each round counts as five seconds, because the first sweep period of a pause counts against the lease.
+        for (int seconds = 5; seconds <= 365; seconds += 5) {
+            sweepAfter(Duration.ofSeconds(4));
+            pauseGatewayFor(Duration.ofMinutes(2));
+            sweep();
+            assertThat(status())
+                    .as("after %d s", seconds)
+                    .isEqualTo(seconds <= 325 ? "active" : seconds <= 360 ? "suspected" : "failed");
+        }
+    }
+
+    @Test
+    void t4_aStandbyThatKeepsPausing_postponesASuspicionByAtMostFiveMinutes() {
+        for (int seconds = 5; seconds <= 330; seconds += 5) {
+            sweepAfter(Duration.ofSeconds(5));
+            loseGateway();
+            assertThat(status()).as("after %d s", seconds).isEqualTo(seconds <= 325 ? "active" : "suspected");
+        }
+    }
+
+    private void assertFullTimeoutRemains() {
+        sweepAfter(Duration.ofSeconds(25));
+        assertThat(status()).isEqualTo("active");
+        sweepAfter(Duration.ofSeconds(1));
+        assertThat(status()).isEqualTo("suspected");
+        assertExpiresAfter(34);
+    }
+
+    private void sendHeartbeatsForOverFiveMinutes() {
+        for (int heartbeat = 0; heartbeat < 16; heartbeat++) {
+            sweepAfter(Duration.ofSeconds(20));
+            assertThat(TestLease.renew(leases, ALPHA, NODE_1, 11).join()).isTrue();
+        }
     }
 
     @Test
@@ -385,10 +530,8 @@ class LeaseSweeperTest {
         assertThat(leases.find(ALPHA).find(NODE_1, 11).hasEnded()).isFalse();
         store.setFailing(false);
         await().until(() -> registry.storeHealth().isWritable());
-        sweepAfter(Duration.ofSeconds(30));
-        assertThat(status()).isEqualTo("suspected");
-        sweepAfter(Duration.ofSeconds(12));
-        assertThat(status()).isEqualTo("failed");
+        sweep();
+        assertFullTimeoutRemains();
     }
 
     /**
@@ -613,9 +756,11 @@ class LeaseSweeperTest {
     @Test
     void t4_theStreamGracePeriod_excludesGatewayPauses() {
         breakStream();
-        pauseGatewayFor(Duration.ofMinutes(1));
+        pauseGatewayFor(Duration.ofSeconds(9));
         sweepAfter(Duration.ZERO);
         assertThat(status()).isEqualTo("active");
+        sweepAfter(Duration.ofSeconds(2));
+        assertThat(status()).isEqualTo("suspected");
     }
 
     /**
@@ -653,7 +798,7 @@ class LeaseSweeperTest {
         Lease lease = leases.find(ALPHA).find(NODE_1, 11);
         long now = ticker.read();
         assertThat(lease.renew(now)).isEqualTo(Lease.RenewResult.RENEWED);
-        lease.recordBrokenStream(now, now);
+        TestLease.renewer(leases).recordBrokenStream(ALPHA, NODE_1, 11, now);
     }
 
     /**
