@@ -7,7 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +20,11 @@ import org.slf4j.LoggerFactory;
 final class LocalProcesses {
     private static final Logger log = LoggerFactory.getLogger(LocalProcesses.class);
     private static final Path PROC = Path.of("/proc");
+
+    /** A line of mountinfo for /proc, whose last field has the option hidepid with any value that turns it on. */
+    private static final Pattern HIDING_MOUNT =
+            Pattern.compile("(?:\\S+ ){4}/proc .*[ ,]hidepid=(?!(?:0|off)(?:,|$))\\S+");
+
     private static final Optional<NodeProcess> OWN = identify();
 
     private LocalProcesses() {}
@@ -57,6 +64,9 @@ final class LocalProcesses {
                     || !user.equals(Files.getAttribute(self.resolve("stat"), "unix:uid"))) {
                 return Optional.empty();
             }
+            if (mayHideProcesses() && !NullSignal.isAvailable()) {
+                return Optional.empty();
+            }
             Path clock = self.resolve("ns/time"); // Start times depend on it. It exists since Linux 5.6.
             String scope = String.join(
                     " ",
@@ -77,13 +87,30 @@ final class LocalProcesses {
         }
     }
 
+    /**
+     * Returns whether /proc may omit a living process. With hidepid, it does so even for the same user, if the process
+     * has another group or user namespace. The answer is not cached, because /proc can be mounted again.
+     */
+    private static boolean mayHideProcesses() {
+        try {
+            return hasHidepid(Files.readAllLines(PROC.resolve("self/mountinfo"), StandardCharsets.ISO_8859_1));
+        } catch (IOException e) {
+            log.debug("Cannot read the options of /proc: {}", e.toString());
+            return true;
+        }
+    }
+
+    static boolean hasHidepid(List<String> mountinfo) {
+        return mountinfo.stream().anyMatch(HIDING_MOUNT.asMatchPredicate());
+    }
+
     /** Returns whether a process in this one's scope has certainly ended. */
     static boolean hasEnded(MemberProcess process) {
         try {
             Stat stat = Stat.of(Integer.toString(process.getPid()));
             return stat.startTime() != process.getStartTime() || stat.isDead();
         } catch (NoSuchFileException e) {
-            return true;
+            return !mayHideProcesses() || NullSignal.findsNoProcess(process.getPid());
         } catch (IOException e) {
             log.debug("Cannot look up process {}: {}", process.getPid(), e.toString());
             return false;
