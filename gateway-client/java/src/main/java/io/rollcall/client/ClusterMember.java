@@ -464,7 +464,7 @@ public final class ClusterMember implements AutoCloseable {
      * member returns (H1).
      *
      * <p>If the session has already ended, or the gateway is unreachable, the gateway does not learn of the retirement,
-     * and an operator must retire the member.
+     * and an operator must retire a member that has an epoch file.
      */
     public void retire() {
         session.retire();
@@ -490,6 +490,12 @@ public final class ClusterMember implements AutoCloseable {
     /**
      * Ends the session and deregisters the node, which takes at most about five seconds. Waiting calls fail. Never
      * throws, and keeps the epoch file.
+     *
+     * <p>Close a member even if its session has ended. Otherwise, a waiting node on this machine takes this process for
+     * a paused member, and starts no cluster while it lives (B4). For the same reason, a member without an epoch file
+     * continues to deregister on a daemon thread if the gateway is unavailable, or if the member was replaced. It tries
+     * at least about every five seconds, even after the client was closed, until the gateway responds or refuses the
+     * node, or the closed client's credential files are deleted. This does not delay the JVM's exit.
      */
     @Override
     public void close() {

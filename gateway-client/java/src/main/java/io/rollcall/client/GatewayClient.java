@@ -4,9 +4,11 @@ import io.grpc.Channel;
 import io.grpc.Status;
 import io.rollcall.client.internal.concurrent.SessionScheduler;
 import io.rollcall.client.internal.concurrent.SystemScheduler;
+import io.rollcall.client.internal.connection.BackgroundCalls;
 import io.rollcall.client.internal.connection.CallLimits;
 import io.rollcall.client.internal.connection.ChannelPool;
 import io.rollcall.client.internal.connection.ClientContext;
+import io.rollcall.client.internal.connection.CredentialSource;
 import io.rollcall.client.internal.connection.DefaultAddress;
 import io.rollcall.client.internal.connection.Failures;
 import io.rollcall.client.internal.connection.GatewayChannel;
@@ -61,7 +63,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is thread-safe. Methods that call the gateway block for at most the configured deadline, and throw
  * {@link GatewayException} if the gateway refuses the call or is unreachable. Interrupting the calling thread cancels
  * the call. All clients in a JVM share the same background threads, including gRPC's. These are daemon threads that
- * terminate when the last client is {@linkplain #close closed}.
+ * terminate when the last client is {@linkplain #close closed}, and its members have deregistered.
  */
 public final class GatewayClient implements AutoCloseable {
 
@@ -70,13 +72,12 @@ public final class GatewayClient implements AutoCloseable {
     private final RetryingCalls calls;
     private final ClientContext context;
     private final Reads reads;
-    private final Runnable stopRenewals;
     private final Function<GatewayClient, PeerTls> peerTls;
     private final CopyOnWriteArrayList<ClusterMember> members = new CopyOnWriteArrayList<>();
     private final CopyOnWriteArrayList<WatchLoop> watches = new CopyOnWriteArrayList<>();
 
     GatewayClient(SpiffeId identity, ChannelPool pool, CallLimits limits) {
-        this(identity, pool, limits, () -> {}, owner -> {
+        this(identity, pool, limits, CredentialSource.NONE, owner -> {
             throw new IllegalStateException("peer TLS needs credentials, but this client connects in plain text");
         });
     }
@@ -85,14 +86,13 @@ public final class GatewayClient implements AutoCloseable {
             SpiffeId identity,
             ChannelPool pool,
             CallLimits limits,
-            Runnable stopRenewals,
+            CredentialSource credentials,
             Function<GatewayClient, PeerTls> peerTls) {
         this.peerTls = peerTls;
-        this.stopRenewals = stopRenewals;
         this.identity = identity;
         this.pool = pool;
         this.calls = new RetryingCalls(pool, limits);
-        this.context = new ClientContext(calls, identity);
+        this.context = new ClientContext(calls, new BackgroundCalls(pool, credentials), identity);
         this.reads = new Reads(calls, pool);
     }
 
@@ -349,13 +349,16 @@ public final class GatewayClient implements AutoCloseable {
      * to five seconds, and each watch whose listener is blocked takes one. Closing the last open client also waits up to
      * three seconds until the shared threads have terminated, unless the caller is one of those threads, as in a
      * listener.
+     *
+     * <p>If a member's deregistration {@linkplain ClusterMember#close continues in the background}, this method does
+     * not wait for it. Until it has ended, the credentials are still renewed, and the token supplier and the
+     * interceptors are still called.
      */
     @Override
     public void close() {
         List.copyOf(members).forEach(ClusterMember::close);
         List.copyOf(watches).forEach(WatchLoop::close);
-        context.closeSessions();
-        stopRenewals.run();
+        context.close();
         pool.close();
     }
 }

@@ -3,6 +3,7 @@ package io.rollcall.client;
 import io.grpc.ClientInterceptor;
 import io.rollcall.client.internal.connection.CallLimits;
 import io.rollcall.client.internal.connection.ChannelPool;
+import io.rollcall.client.internal.connection.CredentialSource;
 import io.rollcall.client.internal.connection.Dialer;
 import io.rollcall.client.internal.connection.GatewayChannel;
 import io.rollcall.client.internal.connection.GuardedInterceptor;
@@ -403,7 +404,8 @@ public final class GatewayClientBuilder {
         }
         TlsDialer dialer = dialerFactory().apply(store.material(), token.bearer());
         ChannelPool pool = pool(addresses, dialer.identity(), () -> List.of(token.stamp()), () -> dialer);
-        return new GatewayClient(dialer.identity(), pool, limits, token::close, owner -> PeerTls.of(store, dialer));
+        var source = new CredentialSource(() -> true, token::close);
+        return new GatewayClient(dialer.identity(), pool, limits, source, owner -> PeerTls.of(store, dialer));
     }
 
     private GatewayClient withFiles(NodeCredentials files, @Nullable SuppliedToken token, List<Target> addresses) {
@@ -420,7 +422,7 @@ public final class GatewayClientBuilder {
                 identity,
                 pool(addresses, identity, stamps, dialers::get),
                 limits,
-                token == null ? () -> {} : token::close,
+                sourceOf(files, token == null ? () -> {} : token::close),
                 owner -> PeerTls.read(files.certificate(), dialers));
     }
 
@@ -476,7 +478,7 @@ public final class GatewayClientBuilder {
             }
             return PeerTls.read(files.certificate(), () -> dialers.get().tls());
         };
-        GatewayClient client = new GatewayClient(identity, pool, limits, renewer::close, peerTls);
+        GatewayClient client = new GatewayClient(identity, pool, limits, sourceOf(files, renewer::close), peerTls);
         UpdateCheck updates =
                 renewer.checkForUpdates(revocations, (state, sha256) -> UpdateCheck.report(client, state, sha256));
         GatewayChannel.contextOf(client.channel()).setUpdateChecks(updates);
@@ -490,6 +492,11 @@ public final class GatewayClientBuilder {
     private static <T> Supplier<T> reloading(NodeCredentials files, Supplier<T> reader) {
         return new ReloadingSupplier<>(
                 List.of(files.certificate(), files.key(), files.caCertificates()), List.of(files.token()), reader);
+    }
+
+    /** One missing file may just be being replaced, so the credentials are gone only if both are missing. */
+    private static CredentialSource sourceOf(NodeCredentials files, Runnable stopRenewals) {
+        return new CredentialSource(() -> Files.exists(files.key()) || Files.exists(files.certificate()), stopRenewals);
     }
 
     private static List<String> stampsOf(NodeCredentials files) {

@@ -42,7 +42,8 @@ public interface NodeSession extends AutoCloseable {
     /**
      * Ends the session and deregisters the node, which takes at most about four seconds. If the gateway is unavailable,
      * this method does not throw, and the node's lease is left to expire. Does nothing if the session has already
-     * ended.
+     * ended. A leader-eligible legacy node may {@linkplain ClusterMember#close deregister in the background} in both
+     * cases.
      */
     @Override
     void close();

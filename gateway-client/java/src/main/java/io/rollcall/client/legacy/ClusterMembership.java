@@ -113,7 +113,10 @@ public final class ClusterMembership {
      */
     private DiscoverySession register(
             ClientContext context, NodeDescription description, SessionListener listener, Duration limit) {
-        Optional.ofNullable(readyStep).ifPresent(LegacyJoin::close);
+        // A node that has joined may still be serving, so only leaving the cluster closes its earlier session (B4).
+        if (!hasJoined) {
+            Optional.ofNullable(readyStep).ifPresent(LegacyJoin::close);
+        }
         LegacyJoin passed = hasJoined ? readyStep : null;
         readyStep = passed;
         DiscoverySession registered = RegisteredSession.register(

@@ -121,7 +121,11 @@ public interface GatewayDiscovery {
         return membership().session().reportLeader(leaderId, term);
     }
 
-    /** Closes the session and deregisters the node. Does not throw if the gateway is unreachable. */
+    /**
+     * Closes the session and deregisters the node. If the gateway is unreachable, this method does not throw, and the
+     * node {@linkplain io.rollcall.client.ClusterMember#close deregisters in the background}. Call it even if the
+     * session has ended, once the node has stopped serving.
+     */
     default void leaveCluster() {
         membership().leave();
     }

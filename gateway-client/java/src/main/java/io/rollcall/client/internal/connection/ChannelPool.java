@@ -100,6 +100,11 @@ public final class ChannelPool implements AutoCloseable {
         OpenClients.add();
     }
 
+    /** Returns a new pool with this one's addresses and credentials. This pool may already be closed. */
+    ChannelPool withSameSettings() {
+        return new ChannelPool(targets, dialers, stamps, random);
+    }
+
     public List<Target> targets() {
         List<Target> announced = dialers.get().targets();
         return announced.isEmpty() ? targets : announced;

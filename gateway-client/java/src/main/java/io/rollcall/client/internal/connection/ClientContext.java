@@ -13,18 +13,24 @@ import java.util.concurrent.CopyOnWriteArrayList;
  */
 public final class ClientContext {
     private final RetryingCalls calls;
+    private final BackgroundCalls backgroundCalls;
     private final SpiffeId identity;
     private final List<NodeSession> sessions = new CopyOnWriteArrayList<>();
     private volatile DueCheck.Source updateChecks = time -> Optional.empty();
     private volatile String failure = "";
 
-    public ClientContext(RetryingCalls calls, SpiffeId identity) {
+    public ClientContext(RetryingCalls calls, BackgroundCalls backgroundCalls, SpiffeId identity) {
         this.calls = calls;
+        this.backgroundCalls = backgroundCalls;
         this.identity = identity;
     }
 
     public RetryingCalls calls() {
         return calls;
+    }
+
+    public BackgroundCalls backgroundCalls() {
+        return backgroundCalls;
     }
 
     public SpiffeId identity() {
@@ -64,7 +70,10 @@ public final class ClientContext {
         this.failure = failure;
     }
 
-    public void closeSessions() {
+    /** Closes the sessions, and then stops the background work that their deregistrations do not need. */
+    public void close() {
         sessions.forEach(NodeSession::close);
+        updateChecks.stop();
+        backgroundCalls.onClientClosed();
     }
 }

@@ -39,5 +39,8 @@ public record DueCheck(String version, ByteString revocationsSha256, Consumer<An
     public interface Source {
         /** Returns the next check if it falls due within the given time. Never throws. */
         Optional<DueCheck> within(Duration time);
+
+        /** Stops the checks, because the client is being closed. */
+        default void stop() {}
     }
 }

@@ -158,6 +158,11 @@ public final class UpdateCheck implements DueCheck.Source {
     }
 
     @Override
+    public void stop() {
+        scheduler.close();
+    }
+
+    @Override
     public Optional<DueCheck> within(Duration time) {
         OptionalLong next = dueAt;
         if (!wasWritable

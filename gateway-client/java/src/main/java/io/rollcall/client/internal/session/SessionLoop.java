@@ -63,7 +63,6 @@ public final class SessionLoop {
 
     private static final Logger log = LoggerFactory.getLogger(SessionLoop.class);
     private static final Duration MAX_JOIN_BACKOFF = Duration.ofSeconds(5);
-    private static final Duration LEAVE_DEADLINE = Duration.ofSeconds(3);
     private static final Duration MIN_DEADLINE = Duration.ofSeconds(1);
     private static final Duration MIN_INTERVAL = Duration.ofMillis(20);
 
@@ -77,6 +76,8 @@ public final class SessionLoop {
     private final SessionNotifier notifier;
     private final SessionEnds ends;
     private final HeartbeatSender heartbeats;
+    private final Incarnations incarnations;
+    private final Deregistration deregistration;
     private final SessionScheduler scheduler;
     private final RandomGenerator random;
     private final Backoff backoff;
@@ -86,7 +87,6 @@ public final class SessionLoop {
 
     private volatile SessionState state = SessionState.REJOINING;
     private volatile @Nullable Registration registration;
-    private volatile long incarnation;
     private volatile long memberOfEpoch;
     private volatile long presentedEpoch;
     private volatile boolean isJoining;
@@ -139,7 +139,8 @@ public final class SessionLoop {
         this.backoff = new Backoff(random);
         this.longBackoff = new LongBackoff(scheduler, random, calls::credentialStamps);
         this.memberOfEpoch = description.memberOfEpoch();
-        this.incarnation = freshIncarnation();
+        this.incarnations = new Incarnations(random);
+        this.deregistration = new Deregistration(client, incarnations, isLeaderEligible && !options.hasDisk());
         this.ends = new SessionEnds(client.identity().uri());
     }
 
@@ -464,7 +465,7 @@ public final class SessionLoop {
      * ready report to the new one.
      */
     private synchronized void beginSession() {
-        incarnation = freshIncarnation();
+        incarnations.advance();
     }
 
     private void registerAgain() {
@@ -512,7 +513,7 @@ public final class SessionLoop {
     private void endWithEpoch() {
         Registration latest = registration;
         if (latest != null) {
-            leave(latest.incarnation(), RemoveNodeRequest.newBuilder());
+            deregistration.sendOnce(latest.incarnation());
         }
         end(SessionState.EPOCH_ENDED);
     }
@@ -567,7 +568,7 @@ public final class SessionLoop {
                 .setPort(details.port())
                 .addAllCapabilities(details.capabilities())
                 .putAllMetadata(details.metadata())
-                .setIncarnation(incarnation)
+                .setIncarnation(incarnations.current())
                 .setMemberOfEpoch(isMember() ? memberOfEpoch : presentedEpoch)
                 .setJoining(joining)
                 .setUnready(isUnready && !joining)
@@ -581,11 +582,14 @@ public final class SessionLoop {
     }
 
     private HeartbeatRequest.Builder heartbeatRequest() {
-        return HeartbeatRequest.newBuilder().setNodeId(nodeId).setIncarnation(incarnation);
+        return HeartbeatRequest.newBuilder().setNodeId(nodeId).setIncarnation(incarnations.current());
     }
 
     private void onRegistered(Registration newRegistration) {
         connectedSince = scheduler.nanoTime();
+        if (!isJoining || hasEpochEnded(newRegistration.revision())) {
+            incarnations.forgetEarlier();
+        }
         registration = newRegistration;
         presentedEpoch = 0;
         if (!transitionTo(SessionState.REGISTERED)) {
@@ -655,7 +659,7 @@ public final class SessionLoop {
         return wasOpen;
     }
 
-    /** Stops the loop, and deregisters the node unless the session had already ended. Never throws. */
+    /** Stops the loop, and reports the close to the gateway; see {@link Deregistration}. Never throws. */
     public void closeAndLeave() {
         closeAndLeave(RemoveNodeRequest.newBuilder());
     }
@@ -674,39 +678,13 @@ public final class SessionLoop {
                     .putAllMetadata(last.metadata()));
         }
         if (close()) {
-            long current = incarnation;
-            Registration latest = registration;
-            // If the node was in the middle of registering again, as after a new epoch, the gateway may still list its
-            // previous session. End that session too.
-            if (leave(current, removal) && latest != null && latest.incarnation() != current) {
-                leave(latest.incarnation(), removal);
-            }
-        }
-    }
-
-    /**
-     * Deregisters the node and then closes the heartbeat stream. If the stream were closed first, the gateway would
-     * suspect that the node had failed. Returns whether the call has succeeded.
-     */
-    private boolean leave(long sessionToEnd, RemoveNodeRequest.Builder removal) {
-        RemoveNodeRequest request =
-                removal.setNodeId(nodeId).setIncarnation(sessionToEnd).build();
-        // Clear the interrupt flag temporarily, because a pending interrupt would cancel the call immediately.
-        boolean interrupted = Thread.interrupted();
-        try {
-            calls.call(GatewayServiceGrpc.getRemoveNodeMethod(), request, LEAVE_DEADLINE);
-            return true;
-        } catch (Throwable e) { // The application's interceptors can throw anything.
-            log.warn(
-                    "Node {} could not deregister, so it may stay registered until its lease expires: {}",
-                    nodeId,
-                    e.getMessage());
-            return false;
-        } finally {
+            // Deregister first. If the heartbeat stream ended earlier, the gateway would suspect that the node had
+            // failed.
+            deregistration.send(removal.build(), registration);
             heartbeats.close();
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
+        } else if (state == SessionState.REPLACED && registration != null) {
+            // The replacing node may be waiting for this process, whose server could have been running until now.
+            deregistration.sendInBackground(removal.build());
         }
     }
 
@@ -715,9 +693,10 @@ public final class SessionLoop {
      * gateway. Returns false and changes nothing if the session that reported ready is no longer the current one.
      */
     public synchronized boolean markReady(long reportingIncarnation, long epoch) {
-        if (incarnation != reportingIncarnation) {
+        if (incarnations.current() != reportingIncarnation) {
             return false;
         }
+        incarnations.forgetEarlier();
         memberOfEpoch = epoch;
         isJoining = false;
         return true;
@@ -797,7 +776,12 @@ public final class SessionLoop {
     }
 
     public long incarnation() {
-        return incarnation;
+        return incarnations.current();
+    }
+
+    /** Returns the description that the gateway has accepted last. */
+    NodeDescription listedDescription() {
+        return updates.accepted();
     }
 
     /**
@@ -825,13 +809,5 @@ public final class SessionLoop {
     private Duration deadline() {
         Duration interval = interval();
         return interval.compareTo(MIN_DEADLINE) > 0 ? interval : MIN_DEADLINE;
-    }
-
-    private long freshIncarnation() {
-        long fresh = 0;
-        while (fresh == 0) {
-            fresh = random.nextLong();
-        }
-        return fresh;
     }
 }
