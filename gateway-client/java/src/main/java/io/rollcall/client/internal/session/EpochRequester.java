@@ -13,6 +13,7 @@ import io.rollcall.v1.RequestEpochRequest;
 import io.rollcall.v1.RequestEpochResponse;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -160,12 +161,16 @@ public final class EpochRequester {
         if (!alive.isEmpty() && !reply.getWaitingFor().isEmpty()) {
             return waitingFor(reply, alive.get(0));
         }
-        return reply.getToProbeCount() == 0 ? reply : probe(current, reply);
+        return probe(current, reply);
     }
 
     private RequestEpochResponse probe(Wait current, RequestEpochResponse reply)
             throws InterruptedException, ExecutionException {
-        Map<ProbeTarget, Result> results = MemberProbe.probe(reply.getToProbeList());
+        if (reply.getToProbeCount() == 0) {
+            return reply;
+        }
+        Map<ProbeTarget, Result> results = MemberProbe.probe(reply.getToProbeList(), loop.listedDescription());
+        List<ProbeTarget> own = having(Result.OWN, results);
         List<ProbeTarget> running = having(Result.ACCEPTED, results);
         if (!running.isEmpty()) {
             presumedRunningUntil =
@@ -173,17 +178,34 @@ public final class EpochRequester {
         }
         unrecorded.retainAll(Set.copyOf(reply.getToProbeList()));
         running.stream().filter(member -> !member.getHasAccepted()).forEach(unrecorded::add);
-        if (!unrecorded.isEmpty()) {
-            send(current, RequestEpochRequest.newBuilder().addAllAccepted(unrecorded));
+        own.forEach(unrecorded::remove);
+        if (!unrecorded.isEmpty() || !own.isEmpty()) {
+            RequestEpochResponse next = send(
+                    current,
+                    RequestEpochRequest.newBuilder().addAllAccepted(unrecorded).addAllOwn(own));
+            if (running.isEmpty() && !own.isEmpty() && !listsAny(next, own)) {
+                return probe(current, next); // Without those members, the others have a new probe ID.
+            }
         }
         if (!running.isEmpty()) {
             return waitingFor(reply, running.get(0), ", for as long as %s accepts connections on port %d");
         }
-        List<ProbeTarget> refusing = having(Result.REFUSED, results);
+        return proveEnd(current, reply, results);
+    }
+
+    private static boolean listsAny(RequestEpochResponse reply, List<ProbeTarget> members) {
+        return reply.getToProbeList().stream()
+                .anyMatch(listed -> members.stream().anyMatch(member -> member.getNodeId() == listed.getNodeId()));
+    }
+
+    /** Reports that no member has accepted its probe, unless one of them may still be running. */
+    private RequestEpochResponse proveEnd(Wait current, RequestEpochResponse reply, Map<ProbeTarget, Result> results) {
+        // An older gateway ignores the field `own`. This node's own server shows as much as a refusal does.
+        Set<ProbeTarget> refusing = new LinkedHashSet<>(having(Result.REFUSED, results));
+        refusing.addAll(having(Result.OWN, results));
         boolean mayBeRunning = false;
         for (ProbeTarget member : results.keySet()) {
-            boolean isInDoubt =
-                    (member.getHasAccepted() || unrecorded.contains(member)) && results.get(member) != Result.REFUSED;
+            boolean isInDoubt = (member.getHasAccepted() || unrecorded.contains(member)) && !refusing.contains(member);
             if (isInDoubt && !member.getHasExited()) {
                 return waitingFor(
                         reply, member, ", or for %s to refuse connections on port %d, where it may be paused");

@@ -1,12 +1,15 @@
 package io.rollcall.client.internal.session;
 
+import io.rollcall.client.NodeDescription;
 import io.rollcall.client.internal.concurrent.SharedThreads;
+import io.rollcall.net.HostPort;
 import io.rollcall.v1.ProbeTarget;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.channels.SocketChannel;
@@ -20,7 +23,7 @@ import java.util.concurrent.FutureTask;
 
 /**
  * Checks whether members whose leases have expired are still running (B4). A member counts as running if its address
- * accepts a TCP connection. No data is sent.
+ * accepts a TCP connection, unless it leads to the probing node's own server. No data is sent.
  */
 final class MemberProbe {
 
@@ -36,6 +39,8 @@ final class MemberProbe {
         ACCEPTED,
         /** The connection timed out, or the host is down. A paused process with a full listen queue looks the same. */
         SILENT,
+        /** The probing node's own server has accepted the connection, so the member no longer listens there. */
+        OWN,
         /** The host has answered that nothing listens on the port. */
         REFUSED,
         /** The host's name is unknown, as after its pod was deleted, or this machine has no route to it. */
@@ -46,17 +51,21 @@ final class MemberProbe {
      * Probes the members in batches, and returns the results in the same order. Omits the remaining batches once a
      * member has accepted a connection.
      *
+     * @param self the probing node
      * @throws ExecutionException if this process cannot create a socket, so that it is unknown whether the members are
      *     running
      */
-    static Map<ProbeTarget, Result> probe(List<ProbeTarget> members) throws InterruptedException, ExecutionException {
+    static Map<ProbeTarget, Result> probe(List<ProbeTarget> members, NodeDescription self)
+            throws InterruptedException, ExecutionException {
+        int ownPort = HostPort.parsePort(self.metadata().getOrDefault("port.probe", ""))
+                .orElse(self.port());
         Map<ProbeTarget, Result> results = new LinkedHashMap<>();
         for (int first = 0;
                 first < members.size() && !results.containsValue(Result.ACCEPTED);
                 first += MAX_CONCURRENT) {
             List<ProbeTarget> batch = members.subList(first, Math.min(first + MAX_CONCURRENT, members.size()));
             List<FutureTask<Result>> probes = batch.stream()
-                    .map(member -> new FutureTask<>(() -> probe(member)))
+                    .map(member -> new FutureTask<>(() -> probe(member, ownPort)))
                     .toList();
             probes.forEach(SharedThreads.INSTANCE::execute);
             for (int i = 0; i < batch.size(); i++) {
@@ -66,12 +75,12 @@ final class MemberProbe {
         return results;
     }
 
-    private static Result probe(ProbeTarget member) throws IOException {
+    private static Result probe(ProbeTarget member, int ownPort) throws IOException {
         EnumSet<Result> results = EnumSet.of(Result.UNREACHABLE);
         try {
             for (InetAddress address : InetAddress.getAllByName(member.getHost())) {
                 if (!results.contains(Result.ACCEPTED)) {
-                    results.add(connect(new InetSocketAddress(address, member.getPort())));
+                    results.add(connect(new InetSocketAddress(address, member.getPort()), ownPort));
                 }
             }
         } catch (UnknownHostException e) {
@@ -80,11 +89,14 @@ final class MemberProbe {
         return Collections.min(results);
     }
 
-    private static Result connect(InetSocketAddress address) throws IOException {
+    private static Result connect(InetSocketAddress address, int ownPort) throws IOException {
         SocketChannel channel = SocketChannel.open();
         try (channel) {
             channel.socket().connect(address, TIMEOUT_MILLIS);
-            return Result.ACCEPTED;
+            // On any other port, this process may host the member itself, which still serves.
+            return address.getPort() == ownPort && isAcceptedByThisProcess(channel.socket())
+                    ? Result.OWN
+                    : Result.ACCEPTED;
         } catch (ConnectException e) { // The kernel's own timeout would have this type too, but takes minutes.
             return Result.REFUSED;
         } catch (SocketTimeoutException | NoRouteToHostException e) {
@@ -92,5 +104,11 @@ final class MemberProbe {
         } catch (IOException e) {
             return Result.UNREACHABLE;
         }
+    }
+
+    private static boolean isAcceptedByThisProcess(Socket connection) {
+        return connection.getLocalSocketAddress() instanceof InetSocketAddress client
+                && connection.getRemoteSocketAddress() instanceof InetSocketAddress server
+                && LocalSockets.isAcceptedByThisProcess(client, server);
     }
 }
