@@ -40,6 +40,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -470,6 +472,29 @@ class ClusterMemberTest {
                     .contains("127.0.0.1 accepts connections"));
         }
         assertThat(waiting.awaitStart(TIMEOUT)).isEqualTo(bootstrap(2));
+    }
+
+    /** Like an older gateway, the fake one ignores the report that a member's address leads to the caller's server. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void b4_whenEmpty_aNodeWithANewAddress_doesNotWaitForItsOwnServer() throws Exception {
+        gateway.bootstrapWhenEmpty();
+        try (ServerSocket own = new ServerSocket(0)) {
+            new SessionLoop(
+                            GatewayChannel.contextOf(client(1).channel()),
+                            NodeDescription.of("127.0.0.2", own.getLocalPort()),
+                            SessionOptions.IN_MEMORY,
+                            listener,
+                            new ManualScheduler(),
+                            new Random(1))
+                    .join(TIMEOUT);
+            gateway.expire(1);
+            gateway.heartbeatInterval(FAST);
+
+            ClusterMember waiting = client(2).join(NodeDescription.of("127.0.0.3", own.getLocalPort()));
+
+            assertThat(waiting.awaitStart(TIMEOUT)).isEqualTo(bootstrap(2));
+        }
     }
 
     @Test

@@ -115,13 +115,14 @@ class ClosedMembersIT {
             exiting.type("exit");
             assertThat(exiting.exitCode()).isZero();
 
-            try (InProcessGateway _ = builder.start();
-                    ClusterMember waiting = nodes.join(2, port)) {
-                assertCreatesTheNextCluster(waiting);
+            try (InProcessGateway _ = builder.start()) {
                 await("the client's threads to terminate").until(() -> {
                     member.type("threads");
                     return member.lines().contains("running: []");
                 });
+                try (ClusterMember next = nodes.join(2, port)) {
+                    assertCreatesTheNextCluster(next);
+                }
             }
         }
     }

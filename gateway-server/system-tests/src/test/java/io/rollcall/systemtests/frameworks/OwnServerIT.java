@@ -52,8 +52,10 @@ class OwnServerIT {
     /** Each node reaches its own server at one former address, and the other node's server at the other. */
     private void changeBothAddresses(MemberProcesses nodes, InProcessGateway owner) throws Exception {
         int otherPort = TestPorts.reserve();
-        List.of(nodes.member(1, port, Server.OWN), nodes.member(2, otherPort, Server.OWN))
-                .forEach(ChildProcess::kill);
+        List<ChildProcess> members = List.of(
+                nodes.start(1, "127.0.0.2", port, Server.OWN), nodes.start(2, "127.0.0.2", otherPort, Server.OWN));
+        members.forEach(member -> member.awaitLine("ready in epoch 1"));
+        members.forEach(ChildProcess::kill);
         owner.elapse(NODE_TIMEOUT.plusSeconds(30));
 
         try (ServerSocket _ = MemberProgram.listen(port)) {

@@ -678,8 +678,7 @@ public final class SessionLoop {
                     .putAllMetadata(last.metadata()));
         }
         if (close()) {
-            // Deregister first. If the heartbeat stream ended earlier, the gateway would suspect that the node had
-            // failed.
+            // If the heartbeat stream were closed first, the gateway would suspect that the node had failed.
             deregistration.send(removal.build(), registration);
             heartbeats.close();
         } else if (state == SessionState.REPLACED && registration != null) {
