@@ -7,6 +7,7 @@ import subprocess
 import sys
 import unittest
 from pathlib import Path
+from unittest import mock
 
 import rollcall
 from harness import ROOT, TIMEOUT, GatewayCase, cluster_health, e2e, eventually, long_form, reserve_ports
@@ -54,6 +55,19 @@ class LocalProcessesTest(unittest.TestCase):
             child.kill()
             eventually(lambda: local_processes.has_ended(process), "the zombie counts as ended")
         self.assertTrue(local_processes.has_ended(process))
+
+    def test_b4_a_process_that_proc_hides_has_ended_only_if_kill_finds_none(self):
+        process = pb.MemberProcess(pid=os.getpid(), start_time=1)
+        with mock.patch.object(local_processes, "_stat", side_effect=FileNotFoundError):
+            self.assertFalse(local_processes.has_ended(process))
+            for error, has_ended in ((PermissionError, False), (OSError, False), (ProcessLookupError, True)):
+                with self.subTest(error), mock.patch("os.kill", side_effect=error):
+                    self.assertEqual(has_ended, local_processes.has_ended(process))
+
+    def test_b4_a_client_that_may_not_call_kill_registers_no_process(self):
+        self.assertEqual(os.getpid(), local_processes.own().pid)
+        with mock.patch("os.kill", side_effect=PermissionError):
+            self.assertIsNone(local_processes.own())
 
 
 class RelaunchCase(GatewayCase):

@@ -42,6 +42,7 @@ def own() -> Optional[pb.NodeProcess]:
             os.readlink(clock) if clock.is_symlink() else "",
             str(user),
         ]
+        os.kill(os.getpid(), 0)  # A sandbox may forbid the call that confirms the end of another process.
     except OSError as e:
         _log.debug("This process cannot be identified, so a killed member is noticed only by its lease: %s", e)
         return None
@@ -57,9 +58,20 @@ def has_ended(process: pb.MemberProcess) -> bool:
     try:
         stat = _stat(str(process.pid))
     except (FileNotFoundError, ProcessLookupError):
-        return True
+        return _is_unused(process.pid)
     except OSError as e:
         _log.debug("Cannot look up process %s: %s", process.pid, e)
         return False
     # A process also shows as a zombie if only its first thread has exited.
     return stat.start_time != process.start_time or (stat.state in (b"Z", b"X") and stat.threads <= 1)
+
+
+def _is_unused(pid: int) -> bool:
+    """With ``hidepid``, /proc omits even the same user's process if that has another group or user namespace."""
+    try:
+        os.kill(pid, 0)
+    except ProcessLookupError:
+        return True
+    except OSError as e:
+        _log.debug("Process %s is hidden, and may exist: %s", pid, e)
+    return False
