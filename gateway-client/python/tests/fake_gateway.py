@@ -79,7 +79,7 @@ class FakeGateway(grpc.GenericRpcHandler):
         if name == "RegisterNode":
             if self.registration_failures:
                 context.abort(grpc.StatusCode[self.registration_failures.pop(0)], "failed by the fake gateway")
-            reply.heartbeat_interval_ms, reply.node_timeout_ms = self.lease * 100, self.lease * 1000
+            reply.heartbeat_interval_ms, reply.node_timeout_ms = int(self.lease * 100), int(self.lease * 1000)
         elif name == "HealthCheck":
             reply.renewal_addresses.extend(self.renewal_addresses)
         elif name == "Heartbeat":

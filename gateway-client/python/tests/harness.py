@@ -28,6 +28,7 @@ from unittest import mock
 
 from rollcall import GatewayClient, NodeSession
 from rollcall._internal.connection.calls import GET_STATS
+from rollcall._internal.session.late_report import LateReport
 from rollcall.legacy import _sigterm
 from rollcall.v1 import gateway_pb2 as pb
 
@@ -152,6 +153,17 @@ def code_blocks(page: Path, heading: str) -> List[str]:
 
 def cluster_health(client: GatewayClient) -> str:
     return client._calls.call(GET_STATS, pb.GetStatsRequest(with_cluster=True)).cluster.health
+
+
+def late_reports() -> List[LateReport]:
+    return [thread for thread in threading.enumerate() if isinstance(thread, LateReport)]
+
+
+def stop_late_reports() -> None:
+    """Ends the only threads that outlast their client on purpose, so that they do not reach into the next test."""
+    for report in late_reports():
+        report.cancel()
+        report.join()
 
 
 def await_heartbeats(session: NodeSession, count: int) -> None:
@@ -472,6 +484,7 @@ class GatewayCase(unittest.TestCase):
         self.addCleanup(signal.alarm, 0)
         # Cleanups run in reverse order, so this check runs after the test's clients have been closed.
         self.addCleanup(self._assert_no_leaked_threads, set(threading.enumerate()))
+        self.addCleanup(stop_late_reports)
         if not LONG:
             # On a busy machine, a heartbeat can take longer than its default of one second, and the last call of a
             # node that stops can take longer than its three seconds.

@@ -262,7 +262,7 @@ class MemberTest(GatewayCase):
             registration = send_registration(loop, *arguments)
             member = created.result(TIMEOUT)
             eventually(lambda: member.view and 1 in member.view.nodes, "the registration in the view")
-            loop._leave(registration.incarnation, TIMEOUT)
+            loop.departure.leave(TIMEOUT)
             eventually(lambda: 1 not in member.view.nodes, "the removal in the view")
             return registration
 

@@ -17,7 +17,7 @@ from cryptography import x509
 
 from fake_enrollment import decode
 from fake_gateway import FakeGateway
-from harness import TIMEOUT, eventually, untrusted_files
+from harness import TIMEOUT, eventually, late_reports, stop_late_reports, untrusted_files
 from rollcall import CredentialsError, EnrollmentError, GatewayClient, GatewayError, enroll
 from rollcall._internal.credentials.credentials import Validity
 from rollcall._internal.credentials.enrollment_state import EnrollmentState
@@ -121,6 +121,7 @@ class RenewalTest(FakeEnrollmentCase):
             patch.start()
             self.addCleanup(patch.stop)
         self.addCleanup(lambda: self.assertNotIn("rollcall-renewal", [each.name for each in threading.enumerate()]))
+        self.addCleanup(stop_late_reports)
 
     def enroll(self):
         enroll(self.server.token, self.directory, timeout=TIMEOUT)
@@ -138,6 +139,16 @@ class RenewalTest(FakeEnrollmentCase):
 
     def await_requests(self, count):
         eventually(lambda: len(self.server.claims) >= count, f"{count} requests at the enrollment port")
+
+    def test_b4_credentials_are_renewed_for_a_removal_that_outlasts_its_client(self):
+        self.enroll()
+        with self.client() as client:
+            client._register_eligible("10.0.0.1", 5000)
+            self.gateway.refuse("ABORTED")
+        make_due(self.directory)
+        self.await_requests(2)
+        self.gateway.recover()
+        eventually(lambda: not late_reports(), "the removal")
 
     def test_expired_credentials_are_renewed_before_the_first_call(self):
         self.enroll_expired()

@@ -19,7 +19,7 @@ from unittest import mock
 import grpc
 
 from fake_gateway import FakeGateway
-from harness import TIMEOUT, await_heartbeats, cases, e2e, eventually, needs, untrusted_files
+from harness import TIMEOUT, await_heartbeats, cases, e2e, eventually, needs, stop_late_reports, untrusted_files
 from rollcall import (
     GatewayClient,
     GatewayError,
@@ -46,6 +46,7 @@ THROWN = {"exception": RuntimeError, "undeclared": asyncio.CancelledError, "fata
 class SharedCasesTest(unittest.TestCase):
     def setUp(self):
         self.files = untrusted_files()
+        self.addCleanup(stop_late_reports)
         self.resources = contextlib.ExitStack()
         self.addCleanup(self.resources.close)
 

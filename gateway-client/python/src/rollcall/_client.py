@@ -405,7 +405,11 @@ class GatewayClient:
         self.close()
 
     def close(self) -> None:
-        """Closes all members, sessions, watches and connections, which deregisters the node. Never raises."""
+        """Closes all members, sessions, watches and connections, which deregisters the node. Never raises.
+
+        If the gateway is unreachable, a member may keep trying in the background (see :meth:`ClusterMember.close`).
+        Until it is done, it still renews enrolled credentials, or calls the ``token`` callable.
+        """
         if self._connections.is_inherited:
             return
         with self._lock:

@@ -289,10 +289,18 @@ class ClusterMember:
         self.close()
 
     def close(self) -> None:
-        """Ends the session and deregisters the node. Waiting calls fail. Never raises, and keeps the epoch file."""
+        """Ends the session and deregisters the node. Waiting calls fail. Never raises, and keeps the epoch file.
+
+        Close the member even if its session has ended, because a new cluster on this machine may otherwise wait until
+        this process exits (B4). If the gateway is unreachable, a leader-eligible member without an epoch file keeps
+        trying on a daemon thread, even after its client has been closed.
+        """
+        self._close(remove=True)
+
+    def _close(self, remove: bool) -> None:
         if self._connections.is_inherited:
             return
-        self._loop.close()
+        self._loop.close(remove)
         self._reports.close()
         self._requester.close()
         self._on_close(self)

@@ -293,6 +293,8 @@ class GRPCGatewayClient:
             session = client._register_eligible(*address, capabilities, metadata, listener, 0, epoch)
             if is_new:
                 self._join = None
+            if self._session is not None:
+                self._session._loop.departure.settle()  # The new session has taken its place as a member.
             reporter.start(session)
             _explain_missing_grant(session.registration, client.namespace, is_new)
         if self._interval is not None:
@@ -416,27 +418,29 @@ class GRPCGatewayClient:
         the node as failed.
         """
         session = self._session if node_id == self.node_id else None
+        loop = None if session is None else session._loop
         failure = ""
-        if self.is_registered and session is not None:
+        if self.is_registered and loop is not None:
             # Stop the heartbeats first. A heartbeat after the removal could make the session register the node again.
             self.stop_heartbeat()
             self.is_registered = False
-            failure = current_failure()
+            loop.failure = failure = current_failure()
 
         def remove() -> bool:
             client = self._get_client()
-            if session is not None and failure:
-                request = pb.RemoveNodeRequest(
-                    node_id=node_id, incarnation=session.registration.incarnation, failure=failure
-                )
-                is_removed = client._calls.call(REMOVE_NODE, request).status == "removed"
-            else:
-                is_removed = client.evict(node_id)
-            if session is not None:
-                exit_report.forget(session._loop)
-            return bool(is_removed)
+            if loop is None:
+                return client.evict(node_id)
+            # Name the sessions, because an eviction would miss one whose lease has expired.
+            statuses = [client._calls.call(REMOVE_NODE, request).status for request in loop.departure.removals()]
+            loop.departure.settle()
+            exit_report.forget(loop)
+            return "removed" in statuses or (not failure and client.evict(node_id))
 
-        return bool(self._call_or_none("Reporting the failure" if failure else "Removing the node", remove))
+        try:
+            return bool(self._call_or_none("Reporting the failure" if failure else "Removing the node", remove))
+        finally:
+            if loop is not None:
+                loop.departure.leave_in_background()
 
     def unregister_node(self, node_id: Optional[int] = None) -> bool:
         """Like :meth:`remove_node`, but defaults to this node. Only some versions of the legacy client have it."""
@@ -472,7 +476,7 @@ class GRPCGatewayClient:
         if self._reporter is not None:
             self._reporter.close()
         if self._join is not None:
-            self._join.member.close()
+            self._join.member._close(remove=False)
 
     def shutdown(self) -> None:
         """Stops the heartbeats and closes the connection.
@@ -480,6 +484,9 @@ class GRPCGatewayClient:
         The node's server may still be running, so the node stays registered until the program exits or the lease
         expires. Under the bootstrap policy ``when-empty``, a member is also marked as unready, so that new nodes do not
         try to join through it. A node that is still waiting for a cluster is removed immediately.
+
+        If the program keeps running, the client reports an exit after the node timeout. A new cluster then no longer
+        waits for this process, but only for the node's server to stop accepting connections (B4).
         """
         if self._join is not None and self._is_waiting:
             self._join.member.close()  # Otherwise, the node could hold the grant until its lease expires.
@@ -490,6 +497,8 @@ class GRPCGatewayClient:
             except FAILURES as e:
                 _log.info("Node %s could not report that it has stopped: %s", self.node_id, e)
         self.is_registered = False
+        if self._session is not None:
+            self._session._loop.departure.report_exit_after_lease()
         with self._lock:
             client, self._client = self._client, None
         if client is not None:

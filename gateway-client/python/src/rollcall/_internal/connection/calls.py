@@ -125,6 +125,10 @@ class CredentialRenewal(Protocol):
 
     def await_renewal_after(self, refusal: GatewayError, timeout: float) -> GatewayError: ...
 
+    def reopen(self, connections: Connections) -> "CredentialRenewal": ...
+
+    def close(self) -> None: ...
+
 
 class Calls:
     """Makes gRPC calls to the gateway, using the channels that :class:`Connections` manages. Thread-safe."""
@@ -140,6 +144,16 @@ class Calls:
         self._lock = threading.Lock()
         self._observers: List[ReplyObserver] = []
         connections.set_health_check(self._is_healthy)
+
+    @contextlib.contextmanager
+    def reopened(self) -> Iterator["Calls"]:
+        """Yields calls with their own connections and renewal, which outlast the client. Raises CredentialsError."""
+        with contextlib.ExitStack() as cleanup:
+            connections = cleanup.enter_context(contextlib.closing(self.connections.reopen()))
+            renewal = None
+            if self._renewal is not None:
+                renewal = cleanup.enter_context(contextlib.closing(self._renewal.reopen(connections)))
+            yield Calls(connections, self.timeout, renewal)
 
     def add_observer(self, observer: ReplyObserver) -> None:
         """Registers a callback that is invoked for every reply, on the thread that received the reply."""

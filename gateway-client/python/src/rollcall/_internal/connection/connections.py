@@ -190,6 +190,11 @@ class Connections:
         if supplied is not None:
             supplied.start()
 
+    def reopen(self) -> "Connections":
+        """Returns new connections with the same settings, even after :meth:`close`. Raises CredentialsError."""
+        supplied = None if self._supplied is None else self._supplied.copy()
+        return Connections(self.targets, self._credentials, self._server_name, supplied)
+
     def credentials_stamp(self) -> object:
         """Returns a value that changes when the certificate, key, CA or token is replaced or modified."""
         token = file_stamp(self._credentials.token) if self._supplied is None else self._supplied.changes

@@ -68,14 +68,18 @@ class SuppliedToken:
 
     path = Path("the supplied token")
 
-    def __init__(self, supplier: Callable[[], str]) -> None:
-        """Obtains the first token. Raises CredentialsError."""
+    def __init__(self, supplier: Callable[[], str], first: Optional[Tuple[str, Optional[Validity]]] = None) -> None:
+        """Obtains the first token, unless it is given. Raises CredentialsError."""
         self._supplier = supplier
-        self._current = self._obtain()
+        self._current = first or self._obtain()
         self._wake = threading.Event()
         self._closed = threading.Event()
         self._thread = threading.Thread(target=self._run, name="rollcall-token", daemon=True)
         self.changes = 0
+
+    def copy(self) -> "SuppliedToken":
+        """Returns an unstarted copy. It begins with the current token, because the issuer may be unreachable."""
+        return SuppliedToken(self._supplier, self._current)
 
     def start(self) -> None:
         self._thread.start()

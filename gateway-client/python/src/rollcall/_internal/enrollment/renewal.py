@@ -54,6 +54,10 @@ class Renewal:
         self._thread = threading.Thread(target=self._run, name="rollcall-renewal", daemon=True)
         self._thread.start()
 
+    def reopen(self, connections: Connections) -> "Renewal":
+        """Starts another renewal of the same directory, for connections that outlast this one's."""
+        return Renewal(self.directory, connections, self._has_explicit_targets)
+
     def await_valid_credentials(self, timeout: float) -> None:
         """If the credentials have expired, waits up to ``timeout`` seconds for their renewal.
 

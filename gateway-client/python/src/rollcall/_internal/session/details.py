@@ -37,6 +37,10 @@ class Details:
         self._address_loss = ""  # While this text is set, it is published instead of the application's reason.
 
     @property
+    def accepted(self) -> NodeDescription:
+        return self._accepted
+
+    @property
     def accepted_host(self) -> str:
         return self._accepted.address[0]
 

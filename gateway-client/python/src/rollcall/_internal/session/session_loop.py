@@ -3,7 +3,6 @@
 import dataclasses
 import importlib.metadata
 import logging
-import secrets
 import threading
 import time
 from collections import deque
@@ -14,13 +13,15 @@ from rollcall._internal.base.errors import LOCKED_OUT, REVOKED, CredentialsError
 from rollcall._internal.base.model import Registration, Revision
 from rollcall._internal.concurrent.backoff import INITIAL_BACKOFF, Failure, jitter, needs_intervention, retry_delay
 from rollcall._internal.concurrent.worker import Worker
-from rollcall._internal.connection.calls import HEARTBEAT, REGISTER_NODE, REMOVE_NODE, Calls, DueCheck
+from rollcall._internal.connection.calls import HEARTBEAT, REGISTER_NODE, Calls, DueCheck
 from rollcall._internal.connection.route import ADDRESS_LOST, AdvertisedAddress
 from rollcall.v1 import gateway_pb2 as pb
 
 from . import exit_report, grid, local_processes
+from .departure import Departure
 from .details import Details, refuses_details
 from .heartbeats import HeartbeatSender
+from .incarnations import Incarnations
 from .session_events import SessionListener, SessionNotifier, SessionState, describe_end
 
 _log = logging.getLogger("rollcall")
@@ -73,7 +74,7 @@ class SessionLoop:
         self._thread = threading.Thread(target=self._run, name=f"rollcall-session-{node_id}", daemon=True)
         self.node_id = node_id
         self.notifier = SessionNotifier(node_id, listener, self._thread, on_event)
-        self.incarnation = _fresh_incarnation()
+        self.departure = Departure(self, calls, description.leader_eligible)
         self.member_of_epoch = 0
         # An epoch that the node presents until it has registered again. Unlike a member, it still follows its namespace
         # into a new epoch.
@@ -94,6 +95,7 @@ class SessionLoop:
         """The most recent successful registration, or None before the first one."""
         self.latest_revision: Optional[Revision] = None
         self._calls = calls
+        self._incarnations = Incarnations()  # Changed only while _wake is held.
         self._details = Details(description)
         self._address = AdvertisedAddress()
         self._address.is_lost(self._details.accepted_host)  # The machine may lose it before the first registration.
@@ -134,14 +136,17 @@ class SessionLoop:
         return self.latest
 
     @property
-    def listed_incarnations(self) -> List[int]:
-        """The sessions that the gateway may list.
+    def incarnation(self) -> int:
+        return self._incarnations.current
 
-        The node may have chosen a new incarnation without having registered it yet, for example after a new epoch
-        began. The gateway then still lists the previous session.
-        """
-        current, latest = self.incarnation, self.latest
-        return [current] if latest is None or latest.incarnation == current else [current, latest.incarnation]
+    @property
+    def listed_incarnations(self) -> List[int]:
+        """The sessions that the gateway may list, or remember as members that may still be running."""
+        return self._incarnations.listed(None if self.latest is None else self.latest.incarnation)
+
+    @property
+    def accepted_description(self) -> NodeDescription:
+        return self._details.accepted
 
     @property
     def unsent_update(self) -> Optional[pb.NodeUpdate]:
@@ -190,7 +195,7 @@ class SessionLoop:
             if self.latest is None and _may_have_been_applied(e):
                 # The gateway may have registered the node although the call failed. Remove the node, or it could hold
                 # the bootstrap grant until its lease expires.
-                self._leave(self.incarnation, min(self._calls.timeout, _LEAVE_TIMEOUT))
+                self.departure.leave(min(self._calls.timeout, _LEAVE_TIMEOUT))
             raise
 
     def _register_first(self, timeout: float, canceled: threading.Event) -> None:
@@ -227,6 +232,7 @@ class SessionLoop:
             if incarnation != self.incarnation:
                 return False
             self.member_of_epoch, self._is_joining = epoch, False
+            self._incarnations.forget_earlier()
             return True
 
     def update(
@@ -351,33 +357,19 @@ class SessionLoop:
         if self._calls.connections.is_inherited:
             return
         was_open = self._transition_to(SessionState.CLOSED)
-        self._heartbeats.stop()
-        if self._thread.is_alive() and self._thread is not threading.current_thread():
-            # Wait for the thread before removing the node, because a registration in flight could add the node again.
-            self._thread.join()
-        self._updater.close()
-        if was_open and remove:
-            for incarnation in self.listed_incarnations:
-                if not self._leave(incarnation, min(self._calls.timeout, _LEAVE_TIMEOUT)):
-                    break
-            exit_report.forget(self)
-        self._on_end()
-
-    def _leave(self, incarnation: int, timeout: float) -> bool:
-        """Returns whether the call has succeeded."""
-        request = pb.RemoveNodeRequest(node_id=self.node_id, incarnation=incarnation, retire=self.is_retiring)
-        if not self.is_retiring:
-            request.failure = self.failure
-        if request.failure and (update := self.unsent_update):
-            request.last_update.CopyFrom(update)
         try:
-            self._calls.call(REMOVE_NODE, request, timeout)
-        except (GatewayError, CredentialsError, ValueError) as e:
-            _log.info(
-                "Node %s could not deregister, so it may stay registered until its lease expires: %s", self.node_id, e
-            )
-            return False
-        return True
+            self._heartbeats.stop()
+            if self._thread.is_alive() and self._thread is not threading.current_thread():
+                # Wait for the thread first, because a registration in flight could add the node again.
+                self._thread.join()
+            self._updater.close()
+            if was_open and remove:
+                self.departure.leave(min(self._calls.timeout, _LEAVE_TIMEOUT))
+                exit_report.forget(self)
+        finally:  # The user of a notebook may interrupt a close that waits for the gateway.
+            if remove and (was_open or self._state is SessionState.REPLACED):
+                self.departure.leave_in_background()
+        self._on_end()
 
     def _run(self) -> None:
         try:
@@ -542,7 +534,7 @@ class SessionLoop:
 
     def _renew_incarnation(self) -> None:
         with self._wake:
-            self.incarnation = _fresh_incarnation()
+            self._incarnations.renew()
 
     def _rejoin(self) -> None:
         """Registers in the background. Ends the loop if the gateway refuses a member of an earlier epoch (B7)."""
@@ -552,7 +544,7 @@ class SessionLoop:
             if e.reason != "EPOCH_ENDED":
                 raise
             if self.latest is not None:  # The previous session may still be listed.
-                self._leave(self.latest.incarnation, self._call_timeout())
+                self.departure.leave(self._call_timeout())
             self._end(SessionState.EPOCH_ENDED)
         else:
             self._on_registered(registration)
@@ -620,6 +612,9 @@ class SessionLoop:
     def _on_registered(self, registration: Registration) -> None:
         self._connected_since = time.monotonic()
         self.latest = registration
+        with self._wake:
+            if not self._is_joining:
+                self._incarnations.forget_earlier()
         self.presented_epoch = 0
         self.latest_revision = registration.revision
         if not self._transition_to(SessionState.REGISTERED):
@@ -729,7 +724,3 @@ def _may_have_been_applied(error: BaseException) -> bool:
     if isinstance(error, GatewayError):
         return error.is_transient and error.code in ("UNAVAILABLE", "DEADLINE_EXCEEDED")
     return not isinstance(error, CredentialsError)
-
-
-def _fresh_incarnation() -> int:
-    return secrets.randbelow((1 << 64) - 1) + 1
