@@ -6,6 +6,7 @@ from types import SimpleNamespace
 from unittest import mock
 
 from harness import reserve_ports
+from rollcall._internal.base.description import NodeDescription
 from rollcall._internal.session.epoch_requester import EpochRequester, _Wait
 from rollcall.v1 import gateway_pb2 as pb
 
@@ -23,6 +24,7 @@ class EpochRequesterTest(unittest.TestCase):
         clock.start()
         self.addCleanup(clock.stop)
         loop = SimpleNamespace(node_id=2, connected_for=0, registration=SimpleNamespace(node_timeout=NODE_TIMEOUT))
+        loop.accepted_description = NodeDescription.of(("127.0.0.1", 1), (), None, True)
         self.requester = EpochRequester(SimpleNamespace(call=self.demand_probe), loop, lambda: None)
         self.requester._wait = _Wait(incarnation=1, has_live_member=False)
 

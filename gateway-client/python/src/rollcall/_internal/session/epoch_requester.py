@@ -8,7 +8,7 @@ import logging
 import math
 import threading
 import time
-from typing import Callable, List, NamedTuple, Optional
+from typing import Callable, List, NamedTuple, Optional, Tuple
 
 from rollcall._internal.base.errors import CredentialsError, GatewayError
 from rollcall._internal.connection.calls import REQUEST_EPOCH, Calls
@@ -17,6 +17,7 @@ from rollcall.v1 import gateway_pb2 as pb
 
 from . import local_processes
 from .member_probe import ProbeResult, probe_all
+from .own_server import OwnServer
 from .session_loop import SessionLoop
 from .start_finder import is_stalled
 
@@ -127,19 +128,31 @@ class EpochRequester:
         return self._probe(wait, response) if response.to_probe else response
 
     def _probe(self, wait: _Wait, response: pb.RequestEpochResponse) -> pb.RequestEpochResponse:
-        results = probe_all(response.to_probe, lambda: wait != self._wait)
+        results = probe_all(
+            response.to_probe, OwnServer.of(self._loop.accepted_description), lambda: wait != self._wait
+        )
         running = [member for member, result in results if result is ProbeResult.ACCEPTED]
+        own = [member for member, result in results if result is ProbeResult.OWN]
         if running:
             self._presumed_running_until = time.monotonic() + self._loop.registration.node_timeout
         self._unrecorded = [
             member
             for member in response.to_probe
-            if not member.has_accepted and (member in running or member in self._unrecorded)
+            if not member.has_accepted and member not in own and (member in running or member in self._unrecorded)
         ]
-        if self._unrecorded:
-            self._send(wait, pb.RequestEpochRequest(accepted=self._unrecorded))
+        if self._unrecorded or own:
+            reply = self._send(wait, pb.RequestEpochRequest(accepted=self._unrecorded, own=own))
+            if own and not running:
+                # The gateway no longer lists those members, so the others have a new probe_id.
+                response, results = reply, [(member, result) for member, result in results if member in reply.to_probe]
         if running:
             return _waiting_for(response, running[0], ", for as long as {} accepts connections on port {}")
+        return self._report_gone(wait, response, results) if response.to_probe else response
+
+    def _report_gone(
+        self, wait: _Wait, response: pb.RequestEpochResponse, results: List[Tuple[pb.ProbeTarget, ProbeResult]]
+    ) -> pb.RequestEpochResponse:
+        """Reports that none of the members accepts connections, unless one may only be paused or briefly cut off."""
         may_be_running = False
         for member, result in results:
             is_in_doubt = (member.has_accepted or member in self._unrecorded) and result is not ProbeResult.REFUSED
