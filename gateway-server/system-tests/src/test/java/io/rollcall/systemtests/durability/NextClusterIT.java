@@ -155,9 +155,10 @@ class NextClusterIT {
         restartAfterCopying("snapshot", "data");
         ChildProcess third = launch("seed-3");
 
-        await().untilAsserted(() -> assertThat(AdminCli.at(gateway).run("status lab").out())
-                .containsPattern("ready +seed-2")
-                .containsAnyOf("is a member of epoch 2", "which is not in this registry's history"));
+        await().untilAsserted(
+                        () -> assertThat(AdminCli.at(gateway).run("status lab").out())
+                                .containsPattern("ready +seed-2")
+                                .containsAnyOf("is a member of epoch 2", "which is not in this registry's history"));
         assertThat(third.lines()).noneMatch(line -> line.startsWith("starting"));
         second.type("exit");
         becomeReady(third, "bootstrap 3");

@@ -69,13 +69,17 @@ final class LocalSockets {
     /**
      * Returns whether a connection has certainly been accepted by a socket of this process. The connection must still
      * be open, because its server's side then stays in the table even if the server has closed it.
+     *
+     * @param isAdvertised whether the probing node advertises the server's IP address. Otherwise, only a wildcard
+     *     listener counts, because one that is bound to that address may serve another node of this process
      */
-    static boolean isAcceptedByThisProcess(InetSocketAddress client, InetSocketAddress server) {
-        return isAcceptedBy(Path.of("/proc/self"), client, server);
+    static boolean isAcceptedByThisProcess(InetSocketAddress client, InetSocketAddress server, boolean isAdvertised) {
+        return isAcceptedBy(Path.of("/proc/self"), client, server, isAdvertised);
     }
 
     /** @param process the process's directory in /proc */
-    static boolean isAcceptedBy(Path process, InetSocketAddress client, InetSocketAddress server) {
+    static boolean isAcceptedBy(
+            Path process, InetSocketAddress client, InetSocketAddress server, boolean isAdvertised) {
         try {
             List<Entry> entries = entriesWithPort(process, server.getPort());
             // A wildcard listener alone proves nothing, because the address may be another machine's. Even one of this
@@ -84,11 +88,15 @@ final class LocalSockets {
                     .anyMatch(entry ->
                             entry.local().equals(server) && entry.remote().equals(client));
             // With SO_REUSEPORT, the next connection may reach another of these listeners.
-            List<String> listeners = entries.stream()
-                    .filter(entry -> entry.couldAccept(server))
-                    .map(Entry::link)
-                    .toList();
-            return endsHere && !listeners.isEmpty() && openFiles(process).containsAll(listeners);
+            List<Entry> listeners =
+                    entries.stream().filter(entry -> entry.couldAccept(server)).toList();
+            return endsHere
+                    && !listeners.isEmpty()
+                    && (isAdvertised
+                            || listeners.stream()
+                                    .allMatch(it -> it.local().getAddress().isAnyLocalAddress()))
+                    && openFiles(process)
+                            .containsAll(listeners.stream().map(Entry::link).toList());
         } catch (IOException | RuntimeException e) {
             log.debug("Cannot tell whether this process listens at {}: {}", server, e.toString());
             return false;

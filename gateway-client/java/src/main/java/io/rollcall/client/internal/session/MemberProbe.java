@@ -57,15 +57,13 @@ final class MemberProbe {
      */
     static Map<ProbeTarget, Result> probe(List<ProbeTarget> members, NodeDescription self)
             throws InterruptedException, ExecutionException {
-        int ownPort = HostPort.parsePort(self.metadata().getOrDefault("port.probe", ""))
-                .orElse(self.port());
         Map<ProbeTarget, Result> results = new LinkedHashMap<>();
         for (int first = 0;
                 first < members.size() && !results.containsValue(Result.ACCEPTED);
                 first += MAX_CONCURRENT) {
             List<ProbeTarget> batch = members.subList(first, Math.min(first + MAX_CONCURRENT, members.size()));
             List<FutureTask<Result>> probes = batch.stream()
-                    .map(member -> new FutureTask<>(() -> probe(member, ownPort)))
+                    .map(member -> new FutureTask<>(() -> probe(member, self)))
                     .toList();
             probes.forEach(SharedThreads.INSTANCE::execute);
             for (int i = 0; i < batch.size(); i++) {
@@ -75,12 +73,12 @@ final class MemberProbe {
         return results;
     }
 
-    private static Result probe(ProbeTarget member, int ownPort) throws IOException {
+    private static Result probe(ProbeTarget member, NodeDescription self) throws IOException {
         EnumSet<Result> results = EnumSet.of(Result.UNREACHABLE);
         try {
             for (InetAddress address : InetAddress.getAllByName(member.getHost())) {
                 if (!results.contains(Result.ACCEPTED)) {
-                    results.add(connect(new InetSocketAddress(address, member.getPort()), ownPort));
+                    results.add(connect(new InetSocketAddress(address, member.getPort()), self));
                 }
             }
         } catch (UnknownHostException e) {
@@ -89,14 +87,11 @@ final class MemberProbe {
         return Collections.min(results);
     }
 
-    private static Result connect(InetSocketAddress address, int ownPort) throws IOException {
+    private static Result connect(InetSocketAddress address, NodeDescription self) throws IOException {
         SocketChannel channel = SocketChannel.open();
         try (channel) {
             channel.socket().connect(address, TIMEOUT_MILLIS);
-            // On any other port, this process may host the member itself, which still serves.
-            return address.getPort() == ownPort && isAcceptedByThisProcess(channel.socket())
-                    ? Result.OWN
-                    : Result.ACCEPTED;
+            return leadsTo(self, channel.socket()) ? Result.OWN : Result.ACCEPTED;
         } catch (ConnectException e) { // The kernel's own timeout would have this type too, but takes minutes.
             return Result.REFUSED;
         } catch (SocketTimeoutException | NoRouteToHostException e) {
@@ -106,9 +101,21 @@ final class MemberProbe {
         }
     }
 
-    private static boolean isAcceptedByThisProcess(Socket connection) {
-        return connection.getLocalSocketAddress() instanceof InetSocketAddress client
+    /** On any other port than the node's own, this process may host the member itself, which still serves. */
+    private static boolean leadsTo(NodeDescription self, Socket connection) {
+        int ownPort = HostPort.parsePort(self.metadata().getOrDefault("port.probe", ""))
+                .orElse(self.port());
+        return connection.getPort() == ownPort
+                && connection.getLocalSocketAddress() instanceof InetSocketAddress client
                 && connection.getRemoteSocketAddress() instanceof InetSocketAddress server
-                && LocalSockets.isAcceptedByThisProcess(client, server);
+                && LocalSockets.isAcceptedByThisProcess(client, server, resolvesTo(self.host(), server.getAddress()));
+    }
+
+    private static boolean resolvesTo(String host, InetAddress address) {
+        try {
+            return List.of(InetAddress.getAllByName(host)).contains(address);
+        } catch (UnknownHostException e) {
+            return false;
+        }
     }
 }

@@ -64,12 +64,12 @@ class LocalSocketsTest {
         add(own, "0A", 11);
         add(foreign, "0A", 12);
 
-        assertThat(LocalSockets.isAcceptedBy(process, CLIENT, SERVER)).isEqualTo(isOwn);
+        assertThat(LocalSockets.isAcceptedBy(process, CLIENT, SERVER, true)).isEqualTo(isOwn);
     }
 
     @Test
     void b4_withoutProc_noConnectionIsOwn() {
-        assertThat(LocalSockets.isAcceptedBy(process, CLIENT, SERVER)).isFalse();
+        assertThat(LocalSockets.isAcceptedBy(process, CLIENT, SERVER, true)).isFalse();
     }
 
     private void add(String name, String state, int inode) throws IOException {

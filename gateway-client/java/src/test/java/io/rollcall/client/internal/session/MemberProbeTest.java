@@ -39,6 +39,16 @@ class MemberProbeTest {
     }
 
     @Test
+    void b4_aServerAtOneAddress_isOwnOnlyIfTheNodeAdvertisesThatAddress() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.2"))) {
+            int port = server.getLocalPort();
+
+            assertThat(probe(port, NodeDescription.of("127.0.0.2", port))).isEqualTo(Result.OWN);
+            assertThat(probe(port, NodeDescription.of("127.0.0.3", port))).isEqualTo(Result.ACCEPTED);
+        }
+    }
+
+    @Test
     void b4_aServerThatHasClosedTheConnection_isStillRecognized() throws Exception {
         InetAddress loopback = InetAddress.getByName("127.0.0.1");
         try (ServerSocket server = new ServerSocket(0, 50, loopback);
@@ -48,7 +58,8 @@ class MemberProbeTest {
 
             assertThat(LocalSockets.isAcceptedByThisProcess(
                             new InetSocketAddress(probe.getLocalAddress(), probe.getLocalPort()),
-                            new InetSocketAddress(loopback, server.getLocalPort())))
+                            new InetSocketAddress(loopback, server.getLocalPort()),
+                            true))
                     .isTrue();
         }
     }
