@@ -29,7 +29,6 @@ import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.store.DataDirectory;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.records.RecordStore;
-import io.rollcall.server.store.sqlite.ExpectedStore;
 import io.rollcall.server.store.sqlite.SqliteLibrary;
 import io.rollcall.server.tenant.TenantPart;
 import io.rollcall.server.tenant.deletion.DeletionService;
@@ -98,8 +97,7 @@ public final class Gateway implements AutoCloseable {
         ReloadOrder reloadOrder = new ReloadOrder(base, OwnCertificates.issue(config, clock));
 
         Cluster cluster = lifecycle.register(Cluster.open(base, data.path()));
-        ExpectedStore.endFirstStart(config);
-        ExpectedStore.createIfMissing(config);
+        Cluster.expectStore(config);
         RegistryStore store =
                 dependencies.storeDecorator.apply(cluster.storage().registry());
         RecordStore records =

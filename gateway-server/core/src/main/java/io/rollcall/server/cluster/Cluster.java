@@ -53,6 +53,14 @@ public interface Cluster extends Reloadable, AutoCloseable {
         }
     }
 
+    /** Makes later starts expect the store, which must be open. See {@link ExpectedStore}. */
+    static void expectStore(GatewayConfig config) throws IOException {
+        ExpectedStore.endFirstStart(config);
+        if (config.isEmbedded()) {
+            ExpectedStore.createIfMissing(config);
+        }
+    }
+
     /** Returns whether a gateway with this configuration opens the peer port. */
     static boolean hasPeerPort(GatewayConfig config) {
         return config.isShared();

@@ -53,7 +53,8 @@ public sealed interface FormerMember {
             if (node.role().isJoining()) {
                 takenAddresses.add(node.details().probeAddress());
             }
-            if (node.details().process() instanceof NodeProcess process) {
+            NodeProcess process = node.details().process();
+            if (process != null) {
                 responsive.add(process);
                 if (node.role() == NodeRole.JOINING) { // Only these nodes request epochs, and so look up processes.
                     watchedScopes.add(process.scope());
@@ -65,9 +66,8 @@ public sealed interface FormerMember {
                 .<FormerMember>map(member -> {
                     // A process that sends heartbeats for another session is not paused, so its member would return if
                     // it were still open. Waiting for the end of that process would make a worker wait for itself.
-                    if (member.process() instanceof NodeProcess process
-                            && watchedScopes.contains(process.scope())
-                            && !responsive.contains(process)) {
+                    NodeProcess process = member.process();
+                    if (process != null && watchedScopes.contains(process.scope()) && !responsive.contains(process)) {
                         return new Local(member, process);
                     } else if (takenAddresses.contains(member.address())) {
                         return new Displaced(member);

@@ -18,7 +18,6 @@ import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.cluster.membership.LocalNetwork;
 import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.Command;
-import io.rollcall.server.registry.LaterEpoch;
 import io.rollcall.server.registry.LostBranchDetector;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
@@ -26,7 +25,6 @@ import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeQuery;
 import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.RateLimitedCommand;
-import io.rollcall.server.registry.RecordLaterEpoch;
 import io.rollcall.server.registry.RecordProbes;
 import io.rollcall.server.registry.RegisterNode;
 import io.rollcall.server.registry.Registry;
@@ -34,7 +32,6 @@ import io.rollcall.server.registry.ReportKilled;
 import io.rollcall.server.registry.ReportReady;
 import io.rollcall.server.registry.RequestEpoch;
 import io.rollcall.server.registry.ResetBootstrap;
-import io.rollcall.server.registry.RestoreTimers;
 import io.rollcall.server.registry.advice.ClusterIssues;
 import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.advice.UnreachableAddresses;
@@ -144,6 +141,7 @@ public record RegistryService(
         NamespaceRegistry served = registry.of(namespace);
         NamespaceState before = served.state();
         CallIdentity identity = CurrentCall.identity();
+        RegistrationEvidence evidence = new RegistrationEvidence(register, served, identity, caller, lostBranches);
         Runnable release = quotas.budget().of(namespace).reserveRegistration(details, before.live(id));
         CompletableFuture<Renewed> registered = (role.isJoining()
                         ? relaunches.beforeJoin(served).thenCompose(done -> served.submit(identity, command))
@@ -156,13 +154,13 @@ public record RegistryService(
                             && renewer.wasRenewedWithin(namespace, id, waited)) {
                         throw Refusal.DUPLICATE_NODE.because(e.getMessage() + ", which is sending heartbeats");
                     }
-                    return afterRefusal(e.refusal(), register, served, caller, rateLimit)
+                    return evidence.afterRefusal(e.refusal(), rateLimit)
                             .thenCompose(done -> CompletableFuture.failedFuture(failure));
                 })
                 .whenComplete((registration, failure) -> {
                     release.run();
-                    if (registration != null && revealsRollback(register, before)) {
-                        lostBranches.reportUnknownEpoch(namespace, memberOfEpoch, true, caller);
+                    if (registration != null) {
+                        evidence.afterAcceptance(before);
                     }
                 })
                 .thenCompose(registration -> relaunches
@@ -180,36 +178,6 @@ public record RegistryService(
             // thread or the event loop.
             Replies.send(reply, registered, toReply, listExecutor);
         }
-    }
-
-    /**
-     * Returns whether an accepted node belongs to a later epoch than a registry that has neither lost data nor been
-     * restored.
-     */
-    private static boolean revealsRollback(RegisterNode request, NamespaceState before) {
-        return request.memberOfEpoch() > before.bootstrap().epoch() && !before.expectsLaterEpoch();
-    }
-
-    /** Records what a refused registration shows about the namespace. The future completes before the node is told. */
-    private CompletableFuture<?> afterRefusal(
-            Refusal refusal,
-            RegisterNode request,
-            NamespaceRegistry namespace,
-            Caller caller,
-            Optional<RefusedException> rateLimit) {
-        if (refusal == Refusal.AWAITING_MEMBERS) {
-            RestoreTimers.of(namespace).recordWaitingNode();
-        } else if (refusal == Refusal.EPOCH_UNKNOWN) {
-            LaterEpoch later =
-                    new LaterEpoch(request.memberOfEpoch(), request.details().run());
-            RecordLaterEpoch record = new RecordLaterEpoch(later, request.policy(), request.now());
-            boolean isAdoptable = !namespace.state().bootstrap().needsReset(request.policy());
-            lostBranches.reportUnknownEpoch(namespace.name(), later.number(), isAdoptable, caller);
-            if (request.role().isLeaderEligible() && record.changes(namespace.state())) {
-                return namespace.submit(RateLimitedCommand.wrapIfLimited(rateLimit, record, state -> false));
-            }
-        }
-        return CompletableFuture.completedFuture(null);
     }
 
     /**

@@ -172,7 +172,8 @@ public final class Leases implements RegistryListener {
         Map<Session, Instant> times = new HashMap<>();
         for (NodeId node : nodes) {
             Lease lease = owned == null ? null : owned.byNode().get(node);
-            if (lease != null && lease.brokenStream() instanceof Lease.BrokenStream broken) {
+            Lease.BrokenStream broken = lease == null ? null : lease.brokenStream();
+            if (lease != null && broken != null) {
                 times.put(lease.session(), now.minusNanos(ticker.read() - broken.at()));
             }
         }

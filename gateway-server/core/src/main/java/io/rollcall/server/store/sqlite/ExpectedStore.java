@@ -99,7 +99,7 @@ public final class ExpectedStore {
      * configuration is valid, so a failure causes only a warning.
      */
     public static void createIfMissing(GatewayConfig config) {
-        if (!config.isEmbedded() || config.get(Setting.DEV) || fileOf(config).isPresent()) {
+        if (config.get(Setting.DEV) || fileOf(config).isPresent()) {
             return;
         }
         Path file = config.directory()

@@ -11,6 +11,7 @@ import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.Settings;
 import io.rollcall.server.base.config.TestSettings;
+import io.rollcall.server.cluster.Cluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,18 +36,18 @@ class ExpectedStoreTest {
     private Path dir;
 
     @BeforeEach
-    void captureLog() {
+    void captureLog() throws IOException {
         appender.start();
         logger.addAppender(appender);
     }
 
     @AfterEach
-    void releaseLog() {
+    void releaseLog() throws IOException {
         logger.detachAppender(appender);
     }
 
     @Test
-    void d3_onlyAGatewayOnSqliteWithoutDev_createsTheFile() {
+    void d3_onlyAGatewayOnSqliteWithoutDev_createsTheFile() throws IOException {
         create(PRODUCTION.with(Setting.DEV, true), Optional.of(dir));
         create(PRODUCTION.with(Setting.STORE, "etcd"), Optional.of(dir));
         create(PRODUCTION.with(Setting.STORE, "memory"), Optional.of(dir));
@@ -71,7 +72,7 @@ class ExpectedStoreTest {
 
     /** Root may write to any directory, so this test uses one that does not exist. */
     @Test
-    void d3_aFileThatCannotBeCreated_causesAWarning_withAdviceForHostsAndForHelm() {
+    void d3_aFileThatCannotBeCreated_causesAWarning_withAdviceForHostsAndForHelm() throws IOException {
         create(PRODUCTION, Optional.of(dir.resolve("gone")));
 
         assertThat(warnings())
@@ -81,7 +82,7 @@ class ExpectedStoreTest {
     }
 
     @Test
-    void d3_aGatewayWithoutAConfigurationFile_warns() {
+    void d3_aGatewayWithoutAConfigurationFile_warns() throws IOException {
         create(PRODUCTION, Optional.empty());
         create(PRODUCTION, Optional.of(Path.of("/dev/fd")));
 
@@ -90,9 +91,8 @@ class ExpectedStoreTest {
                 .allSatisfy(line -> assertThat(line).contains("no configuration file", "--config"));
     }
 
-    private static void create(Settings settings, Optional<Path> directory) {
-        ExpectedStore.createIfMissing(
-                new GatewayConfig(settings, List.of(), Map.of(), NamespaceSettings.NONE, directory));
+    private static void create(Settings settings, Optional<Path> directory) throws IOException {
+        Cluster.expectStore(new GatewayConfig(settings, List.of(), Map.of(), NamespaceSettings.NONE, directory));
     }
 
     private List<String> warnings() {
