@@ -36,13 +36,13 @@ class ExpectedStoreTest {
     private Path dir;
 
     @BeforeEach
-    void captureLog() throws IOException {
+    void captureLog() {
         appender.start();
         logger.addAppender(appender);
     }
 
     @AfterEach
-    void releaseLog() throws IOException {
+    void releaseLog() {
         logger.detachAppender(appender);
     }
 
