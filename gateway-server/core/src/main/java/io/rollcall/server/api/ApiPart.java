@@ -17,6 +17,7 @@ import io.rollcall.server.cluster.Cluster;
 import io.rollcall.server.cluster.ClusterPart;
 import io.rollcall.server.cluster.forward.ActionHandler;
 import io.rollcall.server.cluster.forward.Forwarding;
+import io.rollcall.server.registry.LostBranchDetector;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryPart;
 import io.rollcall.server.store.audit.Audit;
@@ -72,8 +73,10 @@ public final class ApiPart {
         Audit audit = cluster.audit();
 
         readiness = new Readiness(serving, cluster, forwarding, registry, nodes.sweeper());
-        service = new GatewayService(base, nodes, tenants, forwarding, readiness);
-        restoreChecks = new RestoreChecks(nodes, audit.lastRefusals(), tenants, forwarding, base.ticker());
+        LostBranchDetector lostBranches = new LostBranchDetector(base.alarms(), base.ticker());
+        service = new GatewayService(base, nodes, tenants, forwarding, readiness, lostBranches);
+        restoreChecks =
+                new RestoreChecks(nodes, audit.lastRefusals(), tenants, forwarding, lostBranches, base.ticker());
         xds = XdsApi.find(new XdsContext(
                 nodes.feed(),
                 registry::runtime,

@@ -60,7 +60,12 @@ public final class GatewayService implements BindableService {
 
     /** Creates the implementations of the methods, and schedules their periodic checks. */
     public GatewayService(
-            BasePart base, RegistryPart nodes, TenantPart tenants, Forwarding forwarding, Readiness readiness) {
+            BasePart base,
+            RegistryPart nodes,
+            TenantPart tenants,
+            Forwarding forwarding,
+            Readiness readiness,
+            LostBranchDetector lostBranches) {
         LeaseSettings settings = nodes.leaseSettings();
         Registry registry = nodes.registry();
         NamespaceQuotas quotas = tenants.quotas();
@@ -73,7 +78,6 @@ public final class GatewayService implements BindableService {
                 forwarding.leases(readiness::isServing),
                 threads.lists,
                 new GrantReceipts(registry)::onHeartbeat);
-        LostBranchDetector lostBranches = new LostBranchDetector(base.alarms(), ticker);
         threads.repeat(lostBranches::expire, Duration.ofSeconds(5));
         SplitDetector splits = nodes.splits();
         threads.repeat(new ClusterChecks(registry, splits)::run, ClusterChecks.INTERVAL);
@@ -81,19 +85,20 @@ public final class GatewayService implements BindableService {
         NodeLists lists = new NodeLists(messages, ticker);
         ReplyEnvelope envelope = new ReplyEnvelope(registry.id(), registry.freshness());
         Instant startedAt = clock.instant();
+        Relaunches relaunches = new Relaunches(registry, leases, clock);
         this.registry = new RegistryService(
                 registry,
                 renewer,
                 settings,
                 quotas,
                 lostBranches,
-                new Relaunches(registry, leases, clock),
+                relaunches,
                 threads.lists,
                 lists,
                 envelope,
                 clock,
                 startedAt);
-        this.departures = new DepartureService(registry, quotas, envelope, clock);
+        this.departures = new DepartureService(registry, quotas, relaunches, envelope, clock);
         this.recovery = new RecoveryService(registry, tenants.state(), envelope, clock);
         this.leader = new LeaderService(registry, nodes.claims(), splits, messages, envelope, threads.lists, clock);
         Optional<Rollout> rollout = tenants.enrollment().rollout();

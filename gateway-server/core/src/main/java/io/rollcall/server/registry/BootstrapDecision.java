@@ -152,7 +152,8 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
         current.restored().filter(Restored::preventsGrant).ifPresent(restored -> {
             throw Refusal.AWAITING_MEMBERS
                     .because("no node may bootstrap yet, because the namespace is waiting for "
-                            + restored.waitingFor(now)
+                            + restored.waitingFor()
+                            + restored.describeEnd(now)
                             + "; if it has no running cluster, run 'rollcall cluster reset NAMESPACE --force --reason"
                             + " TEXT' with admin.json, or use the console")
                     .retryAfter(RETRY_AFTER_RESTORE);

@@ -39,7 +39,7 @@ public sealed interface EpochWait {
     /** Only a reset ends the epoch, and all members have left permanently, so none will return with the data. */
     record Retired(ResetCause cause) implements EpochWait {}
 
-    /** The gateway has refused a member of a later epoch, whose cluster must now take the place of the recorded one. */
+    /** The recorded cluster is gone, and that of a refused member of a later epoch must now take its place. */
     record Adoption(LaterEpoch later) implements EpochWait {}
 
     /** The namespace was restored, and a cluster that the backup does not show may be running (B11). */
@@ -96,10 +96,10 @@ public sealed interface EpochWait {
             return Optional.of(forReset(state, member));
         }
         return member.<EpochWait>map(Lease::new)
-                .or(() -> Optional.ofNullable(bootstrap.precautions().laterEpoch())
-                        .map(Adoption::new))
                 .or(() -> bootstrap.restored().filter(Restored::preventsGrant).map(Restore::new))
-                .or(() -> forFormerMembers(state));
+                .or(() -> forFormerMembers(state))
+                .or(() -> Optional.ofNullable(bootstrap.precautions().laterEpoch())
+                        .map(Adoption::new));
     }
 
     private static EpochWait forReset(NamespaceState state, Optional<Node> member) {

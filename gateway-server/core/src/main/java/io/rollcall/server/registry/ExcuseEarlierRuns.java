@@ -1,7 +1,10 @@
 package io.rollcall.server.registry;
 
+import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Ends the effect of earlier runs on the cluster's health, because a later run has finished without a failure (H4).
@@ -9,8 +12,11 @@ import java.util.stream.Stream;
  * none, so its failure stays a fault.
  *
  * @param epoch the epoch of the run that has finished
+ * @param run its name, or null
+ * @param launch when its oldest member registered. The peers of a crashed task can finish in a later epoch under the
+ *     same name, which does not make up for the crash
  */
-public record ExcuseEarlierRuns(long epoch) implements Command<NamespaceState> {
+public record ExcuseEarlierRuns(long epoch, @Nullable String run, Instant launch) implements Command<NamespaceState> {
 
     @Override
     public Map<String, Object> parameters() {
@@ -32,6 +38,7 @@ public record ExcuseEarlierRuns(long epoch) implements Command<NamespaceState> {
     private Stream<Node> nodesIn(NamespaceState state) {
         return state.nodes().values().stream()
                 .filter(node -> node.status() != NodeStatus.ACTIVE && node.epoch() < epoch && !node.hasSuccessor())
-                .filter(node -> node.role().isLeaderEligible() || node.details().run() != null);
+                .filter(node -> node.role().isLeaderEligible() || node.details().run() != null)
+                .filter(node -> !Objects.equals(node.details().run(), run) || Failures.precedes(state, node, launch));
     }
 }

@@ -5,6 +5,7 @@ import io.rollcall.server.base.alarm.Alarm;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -85,6 +86,19 @@ public final class LostBranchDetector {
                     "if the store was lost or restored, stop the nodes of the recorded cluster and run 'rollcall cluster reset "
                             + namespace + " --force --reason restore'"
                             + "; otherwise, check that the node's storage belongs to this namespace");
+        }
+    }
+
+    /** Raises the rollback alarm because a node has a valid certificate for a key that the store lacks (B7). */
+    public void reportUnknownKey(NamespaceName namespace, NodeId node) {
+        if (recordDetection(namespace)) {
+            alarms.raise(
+                    subject(namespace),
+                    "node " + node + " has a valid certificate, but the store has no record of its enrollment",
+                    "the store has probably lost changes, which may include revocations; no new cluster starts while"
+                            + " that node keeps trying to connect",
+                    "if the store was rolled back, repeat the changes that were made since, and stop that node or"
+                            + " enroll it again");
         }
     }
 

@@ -48,10 +48,21 @@ public record RecordSuccessor(
         return Map.of("node", successor.node().value());
     }
 
+    /** Returns whether the command would find a predecessor. */
+    public boolean changes(NamespaceState state) {
+        return findSuccessor(state)
+                .flatMap(node -> findPredecessor(state, node))
+                .isPresent();
+    }
+
+    private Optional<Node> findSuccessor(NamespaceState state) {
+        return state.live(successor).filter(it -> it.succession() == null);
+    }
+
     @Override
     public Boolean decide(Draft draft) {
         NamespaceState state = draft.state();
-        Node node = state.live(successor).filter(it -> it.succession() == null).orElse(null);
+        Node node = findSuccessor(state).orElse(null);
         Node predecessor = node == null ? null : findPredecessor(state, node).orElse(null);
         if (node == null || predecessor == null) {
             return false;
@@ -67,17 +78,7 @@ public record RecordSuccessor(
 
     /** Returns when a node's stream broke, or it was suspected or reported its failure, whichever came first. */
     private Instant firstSignOfFailure(NamespaceState state, Node node) {
-        Instant recorded = switch (node.status()) {
-            case ACTIVE -> Instant.MAX;
-            case SUSPECTED -> node.statusSince();
-            case FAILED ->
-                state.endedSessions()
-                        .departureOf(node.id())
-                        .filter(last -> last.kind() == Departure.Kind.SILENT)
-                        .map(Departure::since)
-                        .orElse(node.statusSince());
-        };
-        return Comparators.min(recorded, brokenStreams.getOrDefault(node.session(), Instant.MAX));
+        return Comparators.min(Failures.timeOf(state, node), brokenStreams.getOrDefault(node.session(), Instant.MAX));
     }
 
     /** Prefers the same address, as of the same rank, and then an exception, because their counts belong together. */
@@ -92,26 +93,18 @@ public record RecordSuccessor(
                 .max(Comparator.comparingLong(Node::epoch)
                         .thenComparing(it ->
                                 it.details().address().equals(node.details().address()))
-                        .thenComparing(it -> hasReportedFailure(state, it))
+                        .thenComparing(it -> Failures.isReported(state, it))
                         .thenComparing(it -> it.status() != NodeStatus.ACTIVE)
                         .thenComparing(Node::statusSince));
     }
 
     private static Optional<Lapses> inheritedLapses(NamespaceState state, Node predecessor, Node node) {
         boolean isRecent = predecessor.statusSince().plus(Lapses.MIN_STABLE_RUN).isAfter(node.joinedAt());
-        if (!isRecent || (predecessor.epoch() != node.epoch() && !hasReportedFailure(state, predecessor))) {
+        if (!isRecent || (predecessor.epoch() != node.epoch() && !Failures.isReported(state, predecessor))) {
             return Optional.empty();
         }
         return predecessor.isLive()
                 ? Optional.ofNullable(predecessor.lapses())
                 : state.endedSessions().departureOf(predecessor.id()).map(Departure::lapses);
-    }
-
-    private static boolean hasReportedFailure(NamespaceState state, Node node) {
-        return !node.isLive()
-                && state.endedSessions()
-                        .departureOf(node.id())
-                        .filter(last -> last.kind() == Departure.Kind.FAILED)
-                        .isPresent();
     }
 }

@@ -94,7 +94,8 @@ public record RequestEpoch(
         if (areGone && probes.hasMore()) {
             members.forEach(member -> draft.replaceExpiredMember(idOf(member), null));
         } else if (areGone) {
-            draft.openNextEpoch(now);
+            Optional.ofNullable(draft.state().bootstrap().precautions().laterEpoch())
+                    .ifPresentOrElse(later -> draft.adopt(later, now), () -> draft.openNextEpoch(now));
         }
     }
 

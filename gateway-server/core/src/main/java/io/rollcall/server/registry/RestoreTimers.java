@@ -21,7 +21,7 @@ public final class RestoreTimers {
     /**
      * A running client retries at least every 30 s, so a node that has stayed away for this long has probably stopped.
      */
-    private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(1);
+    public static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(1);
 
     /**
      * While a refused node keeps retrying, each attempt moves the end of the wait, which is then stored only this

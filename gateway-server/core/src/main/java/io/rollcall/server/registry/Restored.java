@@ -62,12 +62,12 @@ public record Restored(
     }
 
     /** Returns why there is no grant, in words that follow "The node is waiting for". */
-    public String waitingFor(Instant now) {
+    public String waitingFor() {
         if (refused.isEmpty()) {
             return "the members of any running cluster to return to the restored gateway, which takes one node timeout";
         }
         return "the readmission of the nodes that the restored gateway refuses, such as node "
-                + refusedIds().getFirst() + ", because they may be running a cluster" + describeEnd(now);
+                + refusedIds().getFirst() + ", because they may be running a cluster";
     }
 
     /** Returns a semicolon and a clause that says when the refused nodes are forgotten, or an empty string. */
@@ -76,6 +76,7 @@ public record Restored(
             return "";
         }
         long minutes = Math.max(1, Math.ceilDiv(Duration.between(now, forgetAt).toSeconds(), 60));
-        return "; unless the gateway refuses them again, it forgets them in about " + minutes + " min";
+        return "; the gateway forgets a refused node " + FORGET_AFTER.toMinutes()
+                + " min after its last attempt, which is in " + minutes + " min at the earliest";
     }
 }

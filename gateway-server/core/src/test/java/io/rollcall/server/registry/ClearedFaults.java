@@ -2,6 +2,7 @@ package io.rollcall.server.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Comparators;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.health.NodeHealth;
@@ -11,10 +12,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A random history of tasks that start slowly, crash and finish. It keeps its own account of when each task started and
@@ -50,12 +53,13 @@ final class ClearedFaults extends HealthHistory {
     private final Set<Integer> everReady = new HashSet<>();
     private final Map<Integer, Failure> failures = new HashMap<>();
     private final Set<Long> failedEpochs = new HashSet<>();
-    private long finishedEpoch;
+    private final Set<Failure> excused = new HashSet<>();
+    private final Map<Long, Instant> launches = new HashMap<>();
     private Instant lastExit = Instant.MIN;
     private Set<Integer> faulty = Set.of();
 
     /** @param at the time of the first sign of the failure */
-    private record Failure(Instant at, long epoch, boolean isReported) {}
+    private record Failure(Instant at, long epoch, @Nullable String run, boolean isReported) {}
 
     ClearedFaults(int seed) {
         random = new Random(new Random(seed).nextLong());
@@ -104,9 +108,13 @@ final class ClearedFaults extends HealthHistory {
             return;
         }
         switch (verb) {
-            case "ready" -> everReady.add(id);
+            case "ready" -> {
+                everReady.add(id);
+                launches.merge(node.epoch(), startedAt.get(id), Comparators::min);
+            }
             case "throw", "disconnect", "suspect", "expire" -> {
-                failures.putIfAbsent(id, new Failure(alpha.now, node.epoch(), verb.equals("throw")));
+                failures.putIfAbsent(
+                        id, new Failure(alpha.now, node.epoch(), node.details().run(), verb.equals("throw")));
                 failedEpochs.add(node.epoch());
             }
             case "recover" -> {
@@ -125,11 +133,16 @@ final class ClearedFaults extends HealthHistory {
         if (node.isLive() && node.role().isMember()) {
             lastExit = alpha.now;
             if (alpha.state().isClusterGone() && !failedEpochs.contains(node.epoch())) {
-                finishedEpoch = node.epoch();
-                perform("finish", (int) finishedEpoch);
-                assertThat(health().awaited().filter(it -> it.reason().isAbsence()))
+                String name = node.details().run();
+                failures.values().stream()
+                        .filter(it -> !Objects.equals(it.run, name) || it.at.isBefore(launches.get(node.epoch())))
+                        .forEach(excused::add);
+                perform("finish", (int) node.epoch());
+                assertThat(health().awaited()
+                                .filter(it -> it.reason().isAbsence())
+                                .map(it -> failures.get(it.id())))
                         .as("no earlier run is a fault after %s", steps)
-                        .isEmpty();
+                        .allMatch(it -> Objects.equals(it.run, name) && !(it.isReported && excused.contains(it)));
             }
         }
     }
@@ -165,12 +178,12 @@ final class ClearedFaults extends HealthHistory {
     private boolean mayBeCleared(Failure failure) {
         boolean hasNewcomer = startedAt.entrySet().stream()
                 .anyMatch(node -> node.getValue().isAfter(failure.at) && everReady.contains(node.getKey()));
-        if ((machine.isEphemeral() && (hasNewcomer || isRelaunched(failure))) || failure.epoch < finishedEpoch) {
+        if ((machine.isEphemeral() && (hasNewcomer || isRelaunched(failure))) || excused.contains(failure)) {
             return true;
         }
         // Silence is not known to be a crash, so it also ends with its cluster.
         return !failure.isReported
-                && (alpha.state().bootstrap().epoch() > failure.epoch
+                && (isRelaunched(failure)
                         || lastExit.isAfter(failure.at)
                         || (machine.isEphemeral() && !alpha.now.isBefore(failure.at.plusSeconds(120))));
     }

@@ -7,10 +7,12 @@ import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.health.ClusterHealth;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BinaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,10 @@ abstract class HealthHistory {
     final SynchronousNamespace alpha = new SynchronousNamespace();
     final Map<Integer, Long> sessions = new HashMap<>();
     final Map<Session, Instant> disconnected = new HashMap<>();
+
+    /** What each epoch's run would excuse if it finished. */
+    final Map<Long, ExcuseEarlierRuns> runs = new HashMap<>();
+
     Map<String, String> metadata = Map.of();
     List<String> capabilities = List.of();
 
@@ -77,7 +83,7 @@ abstract class HealthHistory {
                 run = "seed-" + node;
                 alpha.policy = BootstrapPolicy.WHEN_EMPTY;
             }
-            case "finish" -> alpha.decide(new ExcuseEarlierRuns(node));
+            case "finish" -> alpha.decide(runs.get((long) node));
             case "request" -> requestEpoch(node, session);
             case "elect" ->
                 alpha.report(node, session, node, alpha.state().leader().term() + 1);
@@ -102,6 +108,12 @@ abstract class HealthHistory {
             case "force" -> alpha.decide(new RecoverCluster(NodeId.of(node), ++lastSession, epoch, epoch, alpha.now));
             default -> alpha.applyVerdict(LeaseVerdict.Kind.valueOf(verb.toUpperCase(Locale.ROOT)), node);
         }
+        alpha.state()
+                .liveMembers()
+                .forEach(member -> runs.merge(
+                        member.epoch(),
+                        new ExcuseEarlierRuns(member.epoch(), member.details().run(), member.joinedAt()),
+                        BinaryOperator.minBy(Comparator.comparing(ExcuseEarlierRuns::launch))));
         if (machine.isEphemeral() && List.of("ready", "service").contains(verb)) {
             List<NodeId> listed = before.nodes().values().stream().map(Node::id).toList();
             RecordSuccessor.newcomer(before, alpha.state(), NodeId.of(node))

@@ -98,6 +98,13 @@ class RestoredTest {
                 alpha.decide(
                         new RecordLaterEpoch(new LaterEpoch(Long.parseLong(step[1]), null), alpha.policy, alpha.now));
             }
+            case "lost" -> alpha.decide(new MarkRolledBack(node, alpha.now));
+            case "probed" -> {
+                alpha.register(9, ++incarnation, 0, JOINING);
+                long probe =
+                        Waits.probeId(EpochWait.in(alpha.state(), alpha.policy).orElseThrow());
+                alpha.requestEpoch(9, incarnation, Duration.ofDays(1), probe);
+            }
             case "expired" -> alpha.expire(1);
             case "reset" -> alpha.reset(true, 0);
             default -> throw new AssertionError(step[0]);
@@ -145,7 +152,12 @@ class RestoredTest {
             WHEN_EMPTY | left, member 3                     | waits for Lease in 3
             WHEN_EMPTY | tries 3                            | waits for Lease in 1
             WHEN_EMPTY | tries 3, left                      | waits for Return in 3
-            WHEN_EMPTY | tries 3, tries 2, expired          | waits for Return in 3
+            WHEN_EMPTY | tries 3, tries 2, left             | waits for Return in 3
+            WHEN_EMPTY | tries 3, expired                   | waits for Return in 1
+            WHEN_EMPTY | tries 3, expired, probed           | waits for Return in 3
+            WHEN_EMPTY | lost, left                         | waits for Restore in 1
+            WHEN_EMPTY | lost, left, readmitted             | bootstraps 2
+            WHEN_EMPTY | lost, reset                        | bootstraps 2
             WHEN_EMPTY | tries 3, reset                     | bootstraps 2
             ONCE       | tries 3, expired, tries 3          | waits for Reset in 1
             """)

@@ -8,6 +8,7 @@ import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.registry.health.FlappingNode;
 import io.rollcall.server.registry.health.Health;
+import io.rollcall.server.registry.health.NodeHealth;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -56,6 +57,8 @@ class SuccessorsTest extends HealthHistory {
             join 1 2 3, throw 1, join 2 3, ready 2 3                             | degraded 2/3
             join 1 2 3, throw 1, join 2 3, ready 2 3, join 4, ready 4            | healthy 3/3
             memory 1, join 2, throw 1, request 2, join 2, ready 2                | degraded 1/2
+            memory 1, join 2, expire 1, request 2, join 2, ready 2               | degraded 1/2
+            memory 1, join 2, expire 1, request 2, join 2, ready 2, wait 120     | healthy 1/1
             """)
     void h4_aSuccessor_countsAsTheReturnOfOneFailedNode(String history, String expected) {
         machine = new Machine(true, true, Optional.empty());
@@ -91,6 +94,17 @@ class SuccessorsTest extends HealthHistory {
         assertThat(cluster.health().label() + " " + cluster.ready() + "/" + cluster.expected())
                 .isEqualTo(expected);
         assertThat(alpha.state().nodes().size()).isEqualTo(listed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'run 1, memory 1', true", "'run 1, memory 1', false", "memory 1, false"})
+    void h4_peersThatFinishAfterACrash_doNotExcuseIt(String start, boolean isEphemeral) {
+        machine = new Machine(true, isEphemeral, Optional.empty());
+        alpha.policy = BootstrapPolicy.WHEN_EMPTY;
+
+        ClusterHealth cluster = play(start + ", join 2, throw 1, request 2, join 2, ready 2, exit 2, finish 2");
+
+        assertThat(cluster.awaited().map(NodeHealth::id)).containsExactly(1);
     }
 
     /** In each history, OLD is the node that has served last, and NEW is its successor. */

@@ -132,9 +132,9 @@ class NextClusterIT {
         token = new EnrollingGateway(gateway).token("lab", 1).format(); // A restore revokes the join tokens.
 
         ChildProcess next = launch();
-        awaitStatus("lab: forming", "forgets them in about 15 min", "one that has exited needs no action");
+        awaitStatus("lab: forming", "in 15 min at the earliest", "one that has exited needs no action");
         gateway.elapse(Duration.ofMinutes(10));
-        awaitStatus("lab: forming", "forgets them in about 5 min");
+        awaitStatus("lab: forming", "in 5 min at the earliest");
         gateway.elapse(Duration.ofMinutes(6));
 
         becomeReady(next, "bootstrap 1");
@@ -162,6 +162,27 @@ class NextClusterIT {
         assertThat(third.lines()).noneMatch(line -> line.startsWith("starting"));
         second.type("exit");
         becomeReady(third, "bootstrap 3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Java", "Python"})
+    void b7_aRolledBackGateway_givesNoGrant_whileAMemberThatEnrolledLaterKeepsTrying(String taskLanguage)
+            throws Exception {
+        start(taskLanguage, "sqlite", "");
+        restartAfterCopying("data", "snapshot");
+        becomeReady(launch(), "bootstrap 1");
+
+        restartAfterCopying("snapshot", "data");
+        awaitStatus("the store has no record of its enrollment", "has refused node 1");
+        ChildProcess next = launch();
+        awaitStatus("lab: forming");
+        assertThat(next.lines()).noneMatch(line -> line.startsWith("starting"));
+
+        AdminCli.at(gateway).ok("cluster reset lab --force --reason rollback --yes");
+        becomeReady(next, "bootstrap 2");
+        next.type("exit");
+        assertThat(next.exitCode()).isZero();
+        becomeReady(launch(), "bootstrap 3");
     }
 
     private void restartAfterCopying(String from, String to) throws IOException {

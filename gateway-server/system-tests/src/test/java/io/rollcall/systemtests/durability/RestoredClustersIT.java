@@ -45,6 +45,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -321,11 +322,18 @@ class RestoredClustersIT {
                 .start();
         resources.add(second);
         MemberChannel waiting = assertRefused(member, second);
-        awaitStatus(second, "shop: forming", "forgets them in about 15 min");
+        awaitStatus(second, "shop: forming", "in 15 min at the earliest");
         List<InProcessGateway> both = List.of(gateway, second);
         // After this time, the gateways have shared the namespaces, and a new owner has started its count.
         both.forEach(each -> each.elapse(Duration.ofMinutes(7)));
-        await().until(() -> second.ownedSlots() == RunningGateway.SLOTS / 2);
+        AtomicInteger earlier = new AtomicInteger();
+        await("the last handover")
+                .pollInterval(Duration.ofSeconds(2))
+                .until(
+                        second::ownedSlots,
+                        slots -> earlier.getAndSet(slots) == slots
+                                && slots > 0
+                                && slots + gateway.ownedSlots() == RunningGateway.SLOTS);
         InProcessGateway standby = await().until(
                         () -> both.stream()
                                 .filter(each -> !new AuditLines(each.dataDir()).isOwnerOf("shop"))
@@ -334,11 +342,10 @@ class RestoredClustersIT {
                 .getFirst();
 
         for (int attempt = 0; attempt < 2; attempt++) {
-            MemberChannel again = connect(member, standby);
-            assertThatThrownBy(() -> NodeCalls.listed(again)).hasMessageContaining("UNAVAILABLE");
-            awaitStatus(standby, "forgets them in about 15 min");
+            tryOnce(member, standby);
+            awaitStatus(standby, "in 15 min at the earliest");
             both.forEach(each -> each.elapse(Duration.ofMinutes(10)));
-            awaitStatus(standby, "forgets them in about 5 min");
+            awaitStatus(standby, "in 5 min at the earliest");
         }
         both.forEach(each -> each.elapse(Duration.ofMinutes(6)));
 
@@ -407,9 +414,15 @@ class RestoredClustersIT {
     }
 
     private MemberChannel assertRefused(EnrollmentClient.Reply credentials, InProcessGateway at) throws Exception {
-        MemberChannel refused = connect(credentials, at);
-        assertThatThrownBy(() -> NodeCalls.listed(refused)).hasMessageContaining("UNAVAILABLE");
+        tryOnce(credentials, at);
         return awaitRefusedNode(2);
+    }
+
+    /** Closes the channel, because gRPC would keep reconnecting, and each attempt counts as another refusal. */
+    private static void tryOnce(EnrollmentClient.Reply credentials, InProcessGateway at) throws Exception {
+        try (MemberChannel refused = credentials.connect(at)) {
+            assertThatThrownBy(() -> NodeCalls.listed(refused)).hasMessageContaining("UNAVAILABLE");
+        }
     }
 
     /** Enrolls a new node, and waits until it is told about the refused one. */

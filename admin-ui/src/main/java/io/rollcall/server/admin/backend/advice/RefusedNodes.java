@@ -9,6 +9,7 @@ import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.RestoreTimers;
 import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.advice.Severity;
 import io.rollcall.server.registry.health.ClusterHealth;
@@ -77,6 +78,7 @@ final class RefusedNodes {
                 // namespace's CAs. Anyone can create such a certificate, so the caller may not be the node.
                 .filter(refusal -> refusal.evidence() != LastRefusal.Evidence.CLAIMED)
                 .filter(refusal -> absentSince.isPresent() || !INTENDED.contains(refusal.cause()))
+                .filter(refusal -> !isExplainedByRestore(id, refusal))
                 .map(refusal -> new Finding(
                         id.value(),
                         refusal.cause(),
@@ -84,6 +86,23 @@ final class RefusedNodes {
                         absentSince.orElse(refusal.at()),
                         OTHER_KEY.contains(refusal.cause()) ? refusal.address() : ""))
                 .ifPresent(finding -> byNode.put(id.value(), finding));
+    }
+
+    /** The issue about a restore covers the nodes that wait for it, and the refused ones that have stopped trying. */
+    private boolean isExplainedByRestore(NodeId id, LastRefusal refusal) {
+        if (refusal.cause() == Refusal.AWAITING_MEMBERS) {
+            return cluster.hasUnlistedWaitingNode();
+        }
+        boolean hasStopped = refusal.at()
+                .plus(RestoreTimers.MAX_RETRY_DELAY)
+                .isBefore(diagnoser.views().clock().instant());
+        return hasStopped
+                && cluster.state()
+                        .bootstrap()
+                        .restored()
+                        .filter(restored -> restored.forgetAt() != null)
+                        .filter(restored -> restored.refusedIds().contains(id.value()))
+                        .isPresent();
     }
 
     private void addLikelyCause(NodeHealth node) {

@@ -287,8 +287,8 @@ final class ChangeDescriber {
                 Optional.of(Clause.ofNode(fields.get("bootstrap_node"), "acknowledged its bootstrap grant"));
             case "RecordProbes" ->
                 Optional.of(Clause.ofCluster("had an expired member that still accepted connections"));
-            case "UpdateRestored" -> Optional.of(Clause.ofCluster(restoreState(fields)));
-            case "RecordRestoreOutlook" -> Optional.of(Clause.ofCluster("kept waiting after a restore"));
+            case "UpdateRestored", "MarkRolledBack" -> Optional.of(Clause.ofCluster(restoreState(fields)));
+            case "RecordRestoreOutlook" -> Optional.of(Clause.ofCluster("was still waiting after a restore"));
             case "RecordLaterEpoch" ->
                 Optional.of(Clause.ofCluster("refused a member of the later epoch " + fields.get("later_epoch")));
             default -> Optional.empty();

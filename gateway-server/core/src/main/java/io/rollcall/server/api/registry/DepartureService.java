@@ -32,12 +32,15 @@ public final class DepartureService {
 
     private final Registry registry;
     private final NamespaceQuotas quotas;
+    private final Relaunches relaunches;
     private final ReplyEnvelope envelope;
     private final Clock clock;
 
-    public DepartureService(Registry registry, NamespaceQuotas quotas, ReplyEnvelope envelope, Clock clock) {
+    public DepartureService(
+            Registry registry, NamespaceQuotas quotas, Relaunches relaunches, ReplyEnvelope envelope, Clock clock) {
         this.registry = registry;
         this.quotas = quotas;
+        this.relaunches = relaunches;
         this.envelope = envelope;
         this.clock = clock;
     }
@@ -52,7 +55,10 @@ public final class DepartureService {
         CompletableFuture<?> updated = hasUpdate
                 ? applyLastUpdate(id, request.getIncarnation(), request.getLastUpdate())
                 : CompletableFuture.completedFuture(null);
-        Replies.send(reply, submitAfter(updated, command), removal -> removalReply(id, removal));
+        Replies.send(
+                reply,
+                submitAfter(updated, command, id, kind == RemoveNode.Kind.FAILURE),
+                removal -> removalReply(id, removal));
     }
 
     private RemoveNodeResponse removalReply(NodeId id, RemoveNode.Removal removal) {
@@ -76,7 +82,7 @@ public final class DepartureService {
                 : CompletableFuture.completedFuture(null);
         Replies.send(
                 reply,
-                submitAfter(updated, command),
+                submitAfter(updated, command, id, !failure.isEmpty()),
                 state -> envelope.stamp(ReportExitResponse.newBuilder(), state).build());
     }
 
@@ -108,9 +114,14 @@ public final class DepartureService {
         });
     }
 
-    private <R> CompletableFuture<R> submitAfter(CompletableFuture<?> earlier, Command<R> command) {
+    private <R> CompletableFuture<R> submitAfter(
+            CompletableFuture<?> earlier, Command<R> command, NodeId id, boolean isFailure) {
         NamespaceRegistry namespace = registry.of(CurrentCall.caller().namespace());
         CallIdentity identity = CurrentCall.identity();
-        return earlier.thenCompose(done -> namespace.submit(identity, command));
+        CompletableFuture<R> committed = earlier.thenCompose(_ -> namespace.submit(identity, command));
+        return isFailure
+                ? committed.thenCompose(
+                        result -> relaunches.afterFailureReport(namespace, id).thenApply(_ -> result))
+                : committed;
     }
 }

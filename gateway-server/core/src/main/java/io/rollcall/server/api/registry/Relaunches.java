@@ -8,12 +8,14 @@ import io.rollcall.server.registry.LeaseVerdict;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.RecordSuccessor;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.liveness.Leases;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -67,8 +69,7 @@ public final class Relaunches {
     CompletableFuture<?> afterChange(
             NamespaceRegistry namespace, NamespaceState before, NamespaceState after, NodeId id) {
         NamespaceName name = namespace.name();
-        Predicate<NodeId> isEphemeral =
-                node -> registry.machine(name, node.value()).isEphemeral();
+        Predicate<NodeId> isEphemeral = node -> isEphemeral(name, node);
         Session newcomer = RecordSuccessor.newcomer(before, after, id).orElse(null);
         if (newcomer == null || !isEphemeral.test(id)) {
             return CompletableFuture.completedFuture(null);
@@ -84,15 +85,43 @@ public final class Relaunches {
             return CompletableFuture.completedFuture(null);
         }
         Instant now = clock.instant();
-        return namespace
-                .submit(new RecordSuccessor(newcomer, candidates, leases.brokenStreams(name, candidates, now), now))
-                .exceptionally(failure -> {
-                    log.warn(
-                            "{}: node {} could not take the place of a failed node: {}",
-                            name,
-                            id,
-                            failure.getMessage());
-                    return false;
-                });
+        return submit(
+                namespace, new RecordSuccessor(newcomer, candidates, leases.brokenStreams(name, candidates, now), now));
+    }
+
+    /**
+     * Looks for a successor among the ready nodes if a node reports a failure that it could not report during an outage
+     * of the gateway. Its replacement may have connected sooner. The future never fails.
+     */
+    CompletableFuture<?> afterFailureReport(NamespaceRegistry namespace, NodeId id) {
+        NamespaceName name = namespace.name();
+        if (!leases.hasNotReconnected(name, id) || !isEphemeral(name, id)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Instant now = clock.instant();
+        Map<Session, Instant> broken = leases.brokenStreams(name, List.of(id), now);
+        NamespaceState state = namespace.state();
+        return state.readyNodes()
+                .filter(node -> node.status() == NodeStatus.ACTIVE && isEphemeral(name, node.id()))
+                .map(node -> new RecordSuccessor(node.session(), List.of(id), broken, now))
+                .filter(command -> command.changes(state))
+                .findFirst()
+                .<CompletableFuture<?>>map(command -> submit(namespace, command))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
+    private boolean isEphemeral(NamespaceName name, NodeId id) {
+        return registry.machine(name, id.value()).isEphemeral();
+    }
+
+    private static CompletableFuture<?> submit(NamespaceRegistry namespace, RecordSuccessor command) {
+        return namespace.submit(command).exceptionally(failure -> {
+            log.warn(
+                    "{}: node {} could not take the place of a failed node: {}",
+                    namespace.name(),
+                    command.successor().node(),
+                    failure.getMessage());
+            return false;
+        });
     }
 }

@@ -5,12 +5,16 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import io.rollcall.server.access.auth.LastRefusal;
 import io.rollcall.server.access.auth.LastRefusals;
+import io.rollcall.server.access.cert.HandshakeFailure;
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.cluster.forward.Forwarding;
+import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Command;
+import io.rollcall.server.registry.LostBranchDetector;
+import io.rollcall.server.registry.MarkRolledBack;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.NodeStatus;
@@ -23,7 +27,6 @@ import io.rollcall.server.registry.UpdateRestored;
 import io.rollcall.server.registry.liveness.LeaseSweeper;
 import io.rollcall.server.tenant.TenantPart;
 import io.rollcall.server.tenant.identity.EnrollmentState;
-import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -39,7 +42,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Follows the nodes that return to a {@linkplain Restored restored} namespace (B11). Every gateway reports the nodes
  * that it refuses, and does so again after each refusal. The owner stores them, removes those that have been readmitted
- * or have stayed away, and ends the wait once all nodes have had time to return. Must be used by one thread at a time.
+ * or have stayed away, and ends the wait once all nodes have had time to return. The owner also recognizes a rollback
+ * of its store by the keys that it has lost (B7). Must be used by one thread at a time.
  */
 public final class RestoreChecks {
     public static final Duration INTERVAL = Duration.ofMillis(500);
@@ -52,27 +56,64 @@ public final class RestoreChecks {
     private final EnrollmentState enrollment;
     private final NamespaceQuotas quotas;
     private final Forwarding forwarding;
+    private final LostBranchDetector lostBranches;
     private final Ticker ticker;
 
     /** The namespaces whose last command is still being committed. */
     private final Set<NamespaceName> pending = ConcurrentHashMap.newKeySet();
 
     public RestoreChecks(
-            RegistryPart nodes, LastRefusals refusals, TenantPart tenants, Forwarding forwarding, Ticker ticker) {
+            RegistryPart nodes,
+            LastRefusals refusals,
+            TenantPart tenants,
+            Forwarding forwarding,
+            LostBranchDetector lostBranches,
+            Ticker ticker) {
         this.registry = nodes.registry();
         this.sweeper = nodes.sweeper();
         this.refusals = refusals;
         this.enrollment = tenants.state();
         this.quotas = tenants.quotas();
+        this.lostBranches = lostBranches;
         this.ticker = ticker;
         this.forwarding = forwarding;
     }
 
-    /** Checks the restored namespaces. Does not wait for the changes to be committed. */
+    /** Checks all namespaces. Does not wait for the changes to be committed. */
     public void run() {
         for (NamespaceRegistry namespace : registry.all()) {
             NamespaceState state = namespace.state();
+            checkForRollback(namespace, state.bootstrap());
             state.bootstrap().restored().ifPresent(restored -> check(namespace, state, restored));
+        }
+    }
+
+    /** The record of a key outlasts its certificates, so a valid certificate without one shows that it was lost. */
+    private void checkForRollback(NamespaceRegistry namespace, Bootstrap bootstrap) {
+        NamespaceName name = namespace.name();
+        List<RefusedNode> refused = refusals.lockoutsOf(name).stream()
+                .filter(lockout -> lockout.getValue().cause() == HandshakeFailure.Reason.KEY_NOT_ENROLLED)
+                .map(lockout ->
+                        new RefusedNode(lockout.getKey(), lockout.getValue().key()))
+                .toList();
+        if (refused.isEmpty() || bootstrap.needsReset(quotas.bootstrapPolicy(name))) {
+            return;
+        }
+        RefusedKeys keys = RefusedKeys.of(namespace);
+        if (bootstrap.restored().isPresent()) {
+            keys.markCounted(refused);
+        } else if (namespace.isOwner()) {
+            Map<Boolean, List<RefusedNode>> byLoss = keys.selectDue(refused, ticker.read()).stream()
+                    .collect(Collectors.partitioningBy(node -> isUnknown(name, node)));
+            keys.markCounted(byLoss.getOrDefault(false, List.of()));
+            List<RefusedNode> lost = byLoss.getOrDefault(true, List.of()).stream()
+                    .distinct()
+                    .limit(Restored.MAX_REFUSED)
+                    .toList();
+            if (!lost.isEmpty()) {
+                lostBranches.reportUnknownKey(name, lost.getFirst().id());
+                submit(namespace, new MarkRolledBack(lost, registry.clock().instant()));
+            }
         }
     }
 
@@ -158,20 +199,25 @@ public final class RestoreChecks {
             NamespaceName name, Map.Entry<NodeId, LastRefusal> lockout, Restored restored) {
         NodeId id = lockout.getKey();
         LastRefusal refusal = lockout.getValue();
-        ManagedNamespace managed = enrollment.namespaces().find(name.value()).orElse(null);
-        if (managed == null) {
+        if (enrollment.namespaces().find(name.value()).isEmpty()) {
             return restored.isWaiting() ? Optional.of(new RefusedNode(id, "")) : Optional.empty();
         }
-        // A node with an enrolled key renews its credentials by itself, and the backup knows any other stored key.
-        RefusedNode node = new RefusedNode(id, refusal.key());
-        boolean isUnknown = !node.key().isEmpty()
+        boolean counts = restored.isWaiting() || refusal.evidence() != LastRefusal.Evidence.CLAIMED;
+        return Optional.of(new RefusedNode(id, refusal.key())).filter(node -> counts && isUnknown(name, node));
+    }
+
+    /** A node with an enrolled key renews its credentials by itself, and the store knows any other stored key. */
+    private boolean isUnknown(NamespaceName name, RefusedNode node) {
+        return !node.key().isEmpty()
                 && !isEnrolled(name, node)
                 && enrollment
-                        .identities()
-                        .findCachedKey(managed.ref(), node.key())
-                        .isEmpty();
-        boolean counts = restored.isWaiting() || refusal.evidence() != LastRefusal.Evidence.CLAIMED;
-        return isUnknown && counts ? Optional.of(node) : Optional.empty();
+                        .namespaces()
+                        .find(name.value())
+                        .filter(managed -> enrollment
+                                .identities()
+                                .findCachedKey(managed.ref(), node.key())
+                                .isEmpty())
+                        .isPresent();
     }
 
     /** Returns whether the node is back. While the namespace waits, a session from the backup does not show that. */

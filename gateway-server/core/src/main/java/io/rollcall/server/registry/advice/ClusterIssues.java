@@ -117,7 +117,7 @@ public record ClusterIssues(
                 hasRefused
                         ? "the restored gateway has refused " + Issue.naming(restored.refusedIds())
                                 + ", which the backup lacks"
-                        : "a new node is waiting for " + restored.waitingFor(now),
+                        : "a new node is waiting for " + restored.waitingFor(),
                 restored.at(),
                 "no new cluster can start, because " + (hasRefused ? "a refused" : "an unknown")
                         + " node may be running one" + restored.describeEnd(now),

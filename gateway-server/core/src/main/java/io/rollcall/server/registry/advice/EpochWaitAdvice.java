@@ -43,7 +43,7 @@ public record EpochWaitAdvice(EpochWait cause, NamespaceName namespace, Bootstra
                 readyMember(example.map(id -> ", such as node " + id).orElse(""), why);
             case Retired(ResetCause why) -> readyMember("", why);
             case Adoption(var later) -> "the members of epoch " + later.number() + " to reconnect to the gateway";
-            case Restore(Restored restored) -> restored.waitingFor(now);
+            case Restore(Restored restored) -> restored.waitingFor();
             case ProcessEnd(FormerMember member) -> processOf(member) + " to reconnect to the gateway, or to end";
             case Return(List<FormerMember> members, var _) -> returnOf(members);
             case ServerStop _ -> "the servers of the members that have exited to stop";
@@ -88,7 +88,8 @@ public record EpochWaitAdvice(EpochWait cause, NamespaceName namespace, Bootstra
             when why == ResetCause.POLICY -> allowNewCluster(namespace) + "; otherwise, " + lastResort();
             case Retired(ResetCause why) when why == ResetCause.POLICY -> nextStep() + "; " + lastResort();
             case ProcessEnd _, ServerStop _ -> nextStep();
-            case Grant _, Lease _, Reset _, Retired _, Adoption _, Restore _, Return _ -> lastResort();
+            case Restore(Restored restored) -> lastResort() + restored.describeEnd(now);
+            case Grant _, Lease _, Reset _, Retired _, Adoption _, Return _ -> lastResort();
         };
     }
 
@@ -153,9 +154,9 @@ public record EpochWaitAdvice(EpochWait cause, NamespaceName namespace, Bootstra
             case Lease(Node holder) ->
                 "without a heartbeat, that node's lease expires in " + secondsLeft(holder, renewedAt.apply(holder))
                         + " s";
-            case Restore _ -> "a new cluster starts only if no member returns, and no node is refused";
-            case ProcessEnd _ ->
-                "no new cluster starts while a waiting node finds that process on its machine; its log has the PID";
+            case Restore(Restored restored) ->
+                "a new cluster starts only if no member returns, and no node is refused" + restored.describeEnd(now);
+            case ProcessEnd _ -> "no new cluster starts while a waiting node finds that process on its machine";
             case ServerStop _ ->
                 "a new cluster starts as soon as no child process accepts connections at those members' addresses";
             case Return _ -> {

@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Equivalence;
+import io.rollcall.server.registry.Failures;
 import io.rollcall.server.registry.Machine;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
@@ -52,8 +53,7 @@ final class EphemeralNodes {
 
     /**
      * Returns whether a failed or suspected node has been replaced, either by its successor or, outside named runs, by
-     * the cluster of a later epoch. After a reported failure, that cluster must not have a node that was already
-     * running, because the peers of a crashed task can form a cluster although nothing was restarted.
+     * the cluster of a later epoch. That cluster must not have {@linkplain #isOutlived outlived} the node.
      */
     boolean isReplaced(NodeHealth health, Node node) {
         if (node.status() == NodeStatus.ACTIVE || !contains(health)) {
@@ -62,13 +62,19 @@ final class EphemeralNodes {
         Bootstrap bootstrap = state.bootstrap();
         if (node.epoch() != bootstrap.epoch()) {
             boolean hasLaterCluster = bootstrap.confirmed() || bootstrap.epoch() - node.epoch() > 1;
-            boolean isOutlived = health.reason() == NodeHealth.Reason.REPORTED_FAILURE
-                    && launchTime.get().isBefore(node.statusSince());
-            return hasLaterCluster && node.details().run() == null && !isOutlived;
+            return hasLaterCluster && node.details().run() == null && !isOutlived(node);
         }
         boolean mayLackQuorum =
                 isLeaderlessSince(deadline(health)) && !readyRoles.get().isEmpty();
         return node.hasSuccessor() && !(node.role().isLeaderEligible() && (bootstrap.hasDisks() || mayLackQuorum));
+    }
+
+    /**
+     * Returns whether a node that was already running when this one failed is still active. The peers of a crashed task
+     * can form the next cluster although nothing was restarted.
+     */
+    boolean isOutlived(Node node) {
+        return !Failures.precedes(state, node, launchTime.get());
     }
 
     boolean contains(NodeHealth health) {

@@ -20,7 +20,7 @@ import java.util.function.IntFunction;
  *
  * <ul>
  * <li>If it reported its failure, it is expected until a later run has finished without one, or it is no longer listed.
- * <li>If it went silent, it is expected until the other members have finished, or a new epoch has begun.
+ * <li>If it went silent, it is expected until the other members have finished, or new ones have formed a cluster.
  * <li>If it went silent in a named run, it counts like a reported failure, because that run's result may be incomplete.
  * <li>If it is ephemeral, and so cannot return, it is expected only until it is replaced; see {@link EphemeralNodes}.
  * </ul>
@@ -81,7 +81,8 @@ final class ExpectationRule {
             return Optional.empty(); // The node waits for its run, or an operator has given up its data.
         } else if (health.reason() == Reason.REPORTED_FAILURE) {
             return Optional.of(new Expected(health, Standing.FAILED_ELSEWHERE, Instant.MAX));
-        } else if (node.details().run() != null) {
+        } else if (node.details().run() != null
+                || (node.epoch() != state.bootstrap().epoch() && ephemeral.isOutlived(node))) {
             return Optional.of(new Expected(health, Standing.FAILED_ELSEWHERE, ephemeral.deadline(health)));
         }
         return Optional.empty();

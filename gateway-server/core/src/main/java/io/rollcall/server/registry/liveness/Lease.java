@@ -7,6 +7,7 @@ import io.rollcall.server.base.identity.Session;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
@@ -93,6 +94,7 @@ final class Lease implements RenewableSession {
     private volatile long suspectedRenewal;
 
     private volatile boolean awaitsFirstHeartbeat;
+    private volatile long reconnectingSince;
 
     private volatile @Nullable BrokenStream brokenStream;
     /**
@@ -200,8 +202,20 @@ final class Lease implements RenewableSession {
      * gateway has restarted or taken over the namespace, and after another gateway has become unavailable. The node's
      * next heartbeat clears this mark.
      */
-    void markReconnecting() {
+    void markReconnecting(long now) {
+        if (!awaitsFirstHeartbeat) {
+            reconnectingSince = now;
+        }
         awaitsFirstHeartbeat = true;
+    }
+
+    /** Returns the {@link Ticker} time since which the node is known to have no heartbeat stream. */
+    OptionalLong withoutStreamSince() {
+        BrokenStream broken = brokenStream();
+        if (broken != null) {
+            return OptionalLong.of(broken.at());
+        }
+        return awaitsFirstHeartbeat ? OptionalLong.of(reconnectingSince) : OptionalLong.empty();
     }
 
     /** Returns whether the lease has not been renewed since {@link #markReconnecting}. */

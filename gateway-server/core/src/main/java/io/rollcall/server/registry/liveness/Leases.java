@@ -76,7 +76,7 @@ public final class Leases implements RegistryListener {
                 ConcurrentHashMap.newKeySet());
         long extendedStart = now + ownership.credit().toNanos();
         state.nodes().values().forEach(node -> update(owned, node, extendedStart, now));
-        owned.byNode().values().forEach(Lease::markReconnecting);
+        owned.byNode().values().forEach(lease -> lease.markReconnecting(now));
         namespaces.put(namespace, owned);
     }
 
@@ -164,20 +164,29 @@ public final class Leases implements RegistryListener {
     }
 
     /**
-     * Returns the wall-clock times at which the heartbeat streams of the given nodes broke. Omits a node that has sent
-     * a heartbeat since, or whose stream did not break while this gateway owned the namespace.
+     * Returns the wall-clock times at which the heartbeat streams of the given nodes broke. A restart, a takeover and
+     * the loss of a gateway count as a break. Omits a node that has sent a heartbeat since.
      */
     public Map<Session, Instant> brokenStreams(NamespaceName namespace, Collection<NodeId> nodes, Instant now) {
         NamespaceLeases owned = namespaces.get(namespace);
         Map<Session, Instant> times = new HashMap<>();
         for (NodeId node : nodes) {
             Lease lease = owned == null ? null : owned.byNode().get(node);
-            Lease.BrokenStream broken = lease == null ? null : lease.brokenStream();
-            if (lease != null && broken != null) {
-                times.put(lease.session(), now.minusNanos(ticker.read() - broken.at()));
+            if (lease != null) {
+                lease.withoutStreamSince()
+                        .ifPresent(since -> times.put(lease.session(), now.minusNanos(ticker.read() - since)));
             }
         }
         return times;
+    }
+
+    /**
+     * Returns whether the node's latest session has sent no heartbeat since a restart, a takeover or a gateway's loss.
+     */
+    public boolean hasNotReconnected(NamespaceName namespace, NodeId node) {
+        NamespaceLeases owned = namespaces.get(namespace);
+        Lease lease = owned == null ? null : owned.byNode().get(node);
+        return lease != null && lease.awaitsFirstHeartbeat();
     }
 
     /** Returns the suspected and failed nodes that have no successor, if this gateway owns the namespace. */

@@ -154,7 +154,7 @@ final class NamespaceSweep {
      * been sending its heartbeats through that gateway (T4).
      */
     void recordGatewayLoss() {
-        leases.all(namespace.name()).forEach(Lease::markReconnecting);
+        leases.all(namespace.name()).forEach(lease -> lease.markReconnecting(leases.now()));
         gatewayLostAt = leases.now();
         backlogAt = leases.now();
         reconnecting = countReconnecting();

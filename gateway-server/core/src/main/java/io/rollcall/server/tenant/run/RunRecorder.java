@@ -20,6 +20,7 @@ import io.rollcall.server.tenant.namespace.record.ManagedNamespace.Ref;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
@@ -48,8 +49,8 @@ public final class RunRecorder implements RegistryListener, AutoCloseable {
     /** The runs that have changed since their namespace's log was last stored. */
     private final Map<NamespaceName, RunLog> unsaved = new ConcurrentHashMap<>();
 
-    /** The epoch of each namespace's latest finished run, until that run has excused the earlier ones. */
-    private final Map<NamespaceName, Long> finished = new ConcurrentHashMap<>();
+    /** The command of each namespace's latest finished run, until it has excused the earlier ones. */
+    private final Map<NamespaceName, ExcuseEarlierRuns> finished = new ConcurrentHashMap<>();
 
     /** Null until {@link #start}, because the registry needs its listeners before it exists. */
     private volatile @Nullable RegistryPart nodes;
@@ -82,10 +83,16 @@ public final class RunRecorder implements RegistryListener, AutoCloseable {
     @Override
     public void promoted(NamespaceName name, NamespaceState state, Ownership ownership) {
         logs.of(name).map(RunLog::namespace).ifPresent(namespace -> {
-            of(name).forEach(run -> noteIfFinished(name, run)); // The previous owner may have stopped in between.
+            // The previous owner may have stopped in between. Only it knew when the run was launched.
+            of(name).forEach(run -> noteIfFinished(name, run, Instant.MIN));
             Run latest = Iterables.getLast(of(name), null);
             trackers.put(
-                    name, new RunTracker(state, latest, () -> unreachable(name), run -> record(name, namespace, run)));
+                    name,
+                    new RunTracker(
+                            state,
+                            latest,
+                            () -> unreachable(name),
+                            (run, launch) -> record(name, namespace, run, launch)));
         });
     }
 
@@ -93,29 +100,26 @@ public final class RunRecorder implements RegistryListener, AutoCloseable {
         return Stream.ofNullable(nodes).flatMap(part -> part.leases().unreachable(name));
     }
 
-    private void record(NamespaceName name, Ref namespace, Run run) {
+    private void record(NamespaceName name, Ref namespace, Run run, Instant launch) {
         unsaved.compute(
                 name,
                 (same, earlier) ->
                         merge(new RunLog(namespace, List.of()), earlier).with(List.of(run)));
-        noteIfFinished(name, run);
+        noteIfFinished(name, run, launch);
     }
 
     /** A run in which no node became ready shows nothing about the earlier failures. */
-    private void noteIfFinished(NamespaceName name, Run run) {
+    private void noteIfFinished(NamespaceName name, Run run, Instant launch) {
         if (run.outcome() == Run.Outcome.FINISHED && run.nodes() > 0) {
-            finished.put(name, run.epoch());
+            finished.put(name, new ExcuseEarlierRuns(run.epoch(), run.name(), launch));
         }
     }
 
     /** Keeps a namespace until the check finds nothing left to change, so that a failed commit is repeated. */
     private void excuseEarlierRuns(Registry registry) {
-        finished.forEach((name, epoch) -> {
-            ExcuseEarlierRuns command = new ExcuseEarlierRuns(epoch);
-            registry.find(name)
-                    .filter(namespace -> command.changes(namespace.state()))
-                    .ifPresentOrElse(namespace -> submit(namespace, command), () -> finished.remove(name, epoch));
-        });
+        finished.forEach((name, command) -> registry.find(name)
+                .filter(namespace -> command.changes(namespace.state()))
+                .ifPresentOrElse(namespace -> submit(namespace, command), () -> finished.remove(name, command)));
     }
 
     private static void submit(NamespaceRegistry namespace, ExcuseEarlierRuns command) {

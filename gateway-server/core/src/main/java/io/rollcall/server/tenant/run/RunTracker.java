@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RunTracker {
     private final Supplier<Stream<Session>> unreachable;
-    private final Consumer<Run> onChange;
+    private final BiConsumer<Run, Instant> onChange;
     private NamespaceState state;
 
     /** The run of the current epoch as it was last reported, or null. */
@@ -44,6 +44,7 @@ final class RunTracker {
     private int ready;
 
     private int mostReady;
+    private Instant launch = Instant.MAX;
     private Run.@Nullable Failure firstFailure;
 
     /**
@@ -63,10 +64,13 @@ final class RunTracker {
     /**
      * @param stored the latest run that is known already, or null
      * @param unreachable returns the sessions that are suspected, or whose heartbeat streams have broken
-     * @param onChange receives a run whenever it has changed
+     * @param onChange receives a run whenever it has changed, and the time at which its oldest known member registered
      */
     RunTracker(
-            NamespaceState state, @Nullable Run stored, Supplier<Stream<Session>> unreachable, Consumer<Run> onChange) {
+            NamespaceState state,
+            @Nullable Run stored,
+            Supplier<Stream<Session>> unreachable,
+            BiConsumer<Run, Instant> onChange) {
         this.state = state;
         this.unreachable = unreachable;
         this.onChange = onChange;
@@ -75,7 +79,7 @@ final class RunTracker {
             boolean isCurrent = stored.epoch() == state.bootstrap().epoch();
             Run known = isCurrent && members > 0 ? stored : stored.asOver();
             if (!known.equals(stored)) {
-                onChange.accept(known);
+                onChange.accept(known, Instant.MIN);
             }
             if (isCurrent) {
                 reported = known;
@@ -109,6 +113,7 @@ final class RunTracker {
             }
             reported = null;
             mostReady = 0;
+            launch = Instant.MAX;
             firstFailure = null;
             unreachableAtFailure.clear();
             lastReport = Instant.MIN;
@@ -207,7 +212,10 @@ final class RunTracker {
     }
 
     private void count(Node node, int change) {
-        members += isMember(node) ? change : 0;
+        if (isMember(node)) {
+            members += change;
+            launch = Comparators.min(launch, node.joinedAt());
+        }
         ready += isInRun(node) && !node.role().isJoining() ? change : 0;
         mostReady = Math.max(mostReady, ready);
     }
@@ -246,6 +254,6 @@ final class RunTracker {
                 firstFailure,
                 ending != null && ending.losesRun(),
                 revision);
-        onChange.accept(reported);
+        onChange.accept(reported, launch);
     }
 }

@@ -89,15 +89,16 @@ final class ServedNamespace implements AutoCloseable {
                 SETTINGS.with(Setting.QUOTA_NODES, Integer.MAX_VALUE)
                         .with(Setting.QUOTA_NODE_IDS, Integer.MAX_VALUE)
                         .with(Setting.QUOTA_METADATA, Long.MAX_VALUE)));
-        departures =
-                new DepartureService(registry, quotas, new ReplyEnvelope(registry.id(), registry.freshness()), clock);
+        Relaunches relaunches = new Relaunches(registry, leases, clock);
+        departures = new DepartureService(
+                registry, quotas, relaunches, new ReplyEnvelope(registry.id(), registry.freshness()), clock);
         service = new RegistryService(
                 registry,
                 TestLease.renewer(leases),
                 SETTINGS.leases(namespace -> Optional.empty()),
                 quotas,
                 new LostBranchDetector(alarms, System::nanoTime),
-                new Relaunches(registry, leases, clock),
+                relaunches,
                 task -> {
                     offloadedLists.incrementAndGet();
                     task.run();

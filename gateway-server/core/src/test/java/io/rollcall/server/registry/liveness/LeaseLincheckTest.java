@@ -101,7 +101,7 @@ public class LeaseLincheckTest {
     void t4_theFirstHeartbeatOfARestoredLease_neverExposesTheOldRenewalTime() {
         Lincheck.runConcurrentTest(50, () -> {
             Lease restored = new Lease(lease.session(), 0, TestSettings.TIMING, ConcurrentHashMap.newKeySet());
-            restored.markReconnecting();
+            restored.markReconnecting(0);
             new Thread(() -> restored.renew(nanos(9))).start();
             if (!restored.awaitsFirstHeartbeat() && restored.lastRenewal() == 0) {
                 throw new AssertionError("the lease is unprotected, but has not been renewed");

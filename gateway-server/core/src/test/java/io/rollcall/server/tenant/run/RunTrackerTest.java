@@ -119,7 +119,7 @@ class RunTrackerTest {
                 nodes.state(),
                 Iterables.getLast(log.runs(), null),
                 brokenStreams::stream,
-                run -> log = log.with(List.of(run)));
+                (run, _) -> log = log.with(List.of(run)));
     }
 
     private void perform(String steps) {
