@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
 class SlowClientsTest {
     private static final int THREADS = 10;
     private static final int CLIENTS = THREADS + 2;
-    private static final int MAX_BODY = 1_000;
+    private static final int MAX_BODY = 100_000;
     private static final String INCOMPLETE_POST =
             "POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + MAX_BODY + "\r\n";
 
@@ -69,6 +69,7 @@ class SlowClientsTest {
     private final List<Socket> sockets = new ArrayList<>();
     private Certificates certificates;
     private Javalin server;
+    private volatile Requester caller = Requester.ANONYMOUS;
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
@@ -81,7 +82,7 @@ class SlowClientsTest {
                                     MAX_BODY,
                                     request -> {
                                         Request.addCompletionListener(request, failure -> completed.incrementAndGet());
-                                        return Requester.ANONYMOUS;
+                                        return caller;
                                     },
                                     ClientLimits.defaults(),
                                     ticker);
@@ -153,6 +154,44 @@ class SlowClientsTest {
         assertAnotherClientIsServed();
         ticker.advance(Duration.ofSeconds(1));
         assertThat(socket.getInputStream().read()).isEqualTo(-1);
+    }
+
+    @Test
+    void anAuthenticatedBody_mayTakeLonger_ifItKeepsTheMinimumRate() throws IOException {
+        caller = Requester.administrator("admin");
+        Socket socket = beginPost();
+        send(socket, "x".repeat(MAX_BODY - 2));
+        Socket stalled = beginPost();
+        assertAnotherClientIsServed();
+
+        ticker.advance(ClientLimits.defaults().bodyTimeout().plusSeconds(2));
+
+        assertThat(stalled.getInputStream().readAllBytes())
+                .asString(ISO_8859_1)
+                .startsWith("HTTP/1.1 408")
+                .contains("more slowly than 32 KiB per second");
+        send(socket, "x");
+        assertThat(socket.getInputStream().readNBytes(12)).asString(ISO_8859_1).isEqualTo("HTTP/1.1 200");
+    }
+
+    @Test
+    void anAuthenticatedStream_thatStalls_isAnsweredOverHttp2() throws IOException {
+        caller = Requester.administrator("admin");
+        Socket socket = connectHttp2("");
+        sendFrame(socket, HEADERS, END_HEADERS, 1, POST);
+        sendFrame(socket, DATA, 0, 1, "x");
+
+        await().until(() -> {
+            ticker.advance(Duration.ofSeconds(1));
+            return completed.get() == 1;
+        });
+
+        StringBuilder received = new StringBuilder();
+        while (!received.toString().contains("more slowly than")) {
+            int next = socket.getInputStream().read();
+            assertThat(next).as(received.toString()).isNotNegative();
+            received.append((char) next);
+        }
     }
 
     @Test

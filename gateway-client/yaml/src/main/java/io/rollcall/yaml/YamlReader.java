@@ -31,6 +31,7 @@ import org.yaml.snakeyaml.parser.Parser;
 import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.ReaderException;
 import org.yaml.snakeyaml.reader.StreamReader;
+import org.yaml.snakeyaml.scanner.ScannerException;
 
 /**
  * Reads a YAML file into a tree in which each scalar keeps its text, so that a value means the same as on the command
@@ -47,6 +48,7 @@ public final class YamlReader {
 
     static final int MAX_DEPTH = 16;
     static final int MAX_VALUES = 250_000;
+    static final int MAX_RUN_LENGTH = 65_536;
     static final InputLimit MAX_ALIASED = InputLimit.ofMib(16);
 
     private static final Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");
@@ -64,11 +66,35 @@ public final class YamlReader {
     /** A top-level map with an anchor. */
     private record Template(String key, String anchor, JsonNode value, Mark at) {}
 
+    /**
+     * SnakeYAML 2.7 copies its whole lookahead for each 1,024 characters that it reads, so the time for one word,
+     * comment or line of a block grows with the square of its length.
+     */
+    private static final class BoundedReader extends StreamReader {
+        BoundedReader(String text) {
+            super(text);
+        }
+
+        @Override
+        public int peek(int offset) {
+            if (offset > MAX_RUN_LENGTH) {
+                throw new TooLongException(getMark());
+            }
+            return super.peek(offset);
+        }
+    }
+
+    private static final class TooLongException extends ScannerException {
+        TooLongException(Mark at) {
+            super(null, null, "too long", at);
+        }
+    }
+
     private YamlReader(String text) {
         LoaderOptions options = new LoaderOptions();
         options.setCodePointLimit(Integer.MAX_VALUE);
         // If files were joined, each of them may have brought its own byte order mark.
-        parser = new ParserImpl(new StreamReader(text.replace("\n\uFEFF", "\n")), options);
+        parser = new ParserImpl(new BoundedReader(text.replace("\n\uFEFF", "\n")), options);
     }
 
     /**
@@ -86,6 +112,10 @@ public final class YamlReader {
         }
         try {
             return new YamlReader(text).documents();
+        } catch (TooLongException e) {
+            throw problem(
+                    e.getProblemMark(),
+                    "the value or comment is too long (expected: at most " + MAX_RUN_LENGTH + " characters on a line)");
         } catch (MarkedYAMLException e) {
             throw problem(e.getProblemMark(), explain(String.valueOf(e.getProblem()), text));
         } catch (NumberFormatException e) { // SnakeYAML 2.5 does not check the range of an eight-digit escape.

@@ -92,10 +92,18 @@ class YamlReaderTest {
                 levels -> "a: &x [[]]\nb: " + "[".repeat(levels - 3) + "*x" + "]".repeat(levels - 3);
         IntFunction<String> values = count ->
                 "a: &x [" + "v,".repeat(999) + "]\nb: [" + "*x,".repeat(248) + "v,".repeat(count - 249_002) + "]";
+        IntFunction<String> word = length -> "a: " + "v".repeat(length);
+        IntFunction<String> quoted = length -> "a: '" + "v".repeat(length) + "'";
+        IntFunction<String> block = length -> "a: |\n  " + "v".repeat(length);
+        IntFunction<String> comment = length -> "a: 1\n#" + "v".repeat(length);
         IntFunction<String> aliases = count -> "a: &x " + "v".repeat(1 << 10) + "\nb: [" + "*x,".repeat(count) + "]";
         return Stream.of(
                 arguments(depth, YamlReader.MAX_DEPTH, "at most 16 levels"),
                 arguments(depthOfAlias, YamlReader.MAX_DEPTH, "at most 16 levels"),
+                arguments(word, YamlReader.MAX_RUN_LENGTH, "line 1, column 4: the value or comment is too long"),
+                arguments(quoted, YamlReader.MAX_RUN_LENGTH, "at most 65536 characters"),
+                arguments(block, YamlReader.MAX_RUN_LENGTH, "at most 65536 characters"),
+                arguments(comment, YamlReader.MAX_RUN_LENGTH, "at most 65536 characters"),
                 arguments(values, YamlReader.MAX_VALUES, "at most 250000"),
                 arguments(aliases, YamlReader.MAX_ALIASED.bytes() >> 10, "16 MiB"));
     }

@@ -10,6 +10,7 @@ import io.rollcall.server.base.threads.OutOfMemory;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.Content;
@@ -20,6 +21,7 @@ import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Buffers requests and responses so that no thread blocks on a slow client. A request is dispatched only after its
@@ -39,6 +41,9 @@ import org.eclipse.jetty.util.Callback;
  * length, that handler dispatches the request immediately, and a thread then blocks while reading the body.
  */
 final class BufferingHandler extends Handler.Wrapper {
+    private static final String TOO_SLOW = "Nothing was changed, because the request's body arrived more slowly than "
+            + (ClientLimits.MIN_BODY_RATE >> 10) + " KiB per second. Send it over a faster connection.";
+
     private final CallerIdentifier callers;
     private final RequestLimiter requests;
     private final ConnectionLimiter connections;
@@ -79,7 +84,7 @@ final class BufferingHandler extends Handler.Wrapper {
             return true;
         }
         Request.addCompletionListener(request, failure -> open.close());
-        track(exchange, exchange.caller()).ifPresent(pending -> new Dispatcher(exchange, pending).run());
+        track(exchange, exchange.caller()).ifPresent(pending -> new Dispatcher(exchange, pending).start());
         return true;
     }
 
@@ -129,11 +134,26 @@ final class BufferingHandler extends Handler.Wrapper {
         private final PendingRequest pending;
         private final BoundedByteBuffer body;
 
+        /** Set by whichever comes first: the end of the body, or its timeout. */
+        private final AtomicBoolean isSettled = new AtomicBoolean();
+
         Dispatcher(Exchange exchange, PendingRequest pending) {
             this.exchange = exchange;
             this.pending = pending;
             this.body =
                     new BoundedByteBuffer(callers.maxBodyBytes(exchange.request(), exchange.caller(), maxBodyBytes));
+        }
+
+        void start() {
+            pending.onTooSlow(this::interruptRead);
+            run();
+        }
+
+        /** Wakes up {@link #run}, because Jetty does not let a request complete while it has a demand for content. */
+        private void interruptRead() {
+            if (isSettled.compareAndSet(false, true)) {
+                exchange.request().fail(new EofException("the body arrives too slowly"));
+            }
         }
 
         @Override
@@ -144,23 +164,33 @@ final class BufferingHandler extends Handler.Wrapper {
                     exchange.request().demand(this);
                     return;
                 }
-                if (Content.Chunk.isFailure(chunk)) {
-                    exchange.callback().failed(chunk.getFailure());
-                    return;
-                }
+                pending.received(chunk.remaining());
                 boolean fits = body.add(chunk.getByteBuffer());
                 chunk.release();
-                if (!fits) {
-                    String reason = "The body is " + new InputLimit(body.limit()).exceeded() + ".";
-                    exchange.request().setAttribute(PlainTextErrorHandler.REASON, reason);
-                    exchange.sendError(HttpStatus.PAYLOAD_TOO_LARGE_413);
-                    return;
-                }
-                if (chunk.isLast()) {
-                    enqueue();
+                if (!fits || chunk.isLast() || Content.Chunk.isFailure(chunk)) {
+                    finish(chunk.getFailure(), fits);
                     return;
                 }
             }
+        }
+
+        private void finish(@Nullable Throwable failure, boolean fits) {
+            if (!isSettled.compareAndSet(false, true)) {
+                refuseBody(HttpStatus.REQUEST_TIMEOUT_408, TOO_SLOW);
+            } else if (failure != null) {
+                exchange.callback().failed(failure);
+            } else if (!fits) {
+                refuseBody(
+                        HttpStatus.PAYLOAD_TOO_LARGE_413,
+                        "The body is " + new InputLimit(body.limit()).exceeded() + ".");
+            } else {
+                enqueue();
+            }
+        }
+
+        private void refuseBody(int status, String reason) {
+            exchange.request().setAttribute(PlainTextErrorHandler.REASON, reason);
+            exchange.sendError(status);
         }
 
         private void enqueue() {

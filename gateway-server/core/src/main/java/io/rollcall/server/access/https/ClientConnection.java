@@ -3,6 +3,7 @@ package io.rollcall.server.access.https;
 import io.rollcall.server.access.https.limits.FairPool.Permit;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.stream.Stream;
 import org.eclipse.jetty.io.Connection;
 import org.jspecify.annotations.Nullable;
 
@@ -100,6 +101,10 @@ final class ClientConnection {
                         .filter(request -> !request.caller().isAuthenticated())
                         .count()
                 > MANY_REQUESTS;
+    }
+
+    Stream<PendingRequest> requests() {
+        return pending.stream();
     }
 
     /** Returns whether the client has exceeded one of the timeouts. */

@@ -15,8 +15,8 @@ import java.time.Duration;
  *     TLS handshake
  * @param nextRequestTimeout the time allowed from a response to the end of the next request's headers; also applies to
  *     authenticated clients
- * @param bodyTimeout the time allowed from the end of a request's headers to the end of its body; also applies to
- *     authenticated clients
+ * @param bodyTimeout the time allowed from the end of a request's headers to the end of its body. An
+ *     authenticated client gets another second for each {@value #MIN_BODY_RATE} bytes that it has sent
  * @param responseTimeout the time allowed for the client to read a response, measured from when the response is ready
  */
 public record ClientLimits(
@@ -27,6 +27,8 @@ public record ClientLimits(
         Duration nextRequestTimeout,
         Duration bodyTimeout,
         Duration responseTimeout) {
+    /** In bytes per second. At this rate, the largest body takes five minutes. */
+    static final int MIN_BODY_RATE = 32 << 10;
 
     public static ClientLimits defaults() {
         return new ClientLimits(

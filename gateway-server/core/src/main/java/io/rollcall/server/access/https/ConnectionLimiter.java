@@ -148,16 +148,22 @@ final class ConnectionLimiter implements Connection.Listener {
         }
     }
 
-    /** Closes all connections that have exceeded a timeout. */
+    /** Closes all connections that have exceeded a timeout, and refuses authenticated requests with too slow a body. */
     void closeTimedOut() {
         List<ClientConnection> timedOut;
+        List<PendingRequest> tooSlow;
         synchronized (this) {
             long now = ticker.read();
             timedOut = open.values().stream()
                     .filter(client -> client.isTimedOut(limits, now))
                     .toList();
             timedOut.forEach(this::remove);
+            tooSlow = open.values().stream()
+                    .flatMap(ClientConnection::requests)
+                    .filter(request -> request.isTooSlow(limits, now))
+                    .toList();
         }
+        tooSlow.forEach(PendingRequest::refuseAsTooSlow);
         timedOut.forEach(this::close);
     }
 

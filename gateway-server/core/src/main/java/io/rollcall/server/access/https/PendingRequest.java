@@ -1,7 +1,9 @@
 package io.rollcall.server.access.https;
 
 import io.rollcall.server.access.https.limits.Requester;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Tracks which stage an HTTP request is in and when that stage began, so that slow clients can be timed out. Guarded by
@@ -10,6 +12,8 @@ import java.util.concurrent.CompletableFuture;
 final class PendingRequest {
     private final Requester caller;
     private final CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> tooSlow = new CompletableFuture<>();
+    private final AtomicLong bodyBytes = new AtomicLong();
     private long stageStart;
     private Stage stage = Stage.READING;
 
@@ -45,6 +49,29 @@ final class PendingRequest {
         abandoned.complete(true);
     }
 
+    /** Counts bytes of the body. The caller does not need to hold the lock of {@code ConnectionLimiter}. */
+    void received(int bytes) {
+        bodyBytes.addAndGet(bytes);
+    }
+
+    /** Sets the action that refuses an authenticated request whose body is too slow. It must not block. */
+    void onTooSlow(Runnable action) {
+        tooSlow.thenRun(action);
+    }
+
+    /** Call this without holding the lock of {@code ConnectionLimiter}. */
+    void refuseAsTooSlow() {
+        tooSlow.complete(true);
+    }
+
+    /** Returns whether the caller is authenticated, and sends its body more slowly than the minimum rate. */
+    boolean isTooSlow(ClientLimits limits, long now) {
+        Duration earned = Duration.ofSeconds(bodyBytes.get() / ClientLimits.MIN_BODY_RATE);
+        return caller.isAuthenticated()
+                && stage == Stage.READING
+                && now - stageStart > limits.bodyTimeout().plus(earned).toNanos();
+    }
+
     void enter(Stage next, long now) {
         stageStart = now;
         stage = next;
@@ -56,17 +83,17 @@ final class PendingRequest {
     }
 
     /**
-     * Returns whether the client has taken too long to send the request's body or to read the response. A response to
-     * an authenticated client never times out, because it may be a stream of server-sent events that stays open for
-     * hours.
+     * Returns whether an unauthenticated client has taken too long to send the request's body or to read the response.
+     * A response to an authenticated client never times out, because it may be a stream of server-sent events that
+     * stays open for hours.
      */
     boolean isTimedOut(ClientLimits limits, long now) {
-        return switch (stage) {
-            case READING -> now - stageStart > limits.bodyTimeout().toNanos();
-            case QUEUED, HANDLING -> false;
-            case RESPONDING ->
-                !caller.isAuthenticated()
-                        && now - stageStart > limits.responseTimeout().toNanos();
-        };
+        return !caller.isAuthenticated()
+                && switch (stage) {
+                    case READING -> now - stageStart > limits.bodyTimeout().toNanos();
+                    case QUEUED, HANDLING -> false;
+                    case RESPONDING ->
+                        now - stageStart > limits.responseTimeout().toNanos();
+                };
     }
 }
