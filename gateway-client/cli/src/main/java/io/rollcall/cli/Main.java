@@ -17,6 +17,7 @@ import io.rollcall.cli.run.VolumeCommand;
 import io.rollcall.cli.status.StatusCommand;
 import io.rollcall.cli.team.TeamCommand;
 import io.rollcall.cli.xds.XdsCommand;
+import io.rollcall.file.FileErrors;
 import io.rollcall.process.Build;
 import io.rollcall.process.Terminal;
 import io.rollcall.text.InputText;
@@ -110,6 +111,7 @@ public final class Main {
         // new helper rejects a running JVM, so a supervisor could no longer run its health checks. This must come
         // first, because Java 25 reads the property at the first call of System.getenv.
         System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
+        FileErrors.warmUp();
         // Discard the client library's log, because the commands print their own messages. Without the second property,
         // SLF4J 2.0 would announce the provider.
         System.getProperties().putIfAbsent("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");

@@ -1,12 +1,15 @@
 package io.rollcall.file;
 
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
 import java.util.Map;
 
 /**
@@ -37,5 +40,20 @@ public final class FileErrors {
             return describe(cause);
         }
         return failure instanceof FileSystemException e ? e.getFile() + ": " + reason(e) : reason(failure);
+    }
+
+    /**
+     * Makes the reasons of later failures reliable. Call this once, when a program starts.
+     *
+     * <p>JDK 25 takes a failure's reason from the thread's current errno, instead of the failed call's. Linking the
+     * code that reports the first failure overwrites errno, so a read-only or full disk would be reported as a missing
+     * file.
+     */
+    public static void warmUp() {
+        try {
+            FileChannel.open(Path.of("/dev/null/none")).close();
+        } catch (IOException _) {
+            // This failure is the purpose of the call.
+        }
     }
 }

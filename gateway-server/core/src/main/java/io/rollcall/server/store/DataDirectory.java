@@ -230,7 +230,9 @@ public final class DataDirectory implements AutoCloseable {
         return FileFailure.describe(
                 "cannot be used",
                 e,
-                "check that the disk has free space and that the gateway's user can write to the directory, or use a different --data-dir");
+                "check that the disk has free space and that the gateway's user can write to the directory, or use a different"
+                        + " --data-dir. If the disk stays read-only, you can still back up its store, and restore that"
+                        + " backup into another directory");
     }
 
     /** Releases the lock on the directory. */

@@ -1,5 +1,6 @@
 package io.rollcall.server.app.command;
 
+import io.rollcall.file.FileErrors;
 import io.rollcall.process.Terminal;
 import io.rollcall.server.access.transport.NettyDiagnostics;
 import io.rollcall.server.access.transport.TlsDefaults;
@@ -104,6 +105,7 @@ public final class Main {
 
     /** Runs the command and exits the JVM. */
     public static void main(String... arguments) {
+        FileErrors.warmUp();
         launch(Gateway::start, arguments);
     }
 

@@ -93,8 +93,9 @@ public record PreviousStore(String name, List<RawRecord> records) {
     private static IOException unreadable(BackupStore store, IOException cause) {
         String problem = cause instanceof UnusableDatabaseException damage ? damage.problem() : cause.getMessage();
         return new IOException(
-                "the previous store in " + store.name() + " cannot be read (" + problem + "). To restore without its"
-                        + " revocations, add --previous " + NONE,
+                "the previous store in " + store.name() + " cannot be read (" + problem + "). If you can get a"
+                        + " readable copy, name it with --previous. Otherwise, add --previous " + NONE
+                        + ", and repeat its revocations after the restore",
                 cause);
     }
 

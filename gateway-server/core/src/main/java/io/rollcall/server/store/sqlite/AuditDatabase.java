@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Objects;
 
 /**
  * Opens the SQLite database that holds the audit log. If the gateway stores its registry in SQLite, the audit log
@@ -52,11 +51,6 @@ public final class AuditDatabase {
      */
     public static Connection connectReadOnly(Path path) throws SQLException, IOException {
         SqliteLibrary.require();
-        DatabaseFile file = new DatabaseFile(path.toRealPath());
-        // SQLite creates working files even for a reader, which fails in a read-only directory. If there is no
-        // write-ahead log to read, open the database as immutable instead, which needs no such files.
-        boolean isReadOnlyCopy = !Files.exists(file.walPath())
-                && !Files.isWritable(Objects.requireNonNull(file.path().getParent()));
-        return isReadOnlyCopy ? Sqlite.connectReadOnlyWithoutWal(file) : Sqlite.connectReadOnly(file);
+        return Sqlite.connectReadOnly(new DatabaseFile(path.toRealPath()));
     }
 }

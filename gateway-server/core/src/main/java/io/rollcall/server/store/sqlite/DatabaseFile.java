@@ -15,6 +15,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,6 +96,10 @@ record DatabaseFile(Path path, String recoveryAdvice) {
     /** Returns whether the WAL may contain changes that are not in the database file. */
     boolean hasWal() throws IOException {
         return isNonEmpty(walPath());
+    }
+
+    boolean isInReadOnlyDirectory() {
+        return !Files.isWritable(Objects.requireNonNull(path.getParent()));
     }
 
     boolean exists() {

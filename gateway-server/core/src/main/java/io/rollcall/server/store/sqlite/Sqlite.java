@@ -2,6 +2,7 @@ package io.rollcall.server.store.sqlite;
 
 import io.rollcall.server.base.system.OpenFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -76,7 +77,10 @@ final class Sqlite {
      * log (WAL).
      */
     static Connection connectReadOnly(DatabaseFile file) throws SQLException {
-        return readOnly(file.url());
+        // SQLite creates working files even for a reader, which fails in a read-only directory. A database that has no
+        // WAL is not in use, so it can be opened as immutable instead, which needs no such files.
+        boolean isReadOnlyCopy = !Files.exists(file.walPath()) && file.isInReadOnlyDirectory();
+        return isReadOnlyCopy ? connectReadOnlyWithoutWal(file) : readOnly(file.url());
     }
 
     /** Like {@link #connectReadOnly}, but ignores the content of the WAL. */
@@ -199,7 +203,8 @@ final class Sqlite {
             case SQLITE_READONLY, SQLITE_CANTOPEN ->
                 failure(
                         file,
-                        "cannot be opened for writing; give the gateway's user write access to the file and its directory",
+                        "cannot be opened for writing; give the gateway's user write access to the file and its directory."
+                                + " If the disk is read-only, copy the whole directory to another disk, and use the copy",
                         e);
             case SQLITE_IOERR -> failure(file, "cannot be read or written; check the disk", e);
             default -> failure(file, "cannot be used", e);
